@@ -168,7 +168,7 @@ func warningText(model model, at place, w wireshare.Warning) (summary, detail st
 		detail := fmt.Sprintf("%s expired on %s.", w.Fingerprint, timestamp(w.Time))
 		if w.Other != "" {
 			detail = fmt.Sprintf("%s, which %s retires, expired on %s. What it still signs is refused by "+
-				"nodes: run `billet ca retire`.", w.Fingerprint, w.Other, timestamp(w.Time))
+				"nodes.", w.Fingerprint, w.Other, timestamp(w.Time)) + howToRetire
 		}
 		return "The authority has expired", detail
 	case wireshare.WarnExpiresSoon:

@@ -19,6 +19,12 @@ import (
 // theStore is how messages call whatever holds the published authority.
 const theStore = "the store"
 
+// howToRetire follows any advice to retire. Without --force billet changes nothing and exits with
+// status 0, and a running server keeps the previous authority until it restarts.
+const howToRetire = "\nTo retire the previous authority on a host:\n" +
+	"  sudo -u billet billet ca retire --force --config /etc/billet/billet.yaml\n" +
+	"  sudo systemctl restart billet-server"
+
 // advice is what comes before a consent: often there is a way that takes nothing from anybody.
 var advice = map[error]string{
 	wireshare.ErrDiffer: " Find out first which of the two the nodes trust, which is that of the " +
@@ -27,11 +33,12 @@ var advice = map[error]string{
 	wireshare.ErrContradiction: " Find out first which of the two the nodes trust. Leave only " +
 		"allow_replacing_published if it is that of this host, and only allow_replacing_local if it is " +
 		"the published one. An authority that has just replaced the published one goes only after " +
-		"`billet ca retire` on this host, and not by a consent.",
+		"`billet ca retire` on this host, and not by a consent." + howToRetire,
 	wireshare.ErrLocalAhead: " To take the published one back instead, run `billet ca retire` on " +
-		"this host, and plan again: no consent does that.",
+		"this host, and plan again: no consent does that. Going back cuts off every node that has " +
+		"renewed since the rotation." + howToRetire,
 	wireshare.ErrRetiredElsewhere: " Once every node trusts the new one, run `billet ca retire` on " +
-		"this host: that is all it takes. Only if this host may lose the previous one at once, consent.",
+		"this host. Consent only if this host may lose the previous authority at once." + howToRetire,
 	wireshare.ErrAcceptedGone: " If the nodes trust the accepted one, restore it from a backup, or " +
 		"from a host that has it, and plan again. Consent only if they trust the other one.",
 	wireshare.ErrOvertaken: " If the nodes trust that one, publish it from a host that has it, or " +
@@ -40,11 +47,11 @@ var advice = map[error]string{
 	wireshare.ErrPublishedPresents: " If another host still presents the previous authority, finish " +
 		"the rotation there: once every node trusts the new one, run `billet ca retire` on that host, " +
 		"and apply there. Consent only if no node needs the previous one any more, as where the store " +
-		"went back to an older copy.",
+		"went back to an older copy." + howToRetire,
 	wireshare.ErrOlderCopy: " The store may have gone back to an older copy. If a host has the " +
 		"authority without the previous one, publish from there, and plan again. Consent only if none " +
 		"has. If every node trusts the new one, run `billet ca retire` on this host after that, before " +
-		"nodes connect to it.",
+		"nodes connect to it." + howToRetire,
 }
 
 // refusalDetail says what was found, what was left untouched, and what to do.
@@ -130,7 +137,7 @@ func replacesText(where string, w wireshare.Warning) string {
 		stays = fmt.Sprintf("%s stays in use, and the previous authority %s goes from %s.", w.Fingerprint,
 			w.Other, side)
 		cutOff = "Nodes that trust only that one are cut off. A host that still presents it has to " +
-			"retire it as well: billet ca retire."
+			"retire it as well." + howToRetire + "\n"
 	case w.Other == w.Fingerprint:
 		cutOff = "Both are certificates of one key: no node is cut off."
 	case w.Carried && w.Along != "":
@@ -141,7 +148,7 @@ func replacesText(where string, w wireshare.Warning) string {
 			"presents until it is retired."
 	case local:
 		cutOff = fmt.Sprintf("Nodes that trust only %s are cut off from this host, from the restart of "+
-			"billet until they trust the new one.", w.Other)
+			"billet-server until they trust the new one.", w.Other)
 	}
 	if w.Along != "" {
 		cutOff += fmt.Sprintf(" The previous authority %s goes as well: nodes that trust only that one "+
