@@ -24,7 +24,7 @@ TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 .PHONY: build install test test-docs test-others test-raced test-compat lint docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
-	go build -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
+	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
 
 install: build ## the provider, to where Terraform and OpenTofu find it
 	for host in $(HOSTS); do \
@@ -71,7 +71,7 @@ demo: ## the provider at work on a real API server, step by step
 
 bench: build ## CPU, memory and requests beside a bare provider; BENCH="-sizes 200 -runs 1" for less
 	go build -o $(BIN)/bench ./internal/acctest/bench
-	go build -trimpath -ldflags "-s -w" -o $(BIN)/bench-floor ./internal/acctest/bench/floor
+	go build -ldflags "-s -w" -o $(BIN)/bench-floor ./internal/acctest/bench/floor
 	@$(BIN)/bench $(BENCH)
 
 release-snapshot: ## the files of a release, unsigned, in dist/

@@ -81,7 +81,7 @@ func (m mirrored) build(ctx context.Context, mirror string) (err error) {
 			return err
 		}
 	}
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath",
+	build := exec.CommandContext(ctx, "go", "build",
 		"-ldflags", "-s -w -X main.version="+m.version, "-o", built, m.source)
 	build.Dir = filepath.Join(Root(), filepath.FromSlash(m.module))
 	if output, err := build.CombinedOutput(); err != nil {
