@@ -8,29 +8,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 	legacy "github.com/hashicorp/terraform-plugin-testing/terraform"
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 	corev1 "k8s.io/api/core/v1"
-
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 // Moves runs the steps with the providers that resources are moved from beside this one.
 func Moves(t *testing.T, steps ...resource.TestStep) {
 	t.Helper()
-	if core, ok := moved(t, steps[0].Config); ok {
-		last := len(steps)
-		if steps[last-1].Config == steps[0].Config {
-			last-- // it is there for Terraform, which destroys what is left
-		}
-		if configs, ok := playable(steps[1:last]); ok {
-			core.playAll(configs, steps[1:last])
-			return
-		}
-	}
 	all := factories()
 	all["kubernetes"], all["aws"] = kubernetesProvider().factory(), awsProvider().factory()
 	resource.Test(t, resource.TestCase{
@@ -38,37 +25,6 @@ func Moves(t *testing.T, steps ...resource.TestStep) {
 		// Terraform hands a moved resource to another provider from 1.8 on.
 		TerraformVersionChecks: []tfversion.TerraformVersionCheck{tfversion.SkipBelow(tfversion.Version1_8_0)},
 	})
-}
-
-// moved is a core whose state has what the configuration of another provider makes. It answers false
-// if it cannot be played.
-func moved(t *testing.T, text string) (*Core, bool) {
-	t.Helper()
-	for _, other := range []sourceProvider{kubernetesProvider(), awsProvider()} {
-		config, ok := source{provider: other.name + "_"}.parse(text)
-		if !ok {
-			continue
-		}
-		core := NewCore(t)
-		maker := terraform.Core{NewProvider: func() tfprotov6.ProviderServer {
-			server, err := other.factory()()
-			if err != nil {
-				t.Fatal(err)
-			}
-			return server
-		}}
-		var diags terraform.Diagnostics
-		core.State, diags = maker.Run(t.Context(), config, core.State, terraform.Options{})
-		if diags.HasErrors() {
-			t.Fatal(diags)
-		}
-		for address, instance := range core.State.Instances {
-			instance.Provider = "registry.terraform.io/hashicorp/" + other.name
-			core.State.Instances[address] = instance
-		}
-		return core, true
-	}
-	return nil, false
 }
 
 // KubernetesState is a Secret as the kubernetes provider has it in its state.
