@@ -42,7 +42,7 @@ var (
 // BuildProvider builds the provider of this tree into a file-system mirror and returns the mirror's
 // directory, for NewTerraform. The second build takes a second.
 func BuildProvider(ctx context.Context) (mirror string, err error) {
-	mirror = filepath.Join(Root(), ".cache", "bin", "mirror")
+	mirror = mirrorDirectory()
 	return mirror, ownProvider.build(ctx, mirror)
 }
 

@@ -1,7 +1,6 @@
 package moto
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -9,7 +8,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -208,21 +206,5 @@ func TestAProgramThatEndsAtOnceIsAnError(t *testing.T) {
 	_, err := run(t.Context(), exec.Command(os.Args[0], "-test.run=^$", "-no-such-flag"))
 	if err == nil || time.Since(start) > 30*time.Second {
 		t.Errorf("got %v after %s", err, time.Since(start))
-	}
-}
-
-func TestAnInstallationThatIsThereIsUsed(t *testing.T) {
-	cache := t.TempDir()
-	place := interpreter(filepath.Join(cache, "moto"))
-	if err := os.MkdirAll(filepath.Dir(place), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(place, nil, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	var said bytes.Buffer
-	got, err := install(t.Context(), cache, &said)
-	if err != nil || got != place || said.Len() != 0 {
-		t.Errorf("%q, %v, said %q", got, err, said.String())
 	}
 }

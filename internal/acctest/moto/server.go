@@ -19,6 +19,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // startLimit bounds the wait for the server's first answer. It starts in half a second; a loaded
@@ -36,16 +38,17 @@ type Server struct {
 	stop func()
 }
 
-// Start runs moto_server from PATH or, when there is none, from a virtual environment that it
-// makes under .cache/moto of the module, saying so on progress (nil: silence). The caller closes
-// the Server; on Unix it also ends with the test binary.
+// Start runs moto_server, and reports on progress (nil: silence) if it must be installed first.
+// The caller closes the Server; on Unix it also ends with the test binary.
 func Start(ctx context.Context, progress io.Writer) (*Server, error) {
-	command, err := command(ctx, progress)
+	if progress == nil {
+		progress = io.Discard
+	}
+	path, err := programs.Provide(ctx, "moto", progress)
 	if err != nil {
 		return nil, err
 	}
-	command.Args = append(command.Args, "-H", "127.0.0.1", "-p", "0")
-	return run(ctx, command)
+	return run(ctx, exec.Command(path, "-H", "127.0.0.1", "-p", "0"))
 }
 
 // Close ends the server and waits for it. Calling it twice is harmless.

@@ -1,0 +1,54 @@
+package programs
+
+import (
+	"context"
+	"os"
+)
+
+// table pins every program. A new program needs only a row here.
+var table = map[string]program{
+	"terraform": tool("terraform", "1.15.5", conda("terraform"), hashicorpRelease("terraform")),
+	"opentofu":  tool("tofu", "1.11.5", conda("opentofu")),
+
+	"golangci-lint": tool("golangci-lint", "2.12.2", conda("golangci-lint"),
+		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),
+	"actionlint": tool("actionlint", "1.7.12", conda("actionlint"),
+		goInstall("github.com/rhysd/actionlint/cmd/actionlint")),
+
+	"terraform-provider-aws":        peer("aws", "6.46.0"),
+	"terraform-provider-helm":       peer("helm", "3.1.2"),
+	"terraform-provider-kubernetes": peer("kubernetes", "3.1.0"),
+	"terraform-provider-random":     peer("random", "3.9.0"),
+	"terraform-provider-time":       peer("time", "0.14.0"),
+
+	"moto": {
+		version: "5.2.1", path: "bin/moto_server", own: anyOnPath,
+		routes: []route{conda("moto"), pip("moto[server]")},
+		remedy: "install Python 3 with its venv module",
+	},
+	// A directory with kube-apiserver and etcd. envtest publishes only some patch releases, and
+	// the source build takes its version from tools/controlplane/go.mod.
+	"controlplane": {
+		version: "1.34.3", path: "bin",
+		own: func(context.Context, program) string { return os.Getenv("KUBEBUILDER_ASSETS") },
+		routes: []route{
+			conda("kubernetes-server", "etcd==3.4.16"),
+			envtestDownload("1.34.1"),
+			controlPlaneSource(),
+		},
+		remedy: "set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd",
+	},
+}
+
+// tool is a single executable.
+func tool(executable, version string, routes ...route) program {
+	return program{version: version, path: "bin/" + executable, own: pinnedOnPath, routes: routes,
+		remedy: "put that version of " + executable + " on PATH"}
+}
+
+// peer is a hashicorp provider. Its path is a filesystem mirror that holds only this provider.
+func peer(name, version string) program {
+	return program{version: version, path: "plugins",
+		routes: []route{conda("terraform-provider-" + name), terraformInit(name)},
+		remedy: "let terraform init reach a registry or mirror with hashicorp/" + name}
+}
