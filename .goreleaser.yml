@@ -15,7 +15,8 @@ builds:
     goarch: [amd64, arm64]
     binary: "{{ .ProjectName }}_v{{ .Version }}"
 archives:
-  - formats: [zip]
+  - id: zips
+    formats: [zip]
     name_template: "{{ .ProjectName }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     files:
       - src: LICENSE
@@ -29,10 +30,13 @@ sboms:
 checksum:
   name_template: "{{ .ProjectName }}_{{ .Version }}_SHA256SUMS"
   algorithm: sha256
-  ids: [default] # all but the signature: it would be listed after it was made, and hold no longer
+  # Only the zips and the manifest: the Terraform Registry rejects a release whose checksums list
+  # SBOMs, and listing the signature would change the file after it was signed.
+  ids: [zips]
   extra_files:
     - glob: terraform-registry-manifest.json
       name_template: "{{ .ProjectName }}_{{ .Version }}_manifest.json"
+# The key must be RSA or DSA: the Terraform Registry does not accept ECC keys. See SECURITY.md.
 signs:
   - id: signature
     artifacts: checksum

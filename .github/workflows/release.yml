@@ -21,6 +21,7 @@ jobs:
       # The newest Go: its library is a part of what is released. No cache that another run could fill.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with: { go-version: "1.26", check-latest: true, cache: false }
+      # The key must be RSA or DSA: the Terraform Registry does not accept ECC keys. See SECURITY.md.
       - name: Import the key
         env:
           GPG_PRIVATE_KEY: ${{ secrets.GPG_PRIVATE_KEY }}
