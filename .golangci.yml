@@ -18,7 +18,6 @@ linters:
     - unused
   settings:
     # Imports run one way: main, provider, then connect, keys and wireshare, then wirecert.
-    # internal/acctest/imports_test.go holds to the same rules with nothing but the go command.
     depguard:
       rules:
         below-provider:
@@ -71,26 +70,31 @@ linters:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/connect
               desc: wireshare takes clients as narrow interfaces
         wireshare-core:
-          files: ["**/internal/wireshare/*.go", "!$test"]
+          files:
+            - "**/internal/wireshare/**"
+            - "!**/internal/wireshare/secretsmanagerstore/**"
+            - "!**/internal/wireshare/parameterstore/**"
+            - "!**/internal/wireshare/awscall/**"
+            - "!$test"
           deny:
             - pkg: github.com/aws
               desc: only the stores know their service
         provider-below:
-          files: ["**/internal/provider/connection/*.go", "**/internal/provider/tf/*.go", "!$test"]
+          files: ["**/internal/provider/connection/**", "**/internal/provider/tf/**", "!$test"]
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider/memberlist
               desc: the objects know what they share, not the other way round
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider/authority
               desc: the objects know what they share, not the other way round
         memberlist:
-          files: ["**/internal/provider/memberlist/*.go", "!$test"]
+          files: ["**/internal/provider/memberlist/**", "!$test"]
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider/authority
               desc: the objects do not know each other
             - pkg: github.com/billetdev/terraform-provider-billet/internal/wire
               desc: a Secret has no authority
         authority:
-          files: ["**/internal/provider/authority/*.go", "!$test"]
+          files: ["**/internal/provider/authority/**", "!$test"]
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider/memberlist
               desc: the objects do not know each other
@@ -111,6 +115,8 @@ linters:
             - pkg: k8s.io
               desc: setting belongs to no connection
             - pkg: github.com/aws
+              desc: setting belongs to no connection
+            - pkg: sigs.k8s.io
               desc: setting belongs to no connection
         connect-aws:
           files: ["**/internal/connect/awsaccount/**", "!$test"]
@@ -145,6 +151,8 @@ linters:
               desc: kubeconfig finds a cluster and does not go there
             - pkg: net/http
               desc: kubeconfig finds a cluster and does not go there
+            - pkg: k8s.io/client-go/rest$
+              desc: kubeconfig finds a cluster and does not go there
         connect-grant:
           files: ["**/internal/connect/grant/**", "!$test"]
           deny:
@@ -152,6 +160,23 @@ linters:
               desc: grant knows no client
             - pkg: net/http
               desc: grant knows no client
+            - pkg: k8s.io/client-go/rest$
+              desc: grant knows no client
+        acctest:
+          files: ["**/internal/acctest/**", "!**/internal/acctest/harness/**", "!$test"]
+          deny:
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/provider
+              desc: of the test helpers, only the harness imports the provider
+        testing:
+          files:
+            - "!**/internal/acctest/**"
+            - "!**/internal/simulate/**"
+            - "!**/internal/wirecert/wirecerttest/**"
+            - "!**/internal/connect/connecttest/**"
+            - "!$test"
+          deny:
+            - pkg: testing$
+              desc: the provider binary must not link the testing package
         production:
           files: ["!**/internal/acctest/**", "!**/internal/simulate/**", "!$test"]
           deny:
