@@ -21,7 +21,7 @@ const inTime = time.Minute
 func TestEveryPlantedFaultIsFound(t *testing.T) {
 	only, ok := os.LookupEnv("PLANTED")
 	if !ok {
-		return // it builds the provider once for each fault
+		t.Skip("builds the provider once for each fault: run make simulate PLANTED=1")
 	}
 	patches, err := filepath.Glob(filepath.Join("faults", only+"*.patch"))
 	if err != nil || len(patches) == 0 {

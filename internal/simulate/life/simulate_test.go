@@ -162,7 +162,7 @@ func writeExpected(t *testing.T, all map[uint64]string) {
 func TestSimulate(t *testing.T) {
 	text, ok := os.LookupEnv("SECONDS")
 	if !ok {
-		return // the fixed seeds are what every test run lives through
+		t.Skip("SECONDS is not set: run make simulate")
 	}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt)
 	defer stop()
@@ -214,7 +214,7 @@ func table(title string, counts map[string]int) {
 func TestReplay(t *testing.T) {
 	steps := lines(os.Getenv("STEPS"))
 	if os.Getenv("SEED") == "" && len(steps) == 0 {
-		return // there is nothing to live again
+		t.Skip("set SEED or STEPS to replay a scenario")
 	}
 	if text, ok := os.LookupEnv("SEED"); ok {
 		seed, err := strconv.ParseUint(text, 10, 64)
