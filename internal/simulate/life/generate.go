@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// RefreshFirst is the step that switches a scenario to terraform.RefreshThenPlan.
+const RefreshFirst = "a refresh-first"
+
 // Steps is the life of a seed.
 func Steps(seed uint64) []string {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), store: "file"}
@@ -31,6 +34,9 @@ func Steps(seed uint64) []string {
 	g.add("a settle")
 	if g.IntN(4) == 0 {
 		g.add("a end")
+	}
+	if g.IntN(2) == 0 {
+		return append([]string{RefreshFirst}, g.steps...)
 	}
 	return g.steps
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -53,10 +54,19 @@ func lines(text string) []string {
 // expectedToFail are the scripts that break a rule for now, with the rule and why.
 var expectedToFail = map[string]string{}
 
+// orphans matches the steps that take an address out of the configuration. A script with such a
+// step runs under both values of terraform.OrphanOrder.
+var orphans = regexp.MustCompile(`\b[ab] (drop|removed|forget|rename|move|count)\b`)
+
 func TestTheCasesFoundByHand(t *testing.T) {
 	k := life.NewWorker(memoryDir(t))
 	scripts := maps.Clone(scripts)
 	maps.Copy(scripts, kept)
+	for name, script := range maps.Clone(scripts) {
+		if orphans.MatchString(script) {
+			scripts[name+", refresh first"] = life.RefreshFirst + "\n" + script
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(scripts)) {
 		t.Run(name, func(t *testing.T) {
 			k.Talk = func(step, text string) {

@@ -96,6 +96,7 @@ func newWorld(
 	w.network = network.New(router{w}, nil)
 	w.death = &death{world: w, next: w.network, known: known}
 	core.NewProvider = w.death.newProvider
+	core.OrphanOrder = terraform.PlanThenRefresh // the previous scenario may have changed it
 	core.Stopped = w.death.stopped
 	for _, one := range w.people {
 		one.core = core

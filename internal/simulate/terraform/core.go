@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
 
-// version is the Terraform that this package is held to.
+// version is the Terraform version that is reported to the provider.
 const version = "1.11.4"
 
 // Core is Terraform with one provider. It may be used for any number of runs, one after another;
@@ -24,6 +24,8 @@ type Core struct {
 	Pick func(n int) int
 	// Source is the provider's address, as moves between types are told of it.
 	Source string
+	// OrphanOrder selects the call order for a resource that left the configuration.
+	OrphanOrder OrphanOrder
 
 	load   sync.Once
 	schema *schemas

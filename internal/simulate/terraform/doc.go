@@ -7,6 +7,8 @@
 // the state that it was made for and refuses any other, Run is `terraform apply` or `terraform
 // destroy`. State is a value: no run changes the one it was given.
 //
+// Core.OrphanOrder selects between the call orders of Terraform 1.11 and of later versions.
+//
 // Values of a configuration are plain Go values. Input stands for a root variable, which only the
 // validate walk does not know, Unknown for something that only apply gets to know, and Ref for an
 // attribute of another resource. Beside the resources of the provider there is terraform_data.
@@ -19,7 +21,7 @@
 // value are those of the configuration (only their number is compared); the upgrade from another schema
 // version, as every state here was written by the schema at hand.
 //
-// Held to the real CLI by TestTheCoreAsksWhatTerraformAsks, except for data sources, ephemeral
+// Held to the real CLI by TestAccTheCoreAsksWhatTerraformAsks, except for data sources, ephemeral
 // resources, interruption, a provider that dies, blocks, and sets of objects: those were written
 // from reading how Terraform does it and have no recording yet.
 package terraform

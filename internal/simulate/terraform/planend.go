@@ -5,8 +5,20 @@ import (
 	"strings"
 )
 
-// planEnd plans for an object that is in no configuration, or that a destroy run ends. The end is
-// planned before the object is looked at again.
+// OrphanOrder is the order in which a plan refreshes a resource that left the configuration and
+// plans its destruction. The order depends on the version of the CLI.
+type OrphanOrder int
+
+const (
+	// PlanThenRefresh is the order of Terraform 1.9 to 1.11. The destruction is planned from the
+	// stored state, even if the refresh then finds that the remote object is gone.
+	PlanThenRefresh OrphanOrder = iota
+	// RefreshThenPlan is the order of Terraform 1.8, of 1.12 and later, and of OpenTofu. The
+	// destruction is planned from the refreshed state, and only if the remote object still exists.
+	RefreshThenPlan
+)
+
+// planEnd plans for a resource that left the configuration, or that a destroy run deletes.
 func (w *walk) planEnd(address string, terms Instance) Diagnostics {
 	o, diags := w.read(address, terms, terms.Current)
 	if diags.HasErrors() {
@@ -17,20 +29,29 @@ func (w *walk) planEnd(address string, terms Instance) Diagnostics {
 			Action: Forget, Before: o.Value})
 		return diags
 	}
-	c, said := w.planDestroy(address, "", terms, o)
-	diags = append(diags, said...)
-	if diags.HasErrors() {
-		return diags
+	var change *Change
+	var said Diagnostics
+	if w.core.OrphanOrder == PlanThenRefresh {
+		change, said = w.planDestroy(address, "", terms, o)
+		if diags = append(diags, said...); diags.HasErrors() {
+			return diags
+		}
 	}
 	o, said = w.lookAgain(address, terms, o, func(found *Object) {
 		w.refreshed.setCurrent(address, terms, found)
 	})
 	diags = append(diags, said...)
-	if diags.HasErrors() {
+	if diags.HasErrors() || present(o) == nil {
 		return diags
 	}
-	if !w.options.RefreshOnly && present(o) != nil {
-		w.changes = append(w.changes, c)
+	if w.core.OrphanOrder == RefreshThenPlan {
+		change, said = w.planDestroy(address, "", terms, o)
+		if diags = append(diags, said...); diags.HasErrors() {
+			return diags
+		}
+	}
+	if !w.options.RefreshOnly { // a refresh-only plan asks the provider too, and drops the change
+		w.changes = append(w.changes, change)
 	}
 	return diags
 }

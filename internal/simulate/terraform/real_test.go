@@ -1,6 +1,7 @@
 package terraform
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -34,12 +35,41 @@ type both struct {
 	saved            *Plan
 }
 
-func newBoth(t *testing.T) *both {
+func cliPath() string { return cmp.Or(os.Getenv("TF_ACC_TERRAFORM_PATH"), "terraform") }
+
+func cliEnv() []string {
+	return append(os.Environ(), "TF_CLI_CONFIG_FILE=/dev/null", "CHECKPOINT_DISABLE=1")
+}
+
+// orphanOrderOfCLI returns the order that the CLI's version uses. It skips other CLIs than
+// those that the core simulates.
+func orphanOrderOfCLI(t *testing.T) OrphanOrder {
+	t.Helper()
+	command := exec.Command(cliPath(), "version")
+	command.Env = cliEnv()
+	output, err := command.Output()
+	if err != nil {
+		t.Fatalf("%s: %v", command, err)
+	}
+	var product string
+	var minor int
+	if _, err := fmt.Sscanf(string(output), "%s v1.%d", &product, &minor); err != nil {
+		t.Fatalf("%s printed %q: %v", command, output, err)
+	}
+	if product != "Terraform" || minor < 11 {
+		t.Skipf("the core simulates Terraform 1.11 and later, not %s 1.%d", product, minor)
+	}
+	if minor == 11 {
+		return PlanThenRefresh
+	}
+	return RefreshThenPlan
+}
+
+func newBoth(t *testing.T, order OrphanOrder) *both {
 	t.Helper()
 	b := &both{t: t, directory: t.TempDir()}
-	b.env = append(os.Environ(), "TF_CLI_CONFIG_FILE=/dev/null", "CHECKPOINT_DISABLE=1",
-		"TF_REATTACH_PROVIDERS="+attach(t, b.asked.newProvider))
-	b.core = &Core{Source: probeSource, NewProvider: b.simulated.newProvider}
+	b.env = append(cliEnv(), "TF_REATTACH_PROVIDERS="+attach(t, b.asked.newProvider))
+	b.core = &Core{Source: probeSource, NewProvider: b.simulated.newProvider, OrphanOrder: order}
 	return b
 }
 
@@ -66,9 +96,9 @@ func (b *both) cli(s step) (string, bool) {
 	if s.config.Resources != nil || s.config.Removed != nil || s.config.Providers != nil {
 		b.write(filepath.Join(b.directory, "main.tf"), hcl(s.config))
 	}
-	run := exec.Command("terraform", append(args, "-no-color")...)
+	run := exec.Command(cliPath(), append(args, "-no-color")...)
 	if !strings.HasPrefix(s.do, "apply") && s.do != "plan" {
-		run = exec.Command("terraform", args...)
+		run = exec.Command(cliPath(), args...)
 	}
 	run.Dir, run.Env = b.directory, b.env
 	output, err := run.CombinedOutput()

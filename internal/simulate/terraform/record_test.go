@@ -67,7 +67,7 @@ func (r *recorder) ValidateProviderConfig(ctx context.Context, q *tfprotov6.Vali
 }
 
 func (r *recorder) ConfigureProvider(ctx context.Context, q *tfprotov6.ConfigureProviderRequest) (*tfprotov6.ConfigureProviderResponse, error) {
-	r.say("configure", q.TerraformVersion, r.dynamic("", q.Config))
+	r.say("configure", r.dynamic("", q.Config))
 	return r.ProviderServer.ConfigureProvider(ctx, q)
 }
 

@@ -124,6 +124,16 @@ var scenarios = map[string][]step{
 		{do: "apply", config: one(values{"name": "n"})},
 		{do: "apply", config: Config{Removed: []Removal{{From: "probe_thing.a", Destroy: true}}}},
 	},
+	"orphaned after drift": {
+		{do: "apply", config: one(values{"name": "n", "fail": "drift"})},
+		{do: "plan", config: Config{Resources: []Resource{}}, options: Options{RefreshOnly: true}},
+		{do: "plan", config: Config{Resources: []Resource{}}, options: Options{SkipRefresh: true}},
+		{do: "apply", config: Config{Resources: []Resource{}}},
+	},
+	"orphaned and already gone": {
+		{do: "apply", config: one(values{"name": "n", "fail": "gone"})},
+		{do: "apply", config: Config{Resources: []Resource{}}},
+	},
 	"a failing provisioner, then again": {
 		{do: "apply", fails: true, config: Config{Resources: []Resource{{Address: "probe_thing.a", Type: "probe_thing",
 			Values: values{"name": "n"}, ProvisionerFails: true}}}},
@@ -218,12 +228,13 @@ func pairNamed(name string) Config {
 		named("probe_thing.c", values{"name": "free"})}}
 }
 
-func TestTheCoreAsksWhatTerraformAsks(t *testing.T) {
+func TestAccTheCoreAsksWhatTerraformAsks(t *testing.T) {
 	t.Parallel()
+	order := orphanOrderOfCLI(t)
 	for name, steps := range scenarios {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			newBoth(t).run(steps)
+			newBoth(t, order).run(steps)
 		})
 	}
 }
