@@ -8,20 +8,26 @@ PROVIDER := $(BIN)/terraform-provider-billet
 PLUGINS ?= $(HOME)/.terraform.d/plugins
 # Terraform and OpenTofu ask different hosts for it.
 HOSTS := registry.terraform.io registry.opentofu.org
-# What test-compat runs beside the terraform on PATH.
-VERSIONS := terraform-1.8.5 terraform-1.10.5 terraform-1.13.3 opentofu-1.8.11 opentofu-1.12.6
+# What test-compat runs. A test compares this list with the README's version table.
+VERSIONS := terraform-1.8.5 terraform-1.10.3 terraform-1.15.5 opentofu-1.9.1 opentofu-1.11.5
+# Prints a program's path, after installing it if necessary: see internal/acctest/programs/table.go.
+PROVIDE := go run ./internal/acctest/programs/provide
+# Starts a recipe line that needs Terraform: the user's, or else the pinned version.
+WITH_CLI := TF_ACC_TERRAFORM_PATH=$${TF_ACC_TERRAFORM_PATH:-$$(command -v terraform || $(PROVIDE) terraform)} \
+	&& export TF_ACC_TERRAFORM_PATH &&
 PLUGIN := billetdev/billet/$(VERSION)/$(shell go env GOOS)_$(shell go env GOARCH)
 # The race detector needs a C compiler; without one the same tests run without it.
 RACE = $(if $(filter 1,$(shell go env CGO_ENABLED)),-race)
-# It is for the packages with locks and goroutines of their own: the others wait for Terraform, or
-# count, and take twice as long under it. RACED=internal has it everywhere.
-RACED := internal/(connect/(awsaccount|cluster|flight|grant)|keys|mask|provider/(apart|run)|startup|wirecert/safefile|wireshare/secretsmanagerstore)$$
+# -race compiles every dependency again, so it is for the packages with locks of their own, except
+# keys, whose tests import all of client-go. The workflow sets RACED=internal to race everything.
+RACED := internal/(connect/(awsaccount|cluster|flight|grant)|mask|provider/(apart|run)|startup|wirecert/safefile|wireshare/secretsmanagerstore)$$
 # The results hang on Terraform and moto as well, whose versions Go does not look at: none is taken from
 # its cache. The linters vet. Most of the programs would spend an eighth of their short lives on
 # collecting garbage.
 TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 
-.PHONY: build install test test-docs test-others test-raced test-compat lint docs simulate demo bench release-snapshot
+.PHONY: build install test test-docs test-others test-raced test-compat test-cli test-aws
+.PHONY: lint lint-go docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
 	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
@@ -31,35 +37,53 @@ install: build ## the provider, to where Terraform and OpenTofu find it
 		mkdir -p "$(PLUGINS)/$$host/$(PLUGIN)" && cp $(PROVIDER) \
 		"$(PLUGINS)/$$host/$(PLUGIN)/terraform-provider-billet_v$(VERSION)" || exit 1; done
 
-test: build lint ## the linters and all tests; needs Go, Terraform and Python 3
-	tools/controlplane/build.sh
+# go test hides skips, so a missing peer is reported here.
+test: build lint-go ## golangci-lint, all tests, and whether docs/ is up to date
+	$(PROVIDE) controlplane moto
+	@$(WITH_CLI) for peer in helm kubernetes random time; do \
+		$(PROVIDE) terraform-provider-$$peer || { [ -z "$$CI" ] || exit 1; \
+		echo "SKIP: the tests that need hashicorp/$$peer"; }; done
 	$(MAKE) --no-print-directory -j test-docs test-others test-raced
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
 
 test-others:
-	all=$$(go list ./... | grep -vE '$(RACED)') && $(TEST) -p 3 $$all | tee .cache/test-others.log
+	@$(WITH_CLI) all=$$(go list ./... | grep -vE '$(RACED)') && $(TEST) -p 3 $$all | tee .cache/test-others.log
 
 test-raced:
-	all=$$(go list ./... | grep -E '$(RACED)') && $(TEST) -p 2 $(RACE) $$all | tee .cache/test-raced.log
+	@$(WITH_CLI) all=$$(go list ./... | grep -E '$(RACED)') && $(TEST) -p 2 $(RACE) $$all | tee .cache/test-raced.log
 
 test-docs:
-	tools/docs/generate.sh --check $(PROVIDER)
+	@$(WITH_CLI) tools/docs/generate.sh --check $(PROVIDER)
 
-test-compat: ## what other versions of Terraform and OpenTofu can: the rows of the README's table
+test-compat: ## the README's version table, then the tests with hashicorp/aws
 	for cli in $(VERSIONS); do \
-		tools/cli/test.sh $${cli%-*} $${cli#*-} -v -run TestAccThisVersion ./internal/provider || exit 1; done
+		$(MAKE) --no-print-directory test-cli CLI=$$cli \
+		ARGS='-v -run TestAccThisVersion ./internal/provider' || exit 1; done
+	$(MAKE) --no-print-directory test-aws
 
-lint: build ## linters, known vulnerabilities, licences; the first time takes minutes
-	go -C tools/lint build -o $(CURDIR)/$(BIN)/ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
-	go -C tools/actionlint build -o $(CURDIR)/$(BIN)/ github.com/rhysd/actionlint/cmd/actionlint
-	$(BIN)/golangci-lint run --allow-serial-runners ./...
-	$(BIN)/actionlint
+test-aws:
+	@$(WITH_CLI) $(PROVIDE) terraform-provider-aws
+	BILLET_TEST_COMPAT=1 $(MAKE) --no-print-directory test-cli CLI=terraform \
+		ARGS='-v -run ^TestAccCompat ./internal/provider/...'
+
+CLI := terraform
+ARGS := ./internal/provider/... ./internal/acctest/...
+test-cli: ## go test ARGS under CLI, such as opentofu or terraform-1.8.5
+	@cli=$$($(PROVIDE) $(subst -,@,$(CLI))) && TF_ACC_TERRAFORM_PATH=$$cli \
+		TF_ACC_PROVIDER_HOST=registry.$(if $(filter opentofu%,$(CLI)),opentofu.org,terraform.io) \
+		$(TEST) $(ARGS)
+
+lint-go:
+	linter=$$($(PROVIDE) golangci-lint) && "$$linter" run --allow-serial-runners ./...
+
+lint: build lint-go ## golangci-lint, actionlint, known vulnerabilities and licences
+	linter=$$($(PROVIDE) actionlint) && "$$linter"
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt
 
 docs: build ## docs/, from the schemas, templates/ and examples/
-	tools/docs/generate.sh $(PROVIDER)
+	@$(WITH_CLI) tools/docs/generate.sh $(PROVIDER)
 
 simulate: ## whole lives of the objects, for SECONDS or until it is stopped; PLANTED=1: with planted faults
 	$(if $(PLANTED),PLANTED=,SECONDS=$(SECONDS)) go test -count 1 -timeout 0 -v \
@@ -67,12 +91,12 @@ simulate: ## whole lives of the objects, for SECONDS or until it is stopped; PLA
 
 demo: ## the provider at work on a real API server, step by step
 	go build -o $(BIN)/demo ./internal/acctest/demo
-	@$(BIN)/demo
+	@$(WITH_CLI) $(BIN)/demo
 
 bench: build ## CPU, memory and requests beside a bare provider; BENCH="-sizes 200 -runs 1" for less
 	go build -o $(BIN)/bench ./internal/acctest/bench
 	go build -ldflags "-s -w" -o $(BIN)/bench-floor ./internal/acctest/bench/floor
-	@$(BIN)/bench $(BENCH)
+	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 
 release-snapshot: ## the files of a release, unsigned, in dist/
 	tools/goreleaser/release.sh --snapshot --skip=sign

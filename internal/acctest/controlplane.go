@@ -7,10 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -22,6 +19,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // auditPolicy records the request, never a body.
@@ -47,7 +46,7 @@ type Cluster struct {
 // StartCluster starts a control plane, which takes a few seconds, and minutes where its programs
 // have to be built first. The caller stops it.
 func StartCluster() (*Cluster, error) {
-	assets, err := controlPlaneAssets()
+	assets, err := programs.Provide(context.Background(), "controlplane", os.Stderr)
 	if err != nil {
 		return nil, err
 	}
@@ -65,8 +64,8 @@ func StartCluster() (*Cluster, error) {
 	}
 	c.environment = &envtest.Environment{
 		BinaryAssetsDirectory: assets,
-		// Only the control plane: no CRDs, no webhooks.
-		DownloadBinaryAssets:     false,
+		// USE_EXISTING_CLUSTER must not point the tests or the demo at the user's cluster.
+		UseExistingCluster:       new(false),
 		ControlPlaneStartTimeout: 2 * time.Minute,
 		ControlPlaneStopTimeout:  30 * time.Second,
 	}
@@ -136,24 +135,5 @@ func (c *Cluster) Namespace(t testing.TB) string {
 	return made.Name
 }
 
-// controlPlaneAssets returns the directory with kube-apiserver and etcd, built if need be.
-func controlPlaneAssets() (string, error) {
-	if assets := os.Getenv("KUBEBUILDER_ASSETS"); assets != "" {
-		return assets, nil
-	}
-	root := Root()
-	assets := filepath.Join(root, ".cache", "controlplane")
-	build := exec.Command(filepath.Join(root, "tools", "controlplane", "build.sh"), assets)
-	build.Stderr = os.Stderr
-	if err := build.Run(); err != nil {
-		return "", fmt.Errorf("building the control plane: %w", err)
-	}
-	return assets, nil
-}
-
 // Root is the top directory of the project.
-func Root() string {
-	_, file, _, _ := runtime.Caller(0)
-	root, _, _ := strings.Cut(filepath.ToSlash(file), "/internal/acctest/")
-	return root
-}
+func Root() string { return programs.Root() }

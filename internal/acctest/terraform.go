@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// program and host are those of Terraform; tools/cli/test.sh sets the variables beside them.
+	// program and host are those of Terraform; make test-cli sets the variables beside them.
 	program         = "terraform"
 	programVariable = "TF_ACC_TERRAFORM_PATH"
 	host            = "registry.terraform.io"
@@ -102,7 +102,7 @@ func fromEnvironment(variable, otherwise string) string {
 // UnderOpenTofu says that the tests run OpenTofu, which differs from Terraform in places.
 func UnderOpenTofu() bool { return fromEnvironment(hostVariable, host) == "registry.opentofu.org" }
 
-// Terraform runs the terraform on PATH, or what tools/cli/test.sh chose, in one directory, with the
+// Terraform runs the terraform on PATH, or TF_ACC_TERRAFORM_PATH, in one directory, with the
 // provider from the mirror and nothing of the user's: no CLI configuration, home directory,
 // kubeconfig or credentials.
 type Terraform struct {

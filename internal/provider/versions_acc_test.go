@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -56,7 +57,28 @@ import {
 	}
 }
 
-// The README has a row for each version that this ran with: tools/cli/test.sh runs it with another.
+func TestTheVersionTableListsWhatTestCompatRuns(t *testing.T) {
+	var listed []string
+	row := regexp.MustCompile(`(?m)^\| (Terraform|OpenTofu) ([\d.]+) \|`)
+	for _, match := range row.FindAllStringSubmatch(topLevelFile(t, "README.md"), -1) {
+		listed = append(listed, strings.ToLower(match[1])+"-"+match[2])
+	}
+	want := "\nVERSIONS := " + strings.Join(listed, " ") + "\n"
+	if !strings.Contains(topLevelFile(t, "GNUmakefile"), want) {
+		t.Errorf("VERSIONS in GNUmakefile differs from the README, which lists %v", listed)
+	}
+}
+
+func topLevelFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(acctest.Root(), name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// make test-compat runs this test once for each row of the README's version table.
 func TestAccThisVersionOfTerraformCanWhatTheReadmeSays(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -69,14 +91,11 @@ func TestAccThisVersionOfTerraformCanWhatTheReadmeSays(t *testing.T) {
 		row += " " + has(s, w.Kube(), one) + " |"
 	}
 	t.Log("\n" + head + "\n" + row)
-	readme, err := os.ReadFile(filepath.Join(acctest.Root(), "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(string(readme), head+"\n") {
+	readme := topLevelFile(t, "README.md")
+	if !strings.Contains(readme, head+"\n") {
 		t.Error("the table in the README has another head")
 	}
-	if strings.Contains(string(readme), version) && !strings.Contains(string(readme), row+"\n") {
+	if strings.Contains(readme, version) && !strings.Contains(readme, row+"\n") {
 		t.Error("the README says otherwise")
 	}
 }

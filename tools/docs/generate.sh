@@ -14,6 +14,8 @@ root=$(cd "$(dirname "$0")/../.." && pwd)
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
+terraform() { command "${TF_ACC_TERRAFORM_PATH:-terraform}" "$@"; }
+
 # The user's own Terraform configuration and credentials stay out.
 export TF_CLI_CONFIG_FILE="$scratch/terraformrc" TF_DATA_DIR="$scratch/data" CHECKPOINT_DISABLE=1
 unset TF_LOG TF_CLI_ARGS TF_WORKSPACE

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -233,7 +234,8 @@ func firstError(errs ...error) error {
 func walk(dir string, s subject, args []string) (sample, error) {
 	log := filepath.Join(dir, "usage")
 	_ = os.Remove(log) // there is none before the first walk
-	terraform := exec.Command("terraform", append(args, "-parallelism=10", "-no-color", "-input=false")...)
+	cli := cmp.Or(os.Getenv("TF_ACC_TERRAFORM_PATH"), "terraform")
+	terraform := exec.Command(cli, append(args, "-parallelism=10", "-no-color", "-input=false")...)
 	terraform.Dir = dir
 	terraform.Env = append(os.Environ(), realEnv+"="+s.binary, usageEnv+"="+log,
 		"TF_CLI_CONFIG_FILE="+filepath.Join(dir, "rc"))

@@ -5,9 +5,10 @@ import (
 	"io"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
-// background is the control plane, built and started while other things go on.
+// background is the control plane, installed and started while other things go on.
 type background struct {
 	done    chan struct{}
 	cluster *acctest.Cluster
@@ -18,7 +19,7 @@ func startCluster(ctx context.Context, progress io.Writer) *background {
 	b := &background{done: make(chan struct{})}
 	go func() {
 		defer close(b.done)
-		if b.err = acctest.BuildControlPlane(ctx, progress); b.err != nil {
+		if _, b.err = programs.Provide(ctx, "controlplane", progress); b.err != nil {
 			return
 		}
 		if b.err = ctx.Err(); b.err == nil {

@@ -98,7 +98,25 @@ func envtestDownload(version string) route {
 func controlPlaneSource() route {
 	const name = "a source build, which takes about 8 minutes on two cores"
 	return route{name, func(ctx context.Context, _, prefix string) error {
-		return run(ctx, nil, "tools/controlplane/build.sh", filepath.Join(prefix, "bin"))
+		module := filepath.Join(Root(), "tools", "controlplane")
+		version, err := exec.CommandContext(ctx, "go", "-C", module,
+			"list", "-m", "-f", "{{.Version}}", "k8s.io/kubernetes").Output()
+		if err != nil {
+			return fmt.Errorf("reading the Kubernetes version in %s: %w", module, err)
+		}
+		// Without the version, clients that check for skew refuse to talk to the server.
+		flags := "-s -w -X k8s.io/component-base/version.gitVersion=" +
+			string(bytes.TrimSpace(version))
+		for executable, source := range map[string]string{
+			"etcd":           "go.etcd.io/etcd/server/v3",
+			"kube-apiserver": "k8s.io/kubernetes/cmd/kube-apiserver",
+		} {
+			if err := run(ctx, nil, "go", "-C", module, "build", "-ldflags", flags,
+				"-o", filepath.Join(prefix, "bin", executable), source); err != nil {
+				return err
+			}
+		}
+		return nil
 	}}
 }
 

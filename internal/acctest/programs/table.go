@@ -33,7 +33,7 @@ var table = map[string]program{
 		own: func(context.Context, program) string { return os.Getenv("KUBEBUILDER_ASSETS") },
 		routes: []route{
 			conda("kubernetes-server", "etcd==3.4.16"),
-			envtestDownload("1.34.1"),
+			envtestDownload("1.34"),
 			controlPlaneSource(),
 		},
 		remedy: "set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd",
