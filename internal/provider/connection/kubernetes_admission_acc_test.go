@@ -2,9 +2,14 @@ package connection_test
 
 import (
 	"context"
+	"encoding/json"
+	"encoding/pem"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
+	reviewv1 "k8s.io/api/admission/v1"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,32 +32,72 @@ func secretWrites(namespace string) *admissionv1.MatchResources {
 	}
 }
 
+// addMetadata answers an AdmissionReview with a patch that adds a label and an annotation.
+func addMetadata(w http.ResponseWriter, r *http.Request) error {
+	var review reviewv1.AdmissionReview
+	if err := json.NewDecoder(r.Body).Decode(&review); err != nil {
+		return err
+	}
+	var secret metav1.PartialObjectMetadata
+	if err := json.Unmarshal(review.Request.Object.Raw, &secret); err != nil {
+		return err
+	}
+	metav1.SetMetaDataLabel(&secret.ObjectMeta, "added", "l")
+	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, "added", "a")
+	metadata, err := json.Marshal(secret.ObjectMeta)
+	if err != nil {
+		return err
+	}
+	review.Response = &reviewv1.AdmissionResponse{
+		UID: review.Request.UID, Allowed: true, PatchType: new(reviewv1.PatchTypeJSONPatch),
+		Patch: fmt.Appendf(nil, `[{"op": "replace", "path": "/metadata", "value": %s}]`, metadata),
+	}
+	w.Header().Set("Content-Type", "application/json")
+	return json.NewEncoder(w).Encode(review)
+}
+
+// addMutatingWebhook applies addMetadata to the Secrets of the test's namespace. It uses a webhook
+// because not every supported Kubernetes version serves MutatingAdmissionPolicy.
+func addMutatingWebhook(t *testing.T, world *harness.World) {
+	t.Helper()
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := addMetadata(w, r); err != nil {
+			t.Errorf("webhook: %v", err)
+		}
+	}))
+	t.Cleanup(server.Close)
+	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	match := secretWrites(world.Namespace)
+	rule := match.ResourceRules[0].RuleWithOperations
+	webhooks := world.Cluster.Admin.AdmissionregistrationV1().MutatingWebhookConfigurations()
+	if _, err := webhooks.Create(t.Context(), &admissionv1.MutatingWebhookConfiguration{
+		ObjectMeta: metav1.ObjectMeta{Name: world.Namespace},
+		Webhooks: []admissionv1.MutatingWebhook{{
+			Name:                    "metadata.example.com",
+			ClientConfig:            admissionv1.WebhookClientConfig{URL: &server.URL, CABundle: ca},
+			NamespaceSelector:       match.NamespaceSelector,
+			Rules:                   []admissionv1.RuleWithOperations{rule},
+			SideEffects:             new(admissionv1.SideEffectClassNone),
+			AdmissionReviewVersions: []string{"v1"},
+		}},
+	}, metav1.CreateOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		err := webhooks.Delete(context.Background(), world.Namespace, metav1.DeleteOptions{})
+		if err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 // K13: admission adds a label and an annotation to what is written, and somebody else another
 // annotation. The apply is clean, and nothing of it is a difference.
 func TestAccKubernetes_what_admission_adds_is_no_difference(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	ctx := context.Background()
-	const added = `Object{metadata: Object.metadata{labels: {"added": "l"}, annotations: {"added": "a"}}}`
-	policies := w.Cluster.Admin.AdmissionregistrationV1()
-	if _, err := policies.MutatingAdmissionPolicies().Create(ctx, &admissionv1.MutatingAdmissionPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: w.Namespace},
-		Spec: admissionv1.MutatingAdmissionPolicySpec{
-			MatchConstraints: secretWrites(w.Namespace), ReinvocationPolicy: admissionv1.NeverReinvocationPolicy,
-			Mutations: []admissionv1.Mutation{{
-				PatchType:          admissionv1.PatchTypeApplyConfiguration,
-				ApplyConfiguration: &admissionv1.ApplyConfiguration{Expression: added},
-			}},
-		},
-	}, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := policies.MutatingAdmissionPolicyBindings().Create(ctx, &admissionv1.MutatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: w.Namespace},
-		Spec:       admissionv1.MutatingAdmissionPolicyBindingSpec{PolicyName: w.Namespace},
-	}, metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	addMutatingWebhook(t, w)
 	w.Until(func(name string) bool { return w.PutNamed(name, "x").Labels["added"] == "l" })
 
 	s := harness.NewSession(t, w.Config(`labels = { mine = "1" }`))

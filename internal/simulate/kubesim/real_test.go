@@ -121,6 +121,9 @@ func (s *side) normal(t fataler, body []byte) string {
 		if details, ok := object["details"].(map[string]any); ok && details["uid"] != nil {
 			details["uid"] = index(&s.uids, types.UID(details["uid"].(string)))
 		}
+		if details, ok := object["details"].(map[string]any); ok && details["causes"] != nil {
+			details["causes"] = distinct(details["causes"].([]any))
+		}
 	case "SecretList", "PartialObjectMetadataList":
 		delete(object, "metadata")
 		items, _ := object["items"].([]any)
@@ -135,6 +138,18 @@ func (s *side) normal(t fataler, body []byte) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+// distinct drops repeated causes. An update validates metadata several times, and whether the API
+// server reports each cause once or once per validation depends on its minor version.
+func distinct[T any](causes []T) []T {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(causes, func(cause T) bool {
+		text := fmt.Sprint(cause)
+		repeated := seen[text]
+		seen[text] = true
+		return repeated
+	})
 }
 
 func (s *side) normalObject(object map[string]any) {
