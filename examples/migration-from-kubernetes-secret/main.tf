@@ -8,7 +8,8 @@
 #     data = { keys = "${random_bytes.key.base64}\n" }
 #   }
 #
-# After: the same Secret with its fingerprint in the state. The plan that moves it is empty.
+# After: the same Secret with its fingerprint in the state. The plan moves the Secret
+# unchanged and destroys random_bytes.key, which exists only in the state.
 
 terraform {
   required_version = ">= 1.8"

@@ -1,15 +1,13 @@
 package provider_test
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -18,22 +16,24 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// builtNeighbours adds to the mirror what the examples use beside the provider, once.
-var builtNeighbours = sync.OnceValue(func() error {
-	mirror, err := harness.BuiltProvider()
-	if err != nil {
-		return err
-	}
-	return acctest.BuildNeighbours(context.Background(), mirror)
-})
-
-// asPrinted is a session in a copy of the example in which nothing was changed, with its providers.
+// asPrinted is an initialised session in an unchanged copy of the example.
 func asPrinted(t *testing.T, name string, variables ...string) *harness.Session {
 	t.Helper()
-	if err := builtNeighbours(); err != nil {
-		t.Fatal(err)
-	}
 	s := harness.Example(t, name, "", variables)
+	s.Run(0, "init")
+	return s
+}
+
+// preProvision is the pre-provision example with testdata/chart in place of Antrea's chart. The
+// release does not wait, because the control plane has no kubelet.
+func preProvision(t *testing.T, variables ...string) *harness.Session {
+	t.Helper()
+	acctest.RequirePeers(t, acctest.PeerHelm)
+	chart := filepath.Join(acctest.Root(), "internal", "provider", "testdata", "chart")
+	s := harness.Example(t, "pre-provision", "", variables,
+		`"https://charts.antrea.io"`, "null",
+		`chart      = "antrea"`, fmt.Sprintf("chart = %q", chart),
+		"wait       = true", "wait = false")
 	s.Run(0, "init")
 	return s
 }
@@ -48,40 +48,39 @@ func onlyKey(t *testing.T, secret *corev1.Secret) []byte {
 	return found[0]
 }
 
-// The helm provider is a stub that looks for the keys before it says that it has released the chart. The
-// API server takes a second for the Secret: whoever does not wait for it comes too early.
+// The chart fails without keys, and Helm may write only after hold_for is over.
 func TestAccExample_pre_provision_has_the_keys_in_the_cluster_before_the_chart_is_released(t *testing.T) {
 	t.Parallel()
 	e := harness.NewEndpoint(t)
-	e.Gate.Answers(func(_ http.ResponseWriter, r *http.Request) bool {
-		if r.Method == http.MethodPost {
-			time.Sleep(time.Second)
-		}
-		return false
-	})
-	s := asPrinted(t, "pre-provision", append(e.Here(), "TF_VAR_hold_for=2s")...)
+	s := preProvision(t, append(e.Here(), "TF_VAR_hold_for=2s")...)
 	s.Plan(harness.Changes)
 	if n := harness.Wrote(e.Gate); n != 0 {
 		t.Errorf("the plan sent %d writes", n)
 	}
 	e.Gate.Forget()
-	began := time.Now()
 	s.ApplySaved(0)
-	if took := time.Since(began); took < 3*time.Second {
-		t.Errorf("it took %s: the Secret was not held", took)
-	}
-	var asked []string
+	var writes, watches, helmWrites int
 	for _, request := range e.Gate.Seen() {
-		who := "billet"
-		if request.UserAgent == "helmstub" {
-			who = "helm"
+		switch {
+		case !strings.Contains(request.UserAgent, "terraform-provider-billet"):
+			if request.Method != http.MethodGet {
+				helmWrites++
+			}
+		case helmWrites > 0:
+			t.Errorf("Helm wrote before the provider's %s %s", request.Method, request.Path)
+		case request.Method != http.MethodGet:
+			writes++
+		case strings.Contains(request.Query, "watch=true"):
+			watches++
 		}
-		asked = append(asked, who+" "+request.Method)
 	}
-	if asked[len(asked)-1] != "helm GET" || slices.Index(asked, "billet POST") < 0 || harness.Wrote(e.Gate) != 1 {
-		t.Errorf("the requests are %v", asked)
+	if writes != 1 || watches == 0 || helmWrites == 0 {
+		t.Errorf("the requests are %v", e.Gate.Seen())
 	}
 	made := e.Secret()
+	if uid := e.SecretNamed("chart-installed").Data["memberlist-uid"]; string(uid) != string(made.UID) {
+		t.Errorf("the chart found Secret %s, want %s", uid, made.UID)
+	}
 	if made.Annotations["argocd.argoproj.io/sync-options"] != "Prune=false" ||
 		made.Annotations["kustomize.toolkit.fluxcd.io/prune"] != "disabled" || len(made.OwnerReferences) != 0 {
 		t.Errorf("the Secret has %v, %v", made.Annotations, made.OwnerReferences)
@@ -91,37 +90,17 @@ func TestAccExample_pre_provision_has_the_keys_in_the_cluster_before_the_chart_i
 	s.Plan(harness.Empty)
 	// The release goes and the key stays.
 	s.Run(0, "destroy", "-auto-approve")
+	harness.WantsNot(t, e.Secrets(), "chart-installed")
 	e.Unchanged(made)
 	s.LeaksNothing(key, []byte(e.Account.Token))
 }
 
-// The stub would let a chart go ahead of its keys if it did not look.
-func TestAccExample_pre_provision_the_stub_releases_nothing_without_valid_keys(t *testing.T) {
+// The test above relies on a chart that notices missing keys.
+func TestAccExample_pre_provision_the_test_chart_fails_without_keys(t *testing.T) {
 	t.Parallel()
-	if err := builtNeighbours(); err != nil {
-		t.Fatal(err)
-	}
-	w := harness.NewWorld(t)
-	s := harness.NewSession(t, fmt.Sprintf(`
-terraform {
-  required_providers {
-    helm = { source = "hashicorp/helm" }
-  }
-}
-provider "helm" {
-  kubernetes = { config_path = %q }
-}
-resource "helm_release" "antrea" {
-  name      = "antrea"
-  chart     = "antrea"
-  namespace = %q
-}`, w.Kubeconfig, w.Namespace))
-	s.Run(0, "init") // for the other provider
+	s := preProvision(t, harness.NewEndpoint(t).Here()...)
+	s.Write("override.tf", `resource "billet_memberlist_secret" "antrea" { name = "elsewhere" }`)
 	harness.Wants(t, s.Apply(harness.Refused), "Antrea would start without gossip keys")
-	w.Put("AAAA")
-	harness.Wants(t, s.Apply(harness.Refused), "Antrea would start with bad gossip keys")
-	w.Put(harness.Line("a"))
-	s.Apply(0)
 }
 
 func TestAccExample_adopt_takes_the_agreed_key_and_writes_nothing(t *testing.T) {
@@ -172,9 +151,9 @@ const (
 	notOver = "2999-01-01T00:00:00Z"
 )
 
-// The time provider is the real one.
 func TestAccExample_rotate_yearly_rotates_once_when_the_year_is_over(t *testing.T) {
 	t.Parallel()
+	acctest.RequirePeers(t, acctest.PeerTime)
 	e := harness.NewEndpoint(t)
 	s := asPrinted(t, "rotate-yearly", e.Here()...)
 	s.Apply(0)
@@ -211,6 +190,7 @@ func TestAccExample_rotate_yearly_rotates_once_when_the_year_is_over(t *testing.
 // the year was over counts: there is no second one.
 func TestAccExample_rotate_yearly_leaves_keys_alone_that_are_new_enough(t *testing.T) {
 	t.Parallel()
+	acctest.RequirePeers(t, acctest.PeerTime)
 	e := harness.NewEndpoint(t)
 	before := e.Put(harness.Line("a"))
 	s := asPrinted(t, "rotate-yearly", e.Here()...)

@@ -16,8 +16,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// Terraform before 1.14 lists nothing, so this speaks the protocol. R1: a LIST by the name alone.
-func TestAccMemberlistSecret_lists_the_Secrets_of_its_name_without_their_keys(t *testing.T) {
+// This uses the protocol, so that listing is also tested where the CLI has no query command.
+func TestMemberlistSecret_lists_the_Secrets_of_its_name_without_their_keys(t *testing.T) {
 	t.Parallel()
 	w, other := harness.NewWorld(t), harness.NewWorld(t)
 	before, others := w.Put(harness.Line("a")), other.Put(harness.Line("b"))
@@ -63,7 +63,7 @@ func TestAccMemberlistSecret_lists_the_Secrets_of_its_name_without_their_keys(t 
 }
 
 // R1: the role is limited by resourceNames, and the audit log shows the only request.
-func TestAccMemberlistSecret_listing_needs_list_on_this_one_name_only(t *testing.T) {
+func TestMemberlistSecret_listing_needs_list_on_this_one_name_only(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	w.Put(harness.Line("a"))

@@ -1,100 +1,160 @@
 package memberlist_test
 
 import (
-	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/config"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
+const secretV1 = "kubernetes_secret_v1"
+
+// sourceData holds the ways to give key "a" to hashicorp/kubernetes, by argument.
+var sourceData = map[string]string{
+	"data":        fmt.Sprintf(`data = { keys = %q, other = "x" }`, harness.Line("a")),
+	"binary_data": fmt.Sprintf("binary_data = { keys = base64encode(%q) }", harness.Line("a")),
+	"data_wo":     fmt.Sprintf("data_wo = { keys = %q }\ndata_wo_revision = 1", harness.Line("a")),
+}
+
+func kubernetesSource(w *harness.World, resourceType, name, arguments string) string {
+	return fmt.Sprintf(`
+provider "kubernetes" {
+  config_path = %q
+}
+resource %q %q {
+  metadata {
+    name      = "antrea-memberlist-keys"
+    namespace = %q
+    labels    = { app = "antrea" }
+  }
+  %s
+}
+`, w.Kubeconfig, resourceType, name, w.Namespace, arguments)
+}
+
+// createdByKubernetes returns a session in which hashicorp/kubernetes has created the Secret.
+func createdByKubernetes(
+	t *testing.T, resourceType, argument string,
+) (*harness.Session, *harness.World) {
+	t.Helper()
+	acctest.RequirePeers(t, acctest.PeerKubernetes)
+	w := harness.NewWorld(t)
+	s := harness.NewSession(t, kubernetesSource(w, resourceType, "test", sourceData[argument]))
+	s.RequireMoves()
+	if argument == "data_wo" {
+		s.SkipBelow(tfversion.Version1_11_0, argument)
+	}
+	s.Run(0, "init")
+	s.Apply(0)
+	return s, w
+}
+
+func movedFrom(resourceType string) string {
+	return fmt.Sprintf("\nmoved {\nfrom = %s.test\nto = %s\n}\n", resourceType, harness.SecretAddress)
+}
+
+// checkMoved checks the state after a move, and that config alone then plans nothing.
+func checkMoved(t *testing.T, s *harness.Session, w *harness.World, config, fingerprint string) {
+	t.Helper()
+	s.Configure(config)
+	s.Plan(harness.Empty)
+	got := s.Attributes(harness.SecretAddress)
+	for name, want := range map[string]string{
+		"primary_key_fingerprint": fingerprint, "live_key_fingerprints": "[" + fingerprint + "]",
+		"id": w.Namespace + "/" + keys.DefaultName, "uid": string(w.Secret().UID),
+		"origin": "adopted", "deletion_policy": "retain",
+	} {
+		if fmt.Sprint(got[name]) != want {
+			t.Errorf("%s is %v, want %s", name, got[name], want)
+		}
+	}
+}
+
 func TestAccMemberlistSecret_moved_from_the_kubernetes_provider_has_an_empty_plan(t *testing.T) {
-	for _, kind := range []string{"kubernetes_secret_v1", "kubernetes_secret"} {
-		for spelling, data := range map[string]string{
-			"data":        fmt.Sprintf("data = { keys = %q, other = \"x\" }", harness.Line("a")),
-			"binary_data": fmt.Sprintf("binary_data = { keys = %q }", base64.StdEncoding.EncodeToString([]byte(harness.Line("a")))),
-			"write-only":  "data_wo_revision = 1",
-		} {
-			t.Run(kind+"/"+spelling, func(t *testing.T) {
-				w := harness.NewWorld(t)
-				before := w.Put(harness.Line("a"))
-				free := harness.SecretFree{strings.TrimSpace(harness.Line("a"))}
-				emptied, check := func() {}, func() {}
-				// The other kind is a deprecated name for it, binary data are read like the others, and
-				// write-only keys are nowhere.
-				if kind == "kubernetes_secret_v1" && spelling == "data" {
-					emptied, check = free.Logged(t)
-				}
-				harness.Moves(t, resource.TestStep{Config: w.KubernetesState(kind, data, before)}, resource.TestStep{
-					PreConfig: emptied, Config: w.Moved(kind, ""),
-					ConfigPlanChecks: planned(plancheck.ResourceActionNoop, plancheck.ExpectEmptyPlan(), free.Plan()),
-					Check:            free.State,
-					ConfigStateChecks: []statecheck.StateCheck{
-						is("primary_key_fingerprint", harness.Print("a")), is("uid", string(before.UID)),
-						is("id", w.Namespace+"/antrea-memberlist-keys"), is("origin", "adopted"),
-						is("deletion_policy", "retain"), live(harness.Print("a")),
-					},
-				}, resource.TestStep{Config: w.Config(""), PlanOnly: true})
-				check()
+	t.Parallel()
+	for _, resourceType := range []string{secretV1, "kubernetes_secret"} {
+		for argument := range sourceData {
+			t.Run(resourceType+"/"+argument, func(t *testing.T) {
+				s, w := createdByKubernetes(t, resourceType, argument)
+				before := w.Secret()
+				s.Around(harness.Logged...)
+				s.Configure(w.Config("") + movedFrom(resourceType))
+				harness.Wants(t, s.Plan(harness.Changes),
+					"has moved to", "0 to add, 0 to change, 0 to destroy")
+				s.ApplySaved(0, "-backup=-") // the backup would be the source's state
+				checkMoved(t, s, w, w.Config(""), harness.Print("a"))
 				w.Unchanged(before)
+				s.LeaksNothing([]byte(strings.Repeat("a", 32)))
 			})
 		}
 	}
 }
 
-// The plan shows what differs from the state that the Secret was moved from, and never makes a key.
 func TestAccMemberlistSecret_moved_shows_what_differs_from_the_source(t *testing.T) {
 	t.Parallel()
-	data := fmt.Sprintf("data = { keys = %q }", harness.Line("a"))
-	for name, test := range map[string]struct {
-		data   string
-		before func(*harness.World)
-		config string
-		step   resource.TestStep
-	}{
-		"rotated": {data, func(w *harness.World) { w.Put(harness.Line("b")) }, "", resource.TestStep{
-			ConfigPlanChecks:  planned(plancheck.ResourceActionUpdate),
-			ConfigStateChecks: []statecheck.StateCheck{is("primary_key_fingerprint", harness.Print("b"))},
-		}},
-		"pinned to another": {data, nil, fmt.Sprintf("primary_key_fingerprint = %q", harness.Print("b")),
-			resource.TestStep{ExpectError: harness.Says("Refusing another primary key", harness.Print("b"), harness.Print("a"))}},
-		"gone": {data, (*harness.World).Remove, "",
-			resource.TestStep{ExpectError: harness.Says("Refusing to replace a key", harness.Print("a"), "allow_replacing_key")}},
-		"emptied, with keys that were write-only": {"data_wo_revision = 1", func(w *harness.World) { w.Put("") }, "",
-			resource.TestStep{ExpectError: harness.Says("Refusing to make a key for a Secret that was taken over", "antrea-memberlist-keys")}},
-		"gone, with keys that were write-only": {"data_wo_revision = 1", (*harness.World).Remove, "",
-			resource.TestStep{ExpectError: harness.Says("Refusing to make a key for a Secret that was taken over", "antrea-memberlist-keys")}},
-		"the labels that are there": {data, nil, `labels = { app = "antrea" }`, resource.TestStep{
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate),
-		}},
+	for name, test := range map[string]struct{ liveKey, arguments string }{
+		"rotated":         {"b", ""},
+		"existing labels": {"a", `labels = { app = "antrea" }`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := harness.NewWorld(t)
-			secret := w.Put(harness.Line("a"))
-			secret.Labels = map[string]string{"app": "antrea"}
+			s, w := createdByKubernetes(t, secretV1, "data")
+			secret := w.Secret()
+			secret.Data["keys"] = []byte(harness.Line(test.liveKey))
 			w.Update(secret)
-			source := w.KubernetesState("kubernetes_secret_v1", test.data, w.Secret())
-			if test.before != nil {
-				test.before(w)
-			}
-			before := w.Secrets()
-			test.step.Config = w.Moved("kubernetes_secret_v1", test.config)
-			steps := []resource.TestStep{{Config: source}, test.step}
-			if test.step.ExpectError == nil {
-				steps = append(steps, resource.TestStep{Config: w.Config(test.config), PlanOnly: true})
-			}
-			harness.Moves(t, steps...)
-			if after := w.Secrets(); after != before {
-				t.Errorf("the Secrets were %s, and are %s", before, after)
-			}
+			before := w.Secret()
+			s.Configure(w.Config(test.arguments) + movedFrom(secretV1))
+			harness.Wants(t, s.Apply(0), "0 to add, 1 to change, 0 to destroy")
+			checkMoved(t, s, w, w.Config(test.arguments), harness.Print(test.liveKey))
+			w.Unchanged(before)
+		})
+	}
+}
+
+func TestAccMemberlistSecret_moved_never_generates_a_key(t *testing.T) {
+	t.Parallel()
+	refuses := func(s *harness.Session, w *harness.World, arguments string, parts ...string) {
+		s.T.Helper()
+		before := w.Secrets()
+		s.Configure(w.Config(arguments) + movedFrom(secretV1))
+		harness.Wants(s.T, s.Apply(harness.Refused), parts...)
+		if after := w.Secrets(); after != before {
+			s.T.Errorf("the Secrets were %s, and are %s", before, after)
+		}
+	}
+	t.Run("key in state", func(t *testing.T) {
+		s, w := createdByKubernetes(t, secretV1, "data")
+		refuses(s, w, fmt.Sprintf("primary_key_fingerprint = %q", harness.Print("b")),
+			"Refusing another primary key", harness.Print("b"), harness.Print("a"))
+		w.Remove()
+		refuses(s, w, "", "Refusing to replace a key", harness.Print("a"), "allow_replacing_key")
+	})
+	t.Run("write-only key", func(t *testing.T) {
+		const summary = "Refusing to make a key for a Secret that was taken over"
+		s, w := createdByKubernetes(t, secretV1, "data_wo")
+		w.Put("")
+		refuses(s, w, "", summary, keys.DefaultName)
+		w.Remove()
+		refuses(s, w, "", summary, keys.DefaultName)
+	})
+}
+
+// The provider block names no cluster, so the refresh after the move cannot read the Secret.
+func TestAccMemberlistSecret_moved_into_a_resource_with_a_cluster_of_its_own(t *testing.T) {
+	t.Parallel()
+	for _, argument := range []string{"data", "data_wo"} {
+		t.Run(argument, func(t *testing.T) {
+			s, w := createdByKubernetes(t, secretV1, argument)
+			before := w.Secret()
+			config := w.TestResource(fmt.Sprintf("kubernetes = { config_path = %q }", w.Kubeconfig))
+			s.Configure(config + movedFrom(secretV1))
+			s.Apply(0)
+			checkMoved(t, s, w, config, harness.Print("a"))
+			w.Unchanged(before)
 		})
 	}
 }
@@ -108,8 +168,9 @@ func TestAccMemberlistSecret_moved_from_terraform_data_has_an_empty_plan(t *test
   input = { namespace = %q, name = "antrea-memberlist-keys" }
 }`, w.Namespace)
 	s := harness.NewSession(t, source)
+	s.RequireMoves()
 	s.Apply(0)
-	s.Configure(w.Moved("terraform_data", ""))
+	s.Configure(w.Config("") + movedFrom("terraform_data"))
 	harness.Wants(t, s.Apply(0), "0 added, 0 changed, 0 destroyed")
 	s.Configure(w.Config(""))
 	s.Plan(harness.Empty)
@@ -119,24 +180,37 @@ func TestAccMemberlistSecret_moved_from_terraform_data_has_an_empty_plan(t *test
 	w.Unchanged(before)
 }
 
-func TestAccExample_the_migration_from_the_kubernetes_provider_has_an_empty_plan(t *testing.T) {
+// This follows the migration guide, including the way back.
+func TestAccExample_the_migration_from_the_kubernetes_provider_keeps_the_Secret(t *testing.T) {
 	t.Parallel()
+	acctest.RequirePeers(t, acctest.PeerKubernetes, acctest.PeerRandom)
 	w := harness.NewWorld(t)
-	before := w.Put(harness.Line("a"))
-	source := strings.Replace(w.KubernetesState("kubernetes_secret_v1",
-		fmt.Sprintf("data = { keys = %q }", harness.Line("a")), before), `"test"`, `"memberlist"`, 1)
-	harness.Moves(t, resource.TestStep{Config: source}, resource.TestStep{
-		// The harness serves the provider under hashicorp.
-		Config: strings.Replace(acctest.ExampleText(t, "migration-from-kubernetes-secret/main.tf"), "billetdev/", "hashicorp/", 1),
-		ConfigVariables: config.Variables{
-			"kubeconfig": config.StringVariable(w.Kubeconfig), "namespace": config.StringVariable(w.Namespace),
-		},
-		ConfigPlanChecks: resource.ConfigPlanChecks{PreApply: []plancheck.PlanCheck{
-			plancheck.ExpectResourceAction("billet_memberlist_secret.memberlist", plancheck.ResourceActionNoop),
-		}},
-		ConfigStateChecks: []statecheck.StateCheck{
-			statecheck.ExpectKnownOutputValue("primary_key_fingerprint", knownvalue.StringExact(harness.Print("a"))),
-		},
-	})
+	s := harness.NewSession(t, `resource "random_bytes" "key" { length = 32 }`+
+		kubernetesSource(w, secretV1, "memberlist", `data = { keys = "${random_bytes.key.base64}\n" }`),
+		"TF_VAR_kubeconfig="+w.Kubeconfig, "TF_VAR_namespace="+w.Namespace)
+	s.RequireMoves()
+	s.Run(0, "init")
+	s.Apply(0)
+	before := w.Secret()
+	generated, err := keys.ParseKeys(before.Data["keys"])
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	s.Configure(acctest.ExampleText(t, "migration-from-kubernetes-secret/main.tf"))
+	s.Run(0, "init")
+	harness.Wants(t, s.Apply(0, "-backup=-"),
+		"kubernetes_secret_v1.memberlist has moved to billet_memberlist_secret.memberlist",
+		"random_bytes.key will be destroyed", "0 added, 0 changed, 1 destroyed",
+		keys.Fingerprint(generated[0]))
+	s.Plan(harness.Empty)
+	s.LeaksNothing(generated...)
+
+	s.Run(0, "state", "rm", "billet_memberlist_secret.memberlist")
+	s.Configure(kubernetesSource(w, secretV1, "memberlist",
+		"lifecycle { ignore_changes = [data, metadata] }"))
+	s.Run(0, "init")
+	s.Run(0, "import", "kubernetes_secret_v1.memberlist", w.Namespace+"/"+keys.DefaultName)
+	harness.Wants(t, s.Apply(0), "+ wait_for_service_account_token", "0 added, 1 changed")
 	w.Unchanged(before)
 }

@@ -1,0 +1,114 @@
+package authority_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+var captureAWS = flag.Bool("capture-aws", false, "rewrite testdata/aws from hashicorp/aws")
+
+// The sources share a configuration because each command with hashicorp/aws takes seconds.
+func TestAccCompatWireAuthority_moved_from_the_aws_provider_writes_nothing(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerAWS)
+	var stored, writeOnly []awsSource
+	for _, source := range awsSources {
+		if source.writeOnly() {
+			writeOnly = append(writeOnly, source)
+		} else {
+			stored = append(stored, source)
+		}
+	}
+	t.Run("document in state", func(t *testing.T) {
+		moveFromAWS(t, harness.NewSession(t, ""), stored)
+	})
+	t.Run("write-only document", func(t *testing.T) {
+		s := harness.NewSession(t, "")
+		s.SkipBelow(tfversion.Version1_11_0, "a write-only argument")
+		moveFromAWS(t, s, writeOnly)
+	})
+}
+
+func moveFromAWS(t *testing.T, s *harness.Session, sources []awsSource) {
+	s.RequireMoves()
+	c := harness.NewCloud(t)
+	before, after := "", c.Provider("")
+	var moves []awsMove
+	for _, source := range sources {
+		m := newAWSMove(t, source)
+		m.cloud.Proxy = c.Proxy
+		moves = append(moves, m)
+		before += fmt.Sprintf("resource %q %q {\n%s\n}\n", m.resourceType, m.name, m.fill(m.arguments))
+		after += strings.Replace(c.Authority(m.store, m.dir, ""), `"test"`, `"`+m.name+`"`, 1) +
+			fmt.Sprintf("\nmoved {\nfrom = %s.%s\nto = billet_wire_authority.%[2]s\n}\n",
+				m.resourceType, m.name)
+	}
+	environment := []string{
+		"AWS_ENDPOINT_URL=" + c.Proxy.URL, "AWS_REGION=" + harness.TestRegion,
+		"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret",
+		"AWS_EC2_METADATA_DISABLED=true",
+	}
+	s.Around(environment...)
+	s.Configure(before)
+	s.Run(0, "init")
+	s.Apply(0)
+	for _, m := range moves {
+		if *captureAWS {
+			m.capture(t, s.State())
+		}
+		defer m.untouched(t)()
+	}
+
+	s.Around(append(environment, harness.Logged...)...)
+	s.Configure(after)
+	plan := s.Plan(harness.Changes)
+	harness.Wants(t, plan, fmt.Sprintf("0 to add, %d to change, 0 to destroy", len(moves)))
+	harness.WantsNot(t, plan, "Warning")
+	s.ApplySaved(0, "-backup=-") // the backup would be the source's state
+	s.Run(0, "init")             // unlocks hashicorp/aws, which every command would checksum
+	s.Plan(harness.Empty)
+	for _, m := range moves {
+		m.checkState(t, s, "billet_wire_authority."+m.name)
+		s.LeaksNothing(m.privateKeys(t)...)
+	}
+}
+
+// capture writes the source's attributes to its fixture.
+func (m awsMove) capture(t *testing.T, stateFile string) {
+	t.Helper()
+	for _, p := range m.placeholders() {
+		if p.value != "" {
+			stateFile = strings.ReplaceAll(stateFile, p.value, p.name)
+		}
+	}
+	var state struct {
+		Resources []struct {
+			Name      string
+			Instances []struct{ Attributes json.RawMessage }
+		}
+	}
+	if err := json.Unmarshal([]byte(stateFile), &state); err != nil {
+		t.Fatal(err)
+	}
+	for _, resource := range state.Resources {
+		if resource.Name != m.name {
+			continue
+		}
+		var text bytes.Buffer
+		if err := json.Indent(&text, resource.Instances[0].Attributes, "", "  "); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(m.fixture(), append(text.Bytes(), '\n'), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

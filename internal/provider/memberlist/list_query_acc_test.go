@@ -1,0 +1,86 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+)
+
+func querySession(t *testing.T, w *harness.World, query string) *harness.Session {
+	t.Helper()
+	if acctest.UnderOpenTofu() {
+		t.Skip("OpenTofu has no query command")
+	}
+	s := harness.Traced(t, w.Kube())
+	s.SkipBelow(tfversion.Version1_14_0, "terraform query")
+	s.Write("main.tfquery.hcl", query)
+	return s
+}
+
+func listBlock(config string) string {
+	return fmt.Sprintf(`
+list "billet_memberlist_secret" "test" {
+  provider = billet
+  config {
+    %s
+  }
+}`, config)
+}
+
+func TestAccExample_query_finds_Secrets_in_all_namespaces_and_in_one(t *testing.T) {
+	t.Parallel()
+	w, other := harness.NewWorld(t), harness.NewWorld(t)
+	w.Put(harness.Line("a"))
+	w.PutNamed("unrelated", harness.Line("a"))
+	other.Put(harness.Line("a"))
+	// Other tests leave more Secrets in the shared cluster than the default limit of 100.
+	s := querySession(t, w, strings.NewReplacer(
+		"kube-system", w.Namespace, "provider = billet", "provider = billet\nlimit = 100000",
+	).Replace(acctest.ExampleText(t,
+		"list-resources/billet_memberlist_secret/list-resource.tfquery.hcl")))
+	found := s.Run(0, "query")
+	row := func(list string, in *harness.World) string {
+		return fmt.Sprintf("list.billet_memberlist_secret.%s name=%s,namespace=%s %[3]s/%[2]s",
+			list, keys.DefaultName, in.Namespace)
+	}
+	harness.Wants(t, found, row("all", w))
+	harness.Wants(t, found, row("all", other))
+	harness.Wants(t, found, row("antrea", w))
+	harness.WantsNot(t, found, row("antrea", other))
+	harness.WantsNot(t, found, "name=unrelated")
+	s.LeaksNothing([]byte(strings.Repeat("a", 32)))
+}
+
+func TestAccMemberlistSecret_query_generates_a_configuration_that_only_imports(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	w.PutNamed("custom", harness.Line("a"))
+	before := w.Secrets()
+	s := querySession(t, w, listBlock(fmt.Sprintf("namespace = %q\nname = \"custom\"", w.Namespace)))
+	s.Run(0, "query", "-generate-config-out=generated.tf")
+	harness.Wants(t, s.Apply(0), "1 imported, 0 added, 0 changed, 0 destroyed")
+	harness.Wants(t, s.State(), harness.Print("a"))
+	s.Plan(harness.Empty)
+	if w.Secrets() != before {
+		t.Error("the import wrote a Secret")
+	}
+	s.LeaksNothing([]byte(strings.Repeat("a", 32)))
+}
+
+func TestAccMemberlistSecret_query_names_the_role_that_it_lacks(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	w.Put(harness.Line("a"))
+	w.Reader("list")
+	s := querySession(t, w, listBlock(fmt.Sprintf("namespace = %q", w.Namespace)))
+	harness.Wants(t, s.Run(0, "query"), w.Namespace+"/"+keys.DefaultName)
+	s.Write("main.tfquery.hcl", listBlock(""))
+	harness.Wants(t, s.Run(harness.Refused, "query"),
+		"The Secrets could not be listed", "set namespace", "kind: ClusterRole")
+}
