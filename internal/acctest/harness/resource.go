@@ -7,9 +7,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hashicorp/terraform-plugin-testing/terraform"
-
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
+	"github.com/hashicorp/terraform-plugin-testing/terraform"
 )
 
 const SecretAddress = "billet_memberlist_secret.test"
@@ -27,6 +26,17 @@ func Says(parts ...string) *regexp.Regexp {
 	return regexp.MustCompile(`(?s)` + strings.Join(pattern, ".*"))
 }
 
+// PlanFails is Says for the ExpectError of a step that must fail in its plan, before any apply.
+// A PlanOnly step cannot show that, because its first plan does not refresh.
+func PlanFails(parts ...string) *regexp.Regexp {
+	return Says(append([]string{"Error running pre-apply plan"}, parts...)...)
+}
+
+// ApplyFails is Says for the ExpectError of a step whose plan must succeed and whose apply must fail.
+func ApplyFails(parts ...string) *regexp.Regexp {
+	return Says(append([]string{"Error running apply"}, parts...)...)
+}
+
 func Body(code int, kind, text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", kind)
@@ -38,6 +48,19 @@ func Body(code int, kind, text string) http.HandlerFunc {
 func Status(code int, reason, details string) http.HandlerFunc {
 	return Body(code, "application/json", fmt.Sprintf(`{"kind":"Status","apiVersion":"v1","status":"Failure",
 "message":"as the server says","reason":%q,"details":{%s},"code":%d}`, reason, details, code))
+}
+
+// Unknown refers to the value that UnknownUntilApply declares.
+const Unknown = "terraform_data.unknown.output.value"
+
+// UnknownUntilApply declares a resource that gives Unknown the value of the HCL expression. The
+// value is unknown in every plan that creates, changes or replaces terraform_data.unknown.
+func UnknownUntilApply(expression string) string {
+	return fmt.Sprintf(`
+resource "terraform_data" "unknown" {
+  input = { value = %s }
+}
+`, expression)
 }
 
 // PlanHook runs between plan and apply.

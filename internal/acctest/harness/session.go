@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 // BuiltProvider is the mirror with the provider of this tree, built once. The build outlives the test
@@ -21,20 +20,16 @@ var BuiltProvider = sync.OnceValues(func() (string, error) {
 	return acctest.BuildProvider(context.Background())
 })
 
-// Session is a directory with a configuration and its state, for what terraform-plugin-testing does
-// not show: the requests, warnings and exit code of one command, plan files, the bytes of the state,
-// -parallelism, an interrupt. As long as nothing takes Terraform itself its commands are played, see
-// played. From then on, or with RowsVariable from the beginning, it is the real one, with the provider
-// as a process of its own.
+// Session runs the real CLI directly, in one directory, with the provider as a separate process.
+// Prefer Run. Session is for what terraform-plugin-testing cannot express: signals, saved plans,
+// the text of warnings, exit codes, CLI flags, the requests of a single command, and environment
+// variables in a parallel test.
 type Session struct {
 	// T is the test, or the subtest, that goes on with the session. What is started for it ends with
 	// the one that began it.
 	T, began *testing.T
-	// config and variables are those of the next command.
-	config    string
+	// variables are the environment of the next command.
 	variables []string
-	// played is nil once Terraform itself has taken over.
-	played    *played
 	terraform *acctest.Terraform
 	plans     int
 	// stop ends the provider, if it is served for the whole session; nil if Terraform starts it.
@@ -54,27 +49,16 @@ const (
 func NewSession(t *testing.T, config string, variables ...string) *Session {
 	t.Helper()
 	s := &Session{T: t, began: t, variables: variables, terraform: &acctest.Terraform{Directory: t.TempDir()}}
-	if _, ok := inputs(variables); ok && mayPlay() {
-		s.played = &played{Core: NewCore(t), directory: s.terraform.Directory,
-			plans: map[string]*terraform.Plan{}}
-	} else {
-		s.takeOver()
-	}
+	s.start()
 	s.Configure(config)
-	if s.played == nil && s.stop == nil { // a provider that is served needs no installation; others do
+	if s.stop == nil { // a provider that is served needs no installation; others do
 		s.Run(0, "init")
 	}
 	return s
 }
 
-// Terraform is the real one: from now on it runs all commands.
-func (s *Session) Terraform() *acctest.Terraform {
-	s.T.Helper()
-	if s.played != nil {
-		s.takeOver()
-	}
-	return s.terraform
-}
+// Terraform returns the CLI runner, for commands that a test interrupts or runs concurrently.
+func (s *Session) Terraform() *acctest.Terraform { return s.terraform }
 
 // Logged makes Terraform log everything into its directory.
 var Logged = []string{"TF_LOG=TRACE", "TF_LOG_PATH=trace.log"}
@@ -90,17 +74,12 @@ func Traced(t *testing.T, config string, variables ...string) *Session {
 func (s *Session) Around(variables ...string) {
 	s.T.Helper()
 	s.variables = variables
-	if s.played == nil {
-		s.takeOver()
-	} else {
-		s.understand()
-	}
+	s.start()
 }
 
-// takeOver has Terraform itself go on with the session.
-func (s *Session) takeOver() {
+// start prepares the CLI and the provider with the session's current variables.
+func (s *Session) start() {
 	s.T.Helper()
-	s.played = nil
 	mirror, err := BuiltProvider()
 	if err != nil {
 		s.T.Fatal(err)
@@ -159,37 +138,6 @@ terraform {
 		origin = "" // a whole configuration
 	}
 	s.Write("main.tf", origin+config)
-	s.config = config
-	s.understand()
-}
-
-// understand reads the configuration, if it is to be played, and leaves what cannot be to Terraform.
-func (s *Session) understand() {
-	s.T.Helper()
-	if s.played == nil {
-		return
-	}
-	given, ok := inputs(s.variables)
-	if ok {
-		s.played.config, ok = source{"billet", given}.parse(s.config)
-	}
-	if !ok {
-		s.takeOver()
-	}
-}
-
-// inputs are the root variables among the environment's. It answers false if there are others.
-func inputs(variables []string) (map[string]string, bool) {
-	given := map[string]string{}
-	for _, one := range variables {
-		name, value, _ := strings.Cut(one, "=")
-		name, ok := strings.CutPrefix(name, "TF_VAR_")
-		if !ok {
-			return nil, false
-		}
-		given[name] = value
-	}
-	return given, true
 }
 
 // Write leaves a file executable that Terraform may have to run.
@@ -205,7 +153,11 @@ func (s *Session) Path(name string) string { return filepath.Join(s.terraform.Di
 // Run holds the command to the exit code and returns what it printed, which printed.log keeps, too.
 func (s *Session) Run(exitCode int, arguments ...string) string {
 	s.T.Helper()
-	printed, code := s.command(arguments)
+	run, err := s.terraform.Run(s.T.Context(), append(arguments, "-no-color")...)
+	if err != nil {
+		s.T.Fatal(err)
+	}
+	printed, code := string(run.Stdout)+string(run.Stderr), run.ExitCode
 	if code != exitCode {
 		s.T.Fatalf("terraform %v ended with exit code %d, not %d:\n%s", arguments, code, exitCode, printed)
 	}
@@ -218,25 +170,6 @@ func (s *Session) Run(exitCode int, arguments ...string) string {
 		s.T.Fatal(err)
 	}
 	return printed
-}
-
-// command is one command, played or real.
-func (s *Session) command(arguments []string) (printed string, code int) {
-	s.T.Helper()
-	if s.played != nil {
-		printed, code, err := s.played.run(s.T.Context(), arguments)
-		if err == nil {
-			return printed, code
-		}
-		if !errors.Is(err, errNotPlayed) {
-			s.T.Fatal(err)
-		}
-	}
-	run, err := s.Terraform().Run(s.T.Context(), append(arguments, "-no-color")...)
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	return string(append(run.Stdout, run.Stderr...)), run.ExitCode
 }
 
 // Plan saves the plan for applySaved, beside the ones before it, so that leaksNothing reads all.

@@ -95,7 +95,6 @@ func TestAccWireAuthority_a_destroy_that_was_killed_is_ended_by_the_next(t *test
 	s, _, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)
 	before := s.State()
 	s.Run(0, "destroy", "-auto-approve")
-	s.Terraform() // which reads the file; what is played has its state in memory
 	s.Write("terraform.tfstate", before)
 	harness.Wants(t, s.Run(0, "destroy", "-auto-approve"), "1 destroyed")
 	if s.Attributes(harness.Authority) != nil {
@@ -182,7 +181,6 @@ func TestAccWireAuthority_a_host_can_be_destroyed_after_its_store(t *testing.T) 
 	s, c, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)
 	standby := harness.NewSession(t, c.In(c.Secret(), c.Host(), ""))
 	standby.Apply(0)
-	standby.Terraform()
 	s.Run(0, "destroy", "-auto-approve")
 	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), "terraform state rm ADDRESS")
 	standby.Run(0, "destroy", "-auto-approve", "-refresh=false")
@@ -197,7 +195,6 @@ func TestAccWireAuthority_what_is_on_its_way_out_is_not_in_order(t *testing.T) {
 	s, c, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)
 	before := s.State()
 	s.Run(0, "destroy", "-auto-approve")
-	s.Terraform() // which reads it
 	s.Write("terraform.tfstate", before)
 	harness.Wants(t, s.Plan(harness.Changes), "cannot be read", "is scheduled for deletion", "every apply stops")
 	harness.Wants(t, s.ApplySaved(harness.Refused), "restore-secret --secret-id")

@@ -3,6 +3,7 @@ package authority_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -153,7 +153,7 @@ func TestAccWireAuthority_an_interrupted_publish_is_finished_by_the_next_run(t *
 		c.Proxy.Inject(hold)
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() { <-reached; cancel() }()
-		real := s.Terraform() // it starts the provider
+		real := s.Terraform()
 		began := time.Now()
 		if _, err := real.Run(ctx, "apply", "-auto-approve", "-no-color"); !errors.Is(err, context.Canceled) {
 			t.Fatalf("the apply was not interrupted: %v", err)
@@ -199,67 +199,50 @@ func TestAccWireAuthority_asks_AWS_nothing_while_the_store_is_unknown(t *testing
 // T5: credentials, or a role, that are made in the same run.
 func TestAccWireAuthority_asks_AWS_nothing_while_its_configuration_is_unknown(t *testing.T) {
 	t.Parallel()
-	itself := func(made any) any { return made }
-	for leaf, test := range map[string]struct {
-		value string
-		in    func(made any) any
-	}{
-		"access_key": {"AKIDMADE", itself},
-		"assume_role[0].role_arn": {"arn:aws:iam::123456789012:role/made", func(made any) any {
-			return []any{map[string]any{"role_arn": made}}
-		}},
-		"allowed_account_ids": {"123456789012", func(made any) any { return []any{made} }},
-		"region":              {harness.TestRegion, itself},
+	for leaf, test := range map[string]struct{ value, argument string }{
+		"access_key": {"AKIDMADE", "access_key = %s"},
+		"assume_role[0].role_arn": {
+			"arn:aws:iam::123456789012:role/made", "assume_role = [{ role_arn = %s }]",
+		},
+		"allowed_account_ids": {"123456789012", "allowed_account_ids = [%s]"},
+		"region":              {harness.TestRegion, "region = %s"},
 	} {
 		t.Run(leaf, func(t *testing.T) {
-			c, core := harness.NewCloud(t), harness.NewCore(t)
+			c := harness.NewCloud(t)
 			p, dir, other := c.Secret(), c.Host(), c.Host()
 			x := c.Mint(dir, wirecerttest.Options{})
-			config := func(made any) terraform.Config {
-				config := harness.Parsed(t, c.Provider("")+c.Authority(p, dir, ""))
-				name, _, _ := strings.Cut(leaf, "[")
-				config.Providers[""]["aws"].(map[string]any)[name] = test.in(made)
-				return config
-			}
-			unknown, known := config(terraform.Unknown{Value: test.value}), config(test.value)
-			holds := func() bool {
-				return strings.Contains(core.State.Instances[harness.Authority].Current.Value.String(), x)
-			}
-			plan, said := core.Planned(unknown)
-			harness.Wants(t, said, "The store is not known yet", "aws."+leaf)
+			// In an HCL object the last of two equal keys wins, so the argument overrides a default.
+			s := harness.NewSession(t, c.Provider(fmt.Sprintf(test.argument, harness.Unknown))+
+				c.Authority(p, dir, "")+harness.UnknownUntilApply(fmt.Sprintf("%q", test.value)))
+			const unknownAgain = "-replace=terraform_data.unknown"
+			harness.Wants(t, s.Plan(harness.Changes), "The store is not known yet", "aws."+leaf)
 			c.Asked()
-			if diags := core.ApplyPlanned(plan); diags.HasErrors() || c.PublishedPrint(p) != x {
-				t.Fatalf("nothing was published: %s", diags)
+			if printed := s.ApplySaved(0); c.PublishedPrint(p) != x {
+				t.Fatalf("nothing was published: %s", printed)
 			}
-			// Refresh keeps the state while the value is made anew.
+			// Refresh keeps the state while the value is unknown.
 			c.Proxy.Forget()
-			plan, said = core.Planned(unknown)
-			harness.Wants(t, said, "The authority was not refreshed", "aws."+leaf)
+			printed := s.Plan(harness.Changes, unknownAgain)
+			harness.Wants(t, printed, "The authority was not refreshed", "aws."+leaf)
+			harness.Wants(t, printed, harness.Authority+" will be updated in-place")
 			c.Asked()
-			if got := plan.Changes[0].Action; got != terraform.Update {
-				t.Errorf("planned %v, so that apply checks nothing", got)
+			harness.Wants(t, s.State(), x)
+			s.ApplySaved(0)
+			harness.Wants(t, s.State(), x)
+			if c.Versions(p) != 1 {
+				t.Error("the authority was published again")
 			}
-			before := holds()
-			if diags := core.ApplyPlanned(plan); diags.HasErrors() {
-				t.Fatal(diags)
-			}
-			if !before || !holds() || c.Versions(p) != 1 {
-				t.Error("the state lost the authority, or it was published again")
-			}
-			core.Settled(known)
+			s.Plan(harness.Empty)
 			// What apply finds then is compared, too.
-			plan, _ = core.Planned(unknown)
+			s.Plan(harness.Changes, unknownAgain)
 			y := c.Mint(other, wirecerttest.Options{})
 			c.PublishTo(p, other)
-			diags := core.ApplyPlanned(plan)
-			if !diags.HasErrors() {
-				t.Error("the apply was not refused")
-			}
-			harness.Wants(t, diags.String(), "Refusing to choose between two authorities", x, y)
+			const refusal = "Refusing to choose between two authorities"
+			harness.Wants(t, s.ApplySaved(harness.Refused), refusal, x, y)
 			if c.Local(dir) != x || c.PublishedPrint(p) != y {
 				t.Error("the refusal replaced something")
 			}
-			core.Refuses(known, "Refusing to choose between two authorities", x, y)
+			harness.Wants(t, s.Plan(harness.Refused), refusal, x, y)
 		})
 	}
 }

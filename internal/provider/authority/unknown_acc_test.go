@@ -6,8 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -134,18 +135,13 @@ func TestAccWireAuthority_an_import_needs_to_read_both_sides(t *testing.T) {
 // would make a second authority of it, which the plan refuses.
 func TestAccWireAuthority_an_unknown_deployment_is_no_first_day_at_another_place(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
-	core := harness.NewCore(t)
-	config := func(deployment any, dir, store string) terraform.Config {
-		return terraform.Config{Providers: map[string]map[string]any{"": {}}, Resources: []terraform.Resource{{
-			Address: harness.Authority, Type: "billet_wire_authority", CreateBeforeDestroy: true,
-			Values: map[string]any{"deployment": deployment, "state_dir": dir,
-				"store": map[string]any{"file": map[string]any{"path": store}}},
-		}}}
-	}
-	core.Apply(config(wirecerttest.Deployment, f.Host(), f.Store))
-	core.Refuses(config(terraform.Unknown{Value: wirecerttest.Deployment}, f.Host(), f.Store+".other"),
-		"Refusing to make anew what the state holds")
+	f, other := harness.NewFleet(t), harness.NewFleet(t)
+	const lifecycle = "lifecycle { create_before_destroy = true }"
+	harness.Run(t, resource.TestStep{Config: f.Config(f.Host(), lifecycle)}, resource.TestStep{
+		Config: replaced("one", wirecerttest.Deployment) +
+			withPlace(other.Config(other.Host(), lifecycle), wirecerttest.Deployment),
+		ExpectError: harness.PlanFails("Refusing to make anew what the state holds"),
+	})
 }
 
 // Lifecycle 1: a store that is known only at apply goes on if it is the same one.
@@ -182,26 +178,28 @@ resource "terraform_data" "store" {
 	}
 }
 
-// Terraform plans the two in any order.
+// Terraform plans independent resources in any order; depends_on forces each order in turn.
 func TestAccWireAuthority_a_new_host_beside_one_of_the_state_is_planned_alike_in_either_order(t *testing.T) {
 	t.Parallel()
-	f, core := harness.NewFleet(t), harness.NewCore(t)
-	host := func(name string, store any) terraform.Resource {
-		return terraform.Resource{Address: "billet_wire_authority." + name, Type: "billet_wire_authority",
-			Values: map[string]any{"deployment": wirecerttest.Deployment, "state_dir": f.Host(),
-				"store": map[string]any{"file": map[string]any{"path": store}}}}
-	}
-	config := func(resources ...terraform.Resource) terraform.Config {
-		return terraform.Config{Providers: map[string]map[string]any{"": {}}, Resources: resources}
-	}
-	old, late := host("old", f.Store), host("late", terraform.Unknown{Value: f.Store})
-	core.Apply(config(old))
-	for _, both := range []terraform.Config{config(old, late), config(late, old)} {
-		late.Values["mint_if_absent"] = true
-		core.Refuses(both, "Refusing to make two authorities", "mint_if_absent = false")
-		late.Values["mint_if_absent"] = false
-		if _, said := core.Plan(t.Context(), both, core.State, terraform.Options{}); said.HasErrors() {
-			t.Error(said)
+	f := harness.NewFleet(t)
+	oldDir, lateDir := f.Host(), f.Host()
+	steps := []resource.TestStep{{Config: f.Config(oldDir, "")}}
+	for _, order := range []struct{ old, late string }{
+		{late: "depends_on = [billet_wire_authority.test]"},
+		{old: "depends_on = [billet_wire_authority.late]"},
+	} {
+		both := func(argument string) string {
+			late := withPlace(f.Config(lateDir, argument+"\n"+order.late), f.Store)
+			return replaced("one", f.Store) + f.Config(oldDir, order.old) +
+				strings.Replace(late, `"test"`, `"late"`, 1)
 		}
+		steps = append(steps, resource.TestStep{
+			Config: both("mint_if_absent = true"),
+			ExpectError: harness.PlanFails(
+				"Refusing to make two authorities", "mint_if_absent = false"),
+		}, resource.TestStep{
+			Config: both("mint_if_absent = false"), PlanOnly: true, ExpectNonEmptyPlan: true,
+		})
 	}
+	harness.Run(t, steps...)
 }

@@ -280,7 +280,6 @@ func TestAccProvider_names_itself_and_Terraform_to_AWS(t *testing.T) {
 			return x.Header.Get("User-Agent"), true
 		}))
 		s := harness.NewSession(t, c.Provider(`user_agent = ["fleet/7"]`)+c.Authority(p, c.Host(), ""))
-		s.Terraform() // whose version it names
 		s.Apply(0)
 		if len(agents.All()) == 0 {
 			t.Fatal("nothing was asked")

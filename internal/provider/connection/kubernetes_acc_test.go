@@ -115,7 +115,6 @@ func TestAccKubernetes_everything_but_a_write_is_a_GET_of_the_one_Secret(t *test
 		return true
 	})
 	s := harness.NewSession(t, harness.Gated(gate, fmt.Sprintf("token = %q", account.Token))+w.TestResource(""))
-	s.Terraform() // every request of its own commands counts
 	s.Run(0, "validate")
 	if len(gate.Seen()) != 0 {
 		t.Errorf("validate sent %v", gate.Seen())

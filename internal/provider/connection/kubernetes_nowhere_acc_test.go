@@ -12,7 +12,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 // K4, K6, K7, K9: configurations that cannot work, each with the attribute that the error has to be
@@ -127,39 +126,31 @@ func TestAccKubernetes_no_broken_configuration_leads_anywhere(t *testing.T) {
 		"an unknown scheme": {`host = "tcp://h"`, "", "host", "neither https nor http"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			fault := func(config string) terraform.Diagnostic {
+			s := harness.NewSession(t, "", append(slices.Clone(base), test.variable)...)
+			// blockAtFault checks the plan's only error and returns the block that the error points at.
+			blockAtFault := func(config string) string {
 				t.Helper()
-				faults := harness.Faults(t, config, append(slices.Clone(base), test.variable)...)
+				s.Configure(config)
+				faults := s.Errors("plan")
 				if len(faults) != 1 || !strings.Contains(faults[0].Detail, test.says) ||
 					!strings.HasPrefix(setting(faults[0].Detail), test.on) {
-					t.Fatalf("%s", faults)
+					t.Fatalf("%+v", faults)
 				}
-				return faults[0]
+				return faults[0].Snippet.Context
 			}
+			const resourceBlock = `resource "billet_memberlist_secret" "test"`
 			object := "kubernetes = { " + test.arguments + " }\n"
-			fault("provider \"billet\" {\n" + object + "}\n" + w.TestResource(""))
+			at := blockAtFault("provider \"billet\" {\n" + object + "}\n" + w.TestResource(""))
+			// The provider's kubeconfig is not read until a resource needs the cluster.
+			if name == "missing file" && at != resourceBlock {
+				t.Errorf("in the provider: the error is at %q", at)
+			}
 			// What is broken is broken in the resource's own object too, and belongs to the resource.
-			if at := fault(w.TestResource(object)).Address; at != harness.SecretAddress {
-				t.Errorf("in the resource: it is at %q", at)
+			if at := blockAtFault(w.TestResource(object)); at != resourceBlock {
+				t.Errorf("in the resource: the error is at %q", at)
 			}
 		})
 	}
-	t.Run("in Terraform itself", func(t *testing.T) {
-		const object = "kubernetes = { config_path = \"/nonexistent/kc\" }\n"
-		s := harness.NewSession(t, "", append(slices.Clone(base), "KUBECONFIG="+good)...)
-		for _, config := range []string{
-			"provider \"billet\" {\n" + object + "}\n" + w.TestResource(""), w.TestResource(object),
-		} {
-			s.Configure(config)
-			faults := s.Errors("plan")
-			// It points at the block: it finds no place for an attribute within an object.
-			if len(faults) != 1 || !strings.HasPrefix(setting(faults[0].Detail), "config_path") ||
-				!strings.Contains(faults[0].Detail, "/nonexistent/kc does not exist") ||
-				!strings.HasPrefix(faults[0].Snippet.Context, `resource "billet_memberlist_secret"`) {
-				t.Errorf("%+v", faults)
-			}
-		}
-	})
 	trap.untouched(t)
 }
 

@@ -97,17 +97,21 @@ func TestAccMemberlistSecretData_sends_one_GET_and_nothing_else(t *testing.T) {
 }
 
 // K1: no failure to read is an absence.
-func TestMemberlistSecretData_takes_no_failure_to_read_for_an_absence(t *testing.T) {
+func TestAccMemberlistSecretData_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	t.Parallel()
 	for name, answer := range failures() {
 		t.Run(name, func(t *testing.T) {
 			api := newFakeAPI(t)
 			api.answers(answer)
-			for _, wait := range []any{nil, "1m"} {
-				config := harness.Object(api.kubernetes(), secretType, map[string]any{"wait_for": wait})
-				config.Data, config.Resources = config.Resources, nil
-				harness.NewCore(t).Refuses(config, "Secret kube-system/antrea-memberlist-keys")
+			var steps []resource.TestStep
+			for _, wait := range []string{"", `wait_for = "1m"`} {
+				steps = append(steps, resource.TestStep{
+					Config:      api.provider() + fmt.Sprintf(`data %q "test" { %s }`, secretType, wait),
+					PlanOnly:    true,
+					ExpectError: harness.Says("Secret kube-system/antrea-memberlist-keys"),
+				})
 			}
+			harness.Run(t, steps...)
 		})
 	}
 }
@@ -177,7 +181,7 @@ func TestAccMemberlistSecretData_says_at_once_which_right_the_wait_needs(t *test
 
 // K2: Terraform takes no unknown answer of a data source, so it is an error without a dial, and
 // depends_on puts the read off.
-func TestMemberlistSecretData_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
+func TestAccMemberlistSecretData_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t)
 	config := func(more string) string {

@@ -1,10 +1,12 @@
 package memberlist_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,7 +14,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 func gone(t *testing.T, w *harness.World) {
@@ -147,44 +148,42 @@ func TestAccMemberlistSecret_destroy_of_what_is_gone_says_so(t *testing.T) {
 // A destroy that failed is no reason to take the Secret's end, weeks later, for its work.
 func TestAccMemberlistSecret_a_destroy_that_came_to_nothing_is_forgotten(t *testing.T) {
 	t.Parallel()
-	e, core := harness.NewEndpoint(t), harness.NewCore(t)
-	config := harness.Object(map[string]any{
-		"host": e.Gate.URL, "cluster_ca_certificate": e.Gate.CA, "token": e.Account.Token,
-	}, harness.SecretResource, map[string]any{"namespace": e.Namespace, "deletion_policy": "delete"})
-	core.Apply(config)
-	e.Gate.Answers(func(rw http.ResponseWriter, r *http.Request) bool {
+	e := harness.NewEndpoint(t)
+	config := "provider \"billet\" {\n" + e.Own(fmt.Sprintf("%q", e.Account.Token)) + "}\n" +
+		e.TestResource(`deletion_policy = "delete"`)
+	failDeletes := func(rw http.ResponseWriter, r *http.Request) bool {
 		if r.Method != http.MethodDelete {
 			return false
 		}
 		harness.Body(http.StatusBadGateway, "text/html", "<html>try again</html>")(rw, r)
 		return true
+	}
+	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
+		PreConfig: func() { e.Gate.Answers(failDeletes) },
+		Config:    config, Destroy: true, ExpectError: harness.Says("is not known"),
+	}, resource.TestStep{
+		PreConfig: func() { e.Gate.Answers(nil) }, Config: config,
+	}, resource.TestStep{
+		PreConfig: e.Remove, Config: config,
+		ExpectError: harness.PlanFails("Refusing to replace a key", "allow_replacing_key"),
 	})
-	var diags terraform.Diagnostics
-	core.State, diags = core.Run(t.Context(), config, core.State, terraform.Options{Destroy: true})
-	harness.Wants(t, diags.String(), "is not known")
-	e.Gate.Answers(nil)
-	core.Apply(config)
-	e.Remove()
-	core.Refuses(config, "Refusing to replace a key", "allow_replacing_key")
 }
 
 // Terraform destroys an object under the terms of the state, whatever the configuration says by then.
 func TestAccMemberlistSecret_a_policy_that_comes_with_the_replacement_is_too_late(t *testing.T) {
 	t.Parallel()
-	w, core := harness.NewWorld(t), harness.NewCore(t)
-	config := func(namespace, policy string) terraform.Config {
-		return harness.Object(map[string]any{"config_path": w.Kubeconfig}, harness.SecretResource,
-			map[string]any{"namespace": namespace, "deletion_policy": policy})
-	}
-	core.Apply(config(w.Namespace, "delete"))
+	w, other := harness.NewWorld(t), harness.NewWorld(t)
+	const retain = `deletion_policy = "retain"`
+	moved := w.Kube() + other.TestResource(retain)
+	s := harness.NewSession(t, w.Config(`deletion_policy = "delete"`))
+	s.Apply(0)
 	before := w.Secret()
-	core.Refuses(config("default", "retain"), "Refusing to delete what the configuration retains",
+	s.Configure(moved)
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to delete what the configuration retains",
 		"Nothing was written", "first apply the new deletion_policy alone")
-	core.Apply(config(w.Namespace, "retain"))
-	plan, diags := core.Plan(t.Context(), config("default", "retain"), core.State, terraform.Options{})
-	if plan == nil || plan.Empty() {
-		t.Fatal(diags)
-	}
-	harness.Wants(t, diags.String(), "Another Secret has a key of its own")
+	s.Configure(w.Config(retain))
+	s.Apply(0)
+	s.Configure(moved)
+	harness.Wants(t, s.Plan(harness.Changes), "Another Secret has a key of its own")
 	w.Unchanged(before)
 }

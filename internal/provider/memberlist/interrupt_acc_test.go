@@ -40,7 +40,7 @@ func TestAccMemberlistSecret_an_interrupted_create_is_adopted_by_the_next_apply(
 		return true
 	})
 	s := harness.NewSession(t, harness.Gated(gate, "token = \""+account.Token+"\"")+w.TestResource(""))
-	real := s.Terraform() // it starts the provider
+	real := s.Terraform()
 	began := time.Now()
 	if _, err := real.Run(ctx, "apply", "-auto-approve"); !errors.Is(err, context.Canceled) {
 		t.Fatalf("the apply was not interrupted: %v", err)

@@ -262,10 +262,9 @@ func TestAccMemberlistSecret_20_applies_from_fresh_state_write_once(t *testing.T
 	t.Parallel()
 	w := harness.NewWorld(t)
 	var first *corev1.Secret
-	config := harness.Object(map[string]any{"config_path": w.Kubeconfig}, harness.SecretResource,
-		map[string]any{"namespace": w.Namespace})
-	for range 20 {
-		harness.NewCore(t).Apply(config)
+	s := harness.NewSession(t, w.Config(""))
+	for i := range 20 {
+		harness.Wants(t, s.Apply(0, fmt.Sprintf("-state=%d.tfstate", i)), "1 added")
 		if first == nil {
 			first = w.Secret()
 		}

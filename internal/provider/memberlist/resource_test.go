@@ -12,13 +12,14 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
+	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 // fakeAPI answers GETs of the Secret as a test tells it to: what the real API server, or something
@@ -61,7 +62,14 @@ func healthy(w http.ResponseWriter, r *http.Request) {
 "data":{"keys":%q}}`, base64.StdEncoding.EncodeToString([]byte(harness.Line("a")))))(w, r)
 }
 
-func (f *fakeAPI) kubernetes() map[string]any { return map[string]any{"host": f.URL, "token": "t"} }
+func (f *fakeAPI) provider() string { return providerAt(fmt.Sprintf("%q", f.URL)) }
+
+// providerAt returns a provider block whose host is the HCL expression.
+func providerAt(host string) string {
+	return fmt.Sprintf(`provider "billet" { kubernetes = { host = %s, token = "t" } }`+"\n", host)
+}
+
+const defaultSecret = `resource "billet_memberlist_secret" "test" {}`
 
 // failures are answers to a GET that say nothing about the Secret.
 func failures() map[string]http.HandlerFunc {
@@ -81,70 +89,69 @@ func failures() map[string]http.HandlerFunc {
 }
 
 // K1: no failure to read is an absence, and the state stays as it was.
-func TestMemberlistSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
+func TestAccMemberlistSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	t.Parallel()
+	api := newFakeAPI(t)
+	config := api.provider() + defaultSecret
+	holdsKey := []statecheck.StateCheck{is("primary_key_fingerprint", harness.Print("a"))}
+	steps := []resource.TestStep{{Config: config, ConfigStateChecks: holdsKey}}
 	for name, answer := range failures() {
-		t.Run(name, func(t *testing.T) {
-			api, core := newFakeAPI(t), harness.NewCore(t)
-			config := harness.Object(api.kubernetes(), harness.SecretResource, nil)
-			core.Apply(config)
-			if held := core.State.Instances[harness.SecretAddress].Current.Value.String(); !strings.Contains(
-				held, harness.Print("a")) {
-				t.Errorf("the state is %s", held)
-			}
-			api.answers(answer)
-			core.Refuses(config, "Secret kube-system/antrea-memberlist-keys")
-			api.answers(healthy)
-			core.Settled(config)
-			for _, request := range api.asked() {
-				if !strings.HasPrefix(request, "GET ") {
-					t.Errorf("sent %s", request)
-				}
-			}
+		steps = append(steps, resource.TestStep{
+			PreConfig:   func() { t.Log(name); api.answers(answer) },
+			Config:      config,
+			ExpectError: harness.PlanFails("Secret kube-system/antrea-memberlist-keys"),
 		})
+	}
+	harness.Run(t, append(steps, resource.TestStep{
+		PreConfig:         func() { api.answers(healthy) },
+		Config:            config,
+		ConfigPlanChecks:  planned(plancheck.ResourceActionNoop),
+		ConfigStateChecks: holdsKey,
+	})...)
+	for _, request := range api.asked() {
+		if !strings.HasPrefix(request, "GET ") {
+			t.Errorf("sent %s", request)
+		}
 	}
 }
 
 // K2, T5
-func TestMemberlistSecret_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
+func TestAccMemberlistSecret_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
 	t.Parallel()
-	api, core := newFakeAPI(t), harness.NewCore(t)
-	config := func(host any) terraform.Config {
-		return harness.Object(map[string]any{"host": host, "token": "t"}, harness.SecretResource, nil)
-	}
-	for _, step := range []struct {
-		host    string
-		action  terraform.Action
-		unknown string
-		print   any // as it is planned
-	}{
-		{api.URL, terraform.Create, "primary_key_fingerprint", nil},
-		// An update, or apply would have nothing to check.
-		{api.URL + "/", terraform.Update, "live_key_fingerprints", harness.Print("a")},
-	} {
-		asked := len(api.asked())
-		plan, _ := core.Planned(config(terraform.Unknown{Value: step.host}))
+	api := newFakeAPI(t)
+	var asked int
+	noRequests := harness.PlanHook(func(plancheck.CheckPlanRequest) error {
 		if got := len(api.asked()); got != asked {
-			t.Errorf("%d requests while the host is unknown", got-asked)
+			return fmt.Errorf("%d requests while the host is unknown", got-asked)
 		}
-		change := plan.Show().ResourceChanges[0].Change
-		if plan.Changes[0].Action != step.action || change.AfterUnknown.(map[string]any)[step.unknown] != true ||
-			change.After.(map[string]any)["primary_key_fingerprint"] != step.print {
-			t.Errorf("planned %+v", change)
-		}
-		if diags := core.ApplyPlanned(plan); diags.HasErrors() {
-			t.Fatal(diags)
-		}
-		held := core.State.Show(plan).Values.RootModule.Resources[0].AttributeValues["primary_key_fingerprint"]
-		if held != harness.Print("a") {
-			t.Errorf("the state holds %v", held)
-		}
-		core.Settled(config(step.host))
+		return nil
+	})
+	config := func(host string) string {
+		return providerAt(harness.Unknown) + defaultSecret +
+			harness.UnknownUntilApply(fmt.Sprintf("%q", host))
 	}
+	primary := tfjsonpath.New("primary_key_fingerprint")
+	holdsKey := []statecheck.StateCheck{is("primary_key_fingerprint", harness.Print("a"))}
+	harness.Run(t, resource.TestStep{
+		Config: config(api.URL),
+		ConfigPlanChecks: planned(plancheck.ResourceActionCreate, noRequests,
+			plancheck.ExpectUnknownValue(harness.SecretAddress, primary)),
+		ConfigStateChecks: holdsKey,
+	}, resource.TestStep{
+		PreConfig: func() { asked = len(api.asked()) },
+		Config:    config(api.URL + "/"),
+		// An update, or apply would have nothing to check.
+		ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, noRequests,
+			plancheck.ExpectUnknownValue(harness.SecretAddress,
+				tfjsonpath.New("live_key_fingerprints")),
+			plancheck.ExpectKnownValue(harness.SecretAddress, primary,
+				knownvalue.StringExact(harness.Print("a")))),
+		ConfigStateChecks: holdsKey,
+	})
 }
 
 // T15, K4: nothing configured is an error with the ways, and never a guessed cluster.
-func TestMemberlistSecret_without_any_configuration_lists_the_ways(t *testing.T) {
+func TestAccMemberlistSecret_without_any_configuration_lists_the_ways(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
 	harness.Run(t, resource.TestStep{

@@ -91,7 +91,6 @@ func TestAccMemberlistSecret_credentials_that_ignore_changes_withholds(t *testin
 	s := harness.NewSession(t, "provider \"billet\" {}\n"+w.TestResource(fmt.Sprintf(
 		"kubernetes = {\n host = %q\n cluster_ca_certificate = %q\n token = %q\n }\n"+
 			"lifecycle { ignore_changes = [kubernetes] }", gate.URL, gate.CA, account.Token)))
-	s.Terraform()
 	s.Apply(0)
 	harness.Wants(t, s.Plan(harness.Refused), "ignore_changes covers kubernetes")
 }

@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
 // wo spells keys_wo with a key for each letter.
@@ -145,7 +145,6 @@ func TestAccMemberlistSecret_refuses_supplied_keys_without_an_echo(t *testing.T)
 			harness.SecretResource, name, test.list)
 	}
 	s := harness.NewSession(t, config)
-	s.Terraform() // it is what quotes lines
 	for _, command := range []string{"validate", "plan"} {
 		printed := s.Run(harness.Refused, command)
 		harness.Wants(t, printed, slices.Repeat([]string{"Invalid keys"}, len(wrong))...)
@@ -223,20 +222,25 @@ resource "terraform_data" "key" {
 // The key to put back is the one that agents use, and not the one that the plan was to write.
 func TestAccMemberlistSecret_a_broken_Secret_names_the_accepted_key(t *testing.T) {
 	t.Parallel()
-	w, core := harness.NewWorld(t), harness.NewCore(t)
+	w := harness.NewWorld(t)
 	w.Put(harness.Line("a"))
-	config := func(at string) terraform.Config {
-		return harness.Object(map[string]any{"config_path": w.Kubeconfig}, harness.SecretResource,
-			map[string]any{"namespace": w.Namespace, "rotate_when_changed": map[string]any{"at": at},
-				"keys_wo": []any{strings.TrimSpace(harness.Line("b"))}})
+	config := func(at string) string {
+		return w.Config(fmt.Sprintf("rotate_when_changed = { at = %q }\nkeys_wo = [%q]",
+			at, strings.TrimSpace(harness.Line("b"))))
 	}
-	core.Apply(config("1"))
-	plan, diags := core.Plan(t.Context(), config("2"), core.State, terraform.Options{})
-	if plan == nil || plan.Empty() {
-		t.Fatal(diags)
-	}
-	w.Put("no key")
-	_, diags = core.Core.Apply(t.Context(), plan, core.State)
-	harness.Wants(t, diags.String(), "needs a person to fix it",
-		"The last accepted primary key is "+harness.Print("a"))
+	breakSecret := harness.PlanHook(func(plancheck.CheckPlanRequest) error {
+		w.Put("no key")
+		return nil
+	})
+	harness.RunCase(t, resource.TestCase{
+		TerraformVersionChecks: []tfversion.TerraformVersionCheck{
+			tfversion.SkipBelow(tfversion.Version1_11_0), // write-only arguments
+		},
+		Steps: []resource.TestStep{{Config: config("1")}, {
+			Config:           config("2"),
+			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
+			ExpectError: harness.ApplyFails("needs a person to fix it",
+				"The last accepted primary key is "+harness.Print("a")),
+		}},
+	})
 }
