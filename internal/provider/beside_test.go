@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-go/tftypes"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -96,8 +98,11 @@ func TestAnImportWhileTheAccountIsNotKnownIsWholeAfterItsFirstApply(t *testing.T
 	config.Providers[""]["aws"].(map[string]any)["region"] = terraform.Unknown{Value: "eu-west-1"}
 	state, said := w.core.Run(t.Context(), config, terraform.State{}, terraform.Options{})
 	w.well(said)
-	shown := state.Show(&terraform.Plan{}).Values.RootModule.Resources[0].AttributeValues
-	if shown["id"] == nil || shown["fingerprint"] == nil {
+	var shown map[string]tftypes.Value
+	if err := state.Instances[r.Address].Current.Value.As(&shown); err != nil {
+		t.Fatal(err)
+	}
+	if shown["id"].IsNull() || shown["fingerprint"].IsNull() {
 		t.Errorf("the state has no id: %v", shown)
 	}
 }

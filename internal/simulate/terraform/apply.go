@@ -14,7 +14,6 @@ func (c *Core) Apply(ctx context.Context, plan *Plan, state State) (State, Diagn
 			"The given plan file can no longer be applied because the state was changed by another operation after the plan was created.")
 	}
 	w := c.newWalk(ctx, applying, plan.config, plan.Refreshed, plan.options)
-	w.remember()
 	diags := w.take(ctx, w.steps(plan))
 	next := w.state
 	if next.equal(state) {
@@ -49,20 +48,20 @@ func (w *walk) steps(plan *Plan) []node {
 			nodes = append(nodes, node{name: end, run: func() Diagnostics { return w.forget(c) }})
 		case c.Action == Read:
 			data, _ := find(w.config.Data, c.Address)
-			nodes = append(nodes, node{create, w.config.dependencies(data), func() Diagnostics { return w.readData(data) }})
+			nodes = append(nodes, node{create, data.DependsOn, func() Diagnostics { return w.readData(data) }})
 		case c.Deposed != "" && c.Action == Delete:
 			nodes = append(nodes, node{end + " " + c.Deposed, nil, func() Diagnostics { return w.endDeposed(c, c.Deposed) }})
 		case c.Action == Delete:
 			nodes = append(nodes, node{end, w.endsBefore(plan, c), func() Diagnostics { return w.end(c) }})
 		case c.Action == DeleteThenCreate:
 			nodes = append(nodes, node{end, w.endsBefore(plan, c), func() Diagnostics { return w.end(c) }},
-				node{create, append(w.config.dependencies(r), end), func() Diagnostics { return w.applyChange(r, c, "") }})
+				node{create, append([]string{end}, r.DependsOn...), func() Diagnostics { return w.applyChange(r, c, "") }})
 		case c.Action == CreateThenDelete:
 			key := w.deposedKey(c.Address)
-			nodes = append(nodes, node{create, w.config.dependencies(r), func() Diagnostics { return w.applyChange(r, c, key) }},
+			nodes = append(nodes, node{create, r.DependsOn, func() Diagnostics { return w.applyChange(r, c, key) }},
 				node{end, append(w.dependents(c.Address), create), func() Diagnostics { return w.endDeposed(c, key) }})
 		case c.Action == Create || c.Action == Update:
-			nodes = append(nodes, node{create, w.config.dependencies(r), func() Diagnostics { return w.applyChange(r, c, "") }})
+			nodes = append(nodes, node{create, r.DependsOn, func() Diagnostics { return w.applyChange(r, c, "") }})
 		}
 	}
 	if len(plan.Changes) > 0 {
@@ -79,8 +78,7 @@ func (w *walk) configuring() []node {
 	for _, r := range slices.Concat(w.config.Resources, w.config.Data) {
 		if !w.options.Destroy && !seen[r.Alias] && w.targeted(r.Address) {
 			seen[r.Alias] = true
-			waits := refs(w.config.Providers[r.Alias])
-			nodes = append(nodes, node{"provider " + r.Alias, waits, func() Diagnostics {
+			nodes = append(nodes, node{"provider " + r.Alias, nil, func() Diagnostics {
 				_, diags := w.provider(r.Alias)
 				return diags
 			}})
@@ -104,7 +102,7 @@ func (w *walk) endsBefore(plan *Plan, c *Change) []string {
 func (w *walk) dependents(address string) []string {
 	var all []string
 	for _, r := range w.config.Resources {
-		if slices.Contains(w.config.dependencies(r), address) {
+		if slices.Contains(r.DependsOn, address) {
 			all = append(all, r.Address)
 		}
 	}
@@ -169,7 +167,6 @@ func (w *walk) applyTo(r Resource, planned *Change) Diagnostics {
 		return diags
 	}
 	if actual.Action == NoOp {
-		w.values[r.Address] = actual.After
 		return diags
 	}
 	if actual.Action.Replaces() {
@@ -184,11 +181,10 @@ func (w *walk) applyTo(r Resource, planned *Change) Diagnostics {
 	}
 	if next != nil {
 		object := *next
-		object.Dependencies = slices.Compact(slices.Sorted(slices.Values(w.config.dependencies(r))))
+		object.Dependencies = slices.Compact(slices.Sorted(slices.Values(r.DependsOn)))
 		object.CreateBeforeDestroy = w.config.replacedFirst(r.Address)
 		object.Tainted = object.Tainted || created && diags.HasErrors()
 		next = &object
-		w.values[r.Address] = object.Value
 	}
 	w.state.setCurrent(r.Address, planned.terms(), next)
 	return diags

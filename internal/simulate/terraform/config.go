@@ -1,7 +1,5 @@
 package terraform
 
-import "slices"
-
 // Config is what a person wrote: one root module.
 type Config struct {
 	// Providers holds the arguments of each provider block by alias; "" is the one without.
@@ -49,37 +47,6 @@ type Unknown struct{ Value any }
 // Input is a value that every walk but validate knows: a root variable.
 type Input struct{ Value any }
 
-// Ref is an attribute of another resource or data source of the configuration, and a dependency
-// on it.
-type Ref struct{ Address, Attribute string }
-
-// refs lists the addresses that a value refers to.
-func refs(value any) []string {
-	var found []string
-	switch v := value.(type) {
-	case Ref:
-		return []string{v.Address}
-	case Unknown:
-		return refs(v.Value)
-	case Input:
-		return refs(v.Value)
-	case map[string]any:
-		for _, key := range sortedKeys(v) {
-			found = append(found, refs(v[key])...)
-		}
-	case []any:
-		for _, element := range v {
-			found = append(found, refs(element)...)
-		}
-	}
-	return found
-}
-
-// dependencies lists what a resource has to wait for, also through the block of its provider.
-func (c Config) dependencies(r Resource) []string {
-	return slices.Concat(refs(r.Values), r.DependsOn, refs(c.Providers[r.Alias]))
-}
-
 func find(resources []Resource, address string) (Resource, bool) {
 	for _, one := range resources {
 		if one.Address == address {
@@ -104,7 +71,7 @@ func (c Config) replacedFirstAfter(address string, seen map[string]bool) bool {
 		if one.Address == address && one.CreateBeforeDestroy {
 			return true
 		}
-		for _, needed := range c.dependencies(one) {
+		for _, needed := range one.DependsOn {
 			if needed == address && c.replacedFirstAfter(one.Address, seen) {
 				return true
 			}

@@ -81,7 +81,6 @@ func (c *Core) prepare(ctx context.Context) *schemas {
 			data:      newKinds(r.DataSourceSchemas),
 			ephemeral: newKinds(r.EphemeralResourceSchemas),
 		}
-		c.schema.resources[DataType] = dataKind
 	})
 	return c.schema
 }

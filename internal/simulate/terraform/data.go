@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
-	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
 
 func (w *walk) validateData(p *process, r Resource) Diagnostics {
@@ -25,13 +24,6 @@ func (w *walk) planData(r Resource) Diagnostics {
 	if config.IsFullyKnown() && !w.pending(r) {
 		return w.readData(r)
 	}
-	wanted := fields(config)
-	for _, a := range k.attributes {
-		if a.Computed && wanted[a.Name].IsNull() {
-			wanted[a.Name] = unknown(wanted[a.Name].Type())
-		}
-	}
-	w.values[r.Address] = tftypes.NewValue(k.of, wanted)
 	w.changes = append(w.changes, &Change{Address: r.Address, Type: r.Type, Alias: r.Alias, Action: Read})
 	return nil
 }
@@ -62,7 +54,6 @@ func (w *walk) readData(r Resource) Diagnostics {
 	if err != nil {
 		return append(diags, fromProvider(r.Address, nil, err)...)
 	}
-	w.values[r.Address] = decode(k.of, answer.State)
 	return append(diags, fromProvider(r.Address, answer.Diagnostics, nil)...)
 }
 
@@ -80,7 +71,7 @@ func (w *walk) validateEphemeral(p *process, r Resource) Diagnostics {
 func (w *walk) opened() []node {
 	var nodes []node
 	for _, r := range w.config.Ephemeral {
-		nodes = append(nodes, node{r.Address, w.config.dependencies(r), func() Diagnostics { return w.open(r) }})
+		nodes = append(nodes, node{r.Address, r.DependsOn, func() Diagnostics { return w.open(r) }})
 	}
 	return nodes
 }
@@ -107,7 +98,6 @@ func (w *walk) open(r Resource) Diagnostics {
 	if diags.HasErrors() {
 		return diags
 	}
-	w.values[r.Address] = decode(k.of, answer.Result)
 	w.closers = append(w.closers, func() Diagnostics {
 		ctx := context.WithoutCancel(w.ctx) // what was opened is closed all the same
 		closed, err := p.CloseEphemeralResource(ctx, &tfprotov6.CloseEphemeralResourceRequest{

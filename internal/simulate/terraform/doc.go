@@ -10,10 +10,9 @@
 // Core.OrphanOrder selects between the call orders of Terraform 1.11 and of later versions.
 //
 // Values of a configuration are plain Go values. Input stands for a root variable, which only the
-// validate walk does not know, Unknown for something that only apply gets to know, and Ref for an
-// attribute of another resource. Beside the resources of the provider there is terraform_data.
+// validate walk does not know, and Unknown for something that only apply gets to know.
 //
-// Deliberately not simulated: HCL and its functions, modules, backends, locks and workspaces;
+// Deliberately not simulated: HCL, references, modules, backends, locks and workspaces;
 // marks (a value that became sensitive plans no update here), prevent_destroy, replace_triggered_by,
 // checks and conditions, destroy-time provisioners, provider_meta, deferred actions, generated
 // configuration, mocks; the tolerance for providers of the legacy SDK; resource identity, which

@@ -51,7 +51,7 @@ func (w *written) resource(c Config, r Resource, base string, keyed bool) {
 	if keyed {
 		w.repetition(c, base)
 	}
-	if r.Alias != "" && r.Alias != Builtin {
+	if r.Alias != "" {
 		fmt.Fprintf(&w.body, "  provider = probe.%s\n", r.Alias)
 	}
 	w.arguments(r.Values)
@@ -90,8 +90,6 @@ func (w *written) arguments(values map[string]any) {
 
 func (w *written) expression(value any) string {
 	switch v := value.(type) {
-	case Ref:
-		return v.Address + "." + v.Attribute
 	case Input:
 		w.names++
 		fmt.Fprintf(&w.head, "variable \"v%d\" {\n  default = %s\n}\n", w.names, w.expression(v.Value))

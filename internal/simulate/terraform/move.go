@@ -33,16 +33,10 @@ func (w *walk) moveType(m Move, from Instance, to Resource) (Instance, Diagnosti
 	if from.Current == nil {
 		return from, nil
 	}
-	source, version := from.Provider, int64(0)
-	if source == "" {
-		source, version = w.core.Source, kindOf(w.schema.resources, from.Type).version
-	}
+	source, version := w.core.Source, kindOf(w.schema.resources, from.Type).version
 	server := w.core.NewProvider()
 	defer w.core.end(server)
-	if from.Alias == Builtin {
-		source = Builtin
-	}
-	raw, err := json.Marshal(from.stored(from.Current.Value))
+	raw, err := json.Marshal(plain(from.Current.Value))
 	must(err)
 	r, err := call(w, server.MoveResourceState, &tfprotov6.MoveResourceStateRequest{
 		SourceProviderAddress: source, SourceTypeName: from.Type, SourceSchemaVersion: version,

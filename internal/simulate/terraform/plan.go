@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
-	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
 
 // Plan is a plan, saved or not. It is applied once, to the state it was made for.
@@ -14,13 +13,11 @@ type Plan struct {
 	Changes []*Change
 	// Refreshed is the state with what the world was seen to be.
 	Refreshed State
-	// Data is what the data sources answered that could be read already, by address.
-	Data    map[string]tftypes.Value
-	config  Config
-	options Options
-	lineage string
-	serial  int
-	changed bool
+	config    Config
+	options   Options
+	lineage   string
+	serial    int
+	changed   bool
 }
 
 // Empty says whether the plan does nothing at all: an exit code of 0 from a detailed plan.
@@ -53,13 +50,7 @@ func (c *Core) Plan(ctx context.Context, config Config, state State, o Options) 
 	if said.HasErrors() {
 		return nil, diags
 	}
-	data := map[string]tftypes.Value{}
-	for _, r := range config.Data {
-		if value := w.values[r.Address]; value.IsFullyKnown() {
-			data[r.Address] = value
-		}
-	}
-	return &Plan{Changes: w.changes, Refreshed: w.refreshed, Data: data, config: config, options: o,
+	return &Plan{Changes: w.changes, Refreshed: w.refreshed, config: config, options: o,
 		lineage: base.Lineage, serial: base.Serial, changed: !w.refreshed.equal(base)}, diags
 }
 
@@ -97,9 +88,7 @@ func (c *Core) planWalk(ctx context.Context, config Config, state State, o Optio
 	}
 	w.refreshed = w.state.clone()
 	var nodes []node
-	if o.Destroy {
-		w.remember()
-	} else {
+	if !o.Destroy {
 		nodes = w.configured()
 	}
 	for _, address := range sortedKeys(w.state.Instances) {
@@ -113,12 +102,12 @@ func (w *walk) configured() []node {
 	var nodes []node
 	for _, r := range w.config.Resources {
 		if w.targeted(r.Address) {
-			nodes = append(nodes, node{r.Address, w.config.dependencies(r), func() Diagnostics { return w.planResource(r) }})
+			nodes = append(nodes, node{r.Address, r.DependsOn, func() Diagnostics { return w.planResource(r) }})
 		}
 	}
 	for _, r := range w.config.Data {
 		if w.targeted(r.Address) {
-			nodes = append(nodes, node{r.Address, w.config.dependencies(r), func() Diagnostics { return w.planData(r) }})
+			nodes = append(nodes, node{r.Address, r.DependsOn, func() Diagnostics { return w.planData(r) }})
 		}
 	}
 	return append(nodes, w.opened()...)
@@ -154,7 +143,7 @@ func (w *walk) targeted(address string) bool {
 	}
 	all := append(slices.Clone(w.config.Resources), w.config.Data...)
 	for _, r := range all {
-		needs := w.config.dependencies(r)
+		needs := r.DependsOn
 		if w.options.Destroy {
 			if instance := w.state.Instances[address]; instance.Current != nil && r.Address == address {
 				for _, needed := range instance.Current.Dependencies {
@@ -194,16 +183,12 @@ func (w *walk) planResource(r Resource) Diagnostics {
 	}
 	w.refreshed.setCurrent(r.Address, terms, present(current))
 	if w.options.RefreshOnly {
-		if current != nil {
-			w.values[r.Address] = current.Value
-		}
 		return diags
 	}
 	c, said := w.planObject(r, nil, current, first)
 	diags = append(diags, said...)
 	if c != nil {
 		w.changes = append(w.changes, c)
-		w.values[r.Address] = c.After
 	}
 	return diags
 }

@@ -20,9 +20,6 @@ const probeSource = "registry.terraform.io/example/probe"
 // short leaves the types out of what is compared; they come from one schema.
 var short = regexp.MustCompile(`tftypes\.(Object\[([^\[\]]|\[[^\]]*\])*\]|[A-Z][a-z]+)`)
 
-// random is the id of a terraform_data: a UUID of Terraform's, a text of rand.Text in the core.
-var random = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Z2-7]{26}`)
-
 // recorder stands between Terraform and the probe and notes every request that says something.
 type recorder struct {
 	tfprotov6.ProviderServer
@@ -57,7 +54,7 @@ func raw(s *tfprotov6.RawState) string {
 }
 
 func (r *recorder) say(parts ...any) {
-	said := random.ReplaceAllString(fmt.Sprintln(parts...), "random")
+	said := fmt.Sprintln(parts...)
 	r.note(strings.TrimSpace(strings.ReplaceAll(said, "\n", "")))
 }
 

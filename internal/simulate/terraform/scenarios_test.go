@@ -80,25 +80,9 @@ var scenarios = map[string][]step{
 	"an unknown name becomes the same": {
 		{do: "apply", config: one(values{"name": "n"})}, {do: "apply", config: one(values{"name": Unknown{"n"}})},
 	},
-	"named by a terraform_data": {
-		{do: "apply", config: behind("1", "n", named("probe_thing.a", values{"name": place}))},
-		{do: "apply", config: behind("2", "n", named("probe_thing.a", values{"name": place}))},
-		{do: "apply", config: behind("2", "m", named("probe_thing.a", values{"name": "n", "size": 1}))},
-		{do: "apply", config: behind("3", "m", named("probe_thing.a", values{"name": place}))},
-		{do: "apply", config: behind("3", "m", named("probe_thing.a", values{"name": place})),
-			options: Options{Destroy: true}},
-	},
-	"a provider that a terraform_data configures": {
-		{do: "apply", config: behind("1", "n", named("probe_thing.a", values{"name": "n"}), "region")},
-		{do: "apply", config: behind("2", "n", named("probe_thing.a", values{"name": "n"}), "region")},
-		{do: "apply", config: behind("2", "m", named("probe_thing.a", values{"name": "m"}), "region")},
-		{do: "apply", config: behind("2", "m", named("probe_thing.a", values{"name": "m"}), "region"),
-			options: Options{Destroy: true}},
-	},
-	"moved from a terraform_data": {
-		{do: "apply", config: behind("1", "n", named("probe_thing.a", values{"name": "n"}))},
-		{do: "apply", config: Config{Resources: []Resource{{Address: "probe_other.b", Type: "probe_other",
-			Values: values{"name": "n"}}}, Moved: []Move{{place.Address, "probe_other.b"}}}},
+	"a provider argument that is unknown until apply": {
+		{do: "apply", config: inUnknownRegion("n")}, {do: "apply", config: inUnknownRegion("n")},
+		{do: "apply", config: inUnknownRegion("m")},
 	},
 	"moved": {
 		{do: "apply", config: one(values{"name": "n"})},
@@ -199,18 +183,10 @@ var scenarios = map[string][]step{
 	},
 }
 
-// place is what the terraform_data of behind gives.
-var place = Ref{"terraform_data.place", "output"}
-
-// behind is a resource beside a terraform_data, which may give arguments of the provider, too.
-func behind(trigger, input string, r Resource, configured ...string) Config {
-	provider := map[string]any{}
-	for _, argument := range configured {
-		provider[argument] = place
-	}
-	return Config{Providers: map[string]map[string]any{"": provider}, Resources: []Resource{r,
-		{Address: place.Address, Type: DataType, Alias: Builtin,
-			Values: values{"input": input, "triggers_replace": trigger}}}}
+func inUnknownRegion(name string) Config {
+	c := one(values{"name": name})
+	c.Providers = map[string]values{"": {"region": Unknown{"e"}}}
+	return c
 }
 
 func aliases() Config {
@@ -223,9 +199,10 @@ func aliases() Config {
 func pair() Config { return pairNamed("n") }
 
 func pairNamed(name string) Config {
+	dependent := named("probe_thing.b", values{"name": "after-" + name})
+	dependent.DependsOn = []string{"probe_thing.a"}
 	return Config{Resources: []Resource{named("probe_thing.a", values{"name": name}),
-		named("probe_thing.b", values{"name": Ref{"probe_thing.a", "id"}}),
-		named("probe_thing.c", values{"name": "free"})}}
+		dependent, named("probe_thing.c", values{"name": "free"})}}
 }
 
 func TestAccTheCoreAsksWhatTerraformAsks(t *testing.T) {

@@ -19,8 +19,6 @@ type State struct {
 type Instance struct {
 	Type  string
 	Alias string
-	// Provider is the address of another provider, whose object can only be moved; "" for the Core's own.
-	Provider string
 	// Current is nil where only deposed objects are left.
 	Current *Object
 	Deposed map[string]*Object

@@ -44,9 +44,9 @@ func must(err error) {
 	}
 }
 
-// build makes a value of a type from a Go value. resolve answers what a Ref stands for.
-func build(t tftypes.Type, value any, p phase, resolve func(Ref) (tftypes.Value, bool)) tftypes.Value {
-	again := func(t tftypes.Type, v any) tftypes.Value { return build(t, v, p, resolve) }
+// build makes a value of a type from a Go value.
+func build(t tftypes.Type, value any, p phase) tftypes.Value {
+	again := func(t tftypes.Type, v any) tftypes.Value { return build(t, v, p) }
 	switch v := value.(type) {
 	case nil:
 		return null(t)
@@ -62,11 +62,6 @@ func build(t tftypes.Type, value any, p phase, resolve func(Ref) (tftypes.Value,
 			return unknown(t)
 		}
 		return again(t, v.Value)
-	case Ref:
-		if found, ok := resolve(v); ok && p != validating {
-			return found
-		}
-		return unknown(t)
 	case map[string]any:
 		return buildMap(t, v, again)
 	case []any:

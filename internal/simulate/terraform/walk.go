@@ -22,12 +22,10 @@ type walk struct {
 	options   Options
 	// state is what the walk works on; refreshed, in a plan, what is told of the world.
 	state, refreshed State
-	// values are what a Ref finds.
-	values    map[string]tftypes.Value
-	changes   []*Change
-	processes map[string]*process
-	lock      sync.Mutex
-	closers   []func() Diagnostics
+	changes          []*Change
+	processes        map[string]*process
+	lock             sync.Mutex
+	closers          []func() Diagnostics
 }
 
 // process is the provider of one alias.
@@ -40,7 +38,7 @@ func (c *Core) newWalk(ctx context.Context, p phase, config Config, state State,
 	calls, interrupt := context.WithCancel(context.WithoutCancel(ctx))
 	return &walk{core: c, ctx: calls, interrupt: interrupt, schema: c.prepare(calls), phase: p,
 		config: config, options: o, state: state.clone(), refreshed: state.clone(),
-		values: map[string]tftypes.Value{}, processes: map[string]*process{}}
+		processes: map[string]*process{}}
 }
 
 // take runs the steps of a walk and ends its providers. An end of ctx is told to every provider,
@@ -78,9 +76,6 @@ func call[Q, R any](w *walk, method func(context.Context, Q) (R, error), request
 // provider gives the process of an alias, started and configured when it is first needed. What
 // needs one that could not be configured fails without a word of its own.
 func (w *walk) provider(alias string) (*process, Diagnostics) {
-	if alias == Builtin {
-		return &process{ProviderServer: builtin{}}, nil
-	}
 	w.lock.Lock()
 	defer w.lock.Unlock()
 	if p, ok := w.processes[alias]; ok {
@@ -110,12 +105,9 @@ func (w *walk) provider(alias string) (*process, Diagnostics) {
 	return p, diags
 }
 
-// providerConfig is a provider block as it is sent. One that refers to nothing is the same in every
+// providerConfig is a provider block as it is sent. The block is the same in every
 // walk of a phase, and worked out once.
 func (w *walk) providerConfig(values map[string]any) *tfprotov6.DynamicValue {
-	if len(refs(values)) > 0 {
-		return encode(w.schema.provider.of, w.evaluate(w.schema.provider, values))
-	}
 	written := fmt.Sprint(w.phase, values)
 	config, ok := w.core.written[written]
 	if !ok {
@@ -142,31 +134,13 @@ func (w *walk) evaluate(k *kind, values map[string]any) tftypes.Value {
 	if values == nil {
 		values = map[string]any{}
 	}
-	all := fields(build(k.of, values, w.phase, w.resolve))
+	all := fields(build(k.of, values, w.phase))
 	for _, b := range k.blocks {
 		if v := all[b.TypeName]; v.IsKnown() && v.IsNull() && !v.Type().Is(tftypes.Object{}) {
-			all[b.TypeName] = build(v.Type(), []any{}, w.phase, nil)
+			all[b.TypeName] = build(v.Type(), []any{}, w.phase)
 		}
 	}
 	return tftypes.NewValue(k.of, all)
-}
-
-// remember lets a Ref find what is in the state.
-func (w *walk) remember() {
-	for address, instance := range w.state.Instances {
-		if instance.Current != nil {
-			w.values[address] = instance.Current.Value
-		}
-	}
-}
-
-func (w *walk) resolve(r Ref) (tftypes.Value, bool) {
-	object, ok := w.values[r.Address]
-	if !ok {
-		return tftypes.Value{}, false
-	}
-	v, ok := fields(object)[r.Attribute]
-	return v, ok
 }
 
 // read opens an object of the state, which the provider may bring up to date first.
