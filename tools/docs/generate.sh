@@ -36,8 +36,17 @@ terraform {
 }
 EOF
 # The generator looks a schema up under the namespace "hashicorp" or the bare name alone.
-terraform -chdir="$copy/schema" providers schema -json |
-    sed 's|"registry.terraform.io/billetdev/billet":|"billet":|' >"$copy/schema.json"
+# Only newer Terraform versions print identity and list schemas, so those are dropped: docs/ must not
+# depend on who generates it. The guide taking-over.md documents both.
+terraform -chdir="$copy/schema" providers schema -json | python3 -c '
+import json, sys
+document = json.load(sys.stdin)
+[schema] = document["provider_schemas"].values()
+schema.pop("resource_identity_schemas", None)
+schema.pop("list_resource_schemas", None)
+document["provider_schemas"] = {"billet": schema}
+json.dump(document, sys.stdout)
+' >"$copy/schema.json"
 
 generator="$root/.cache/bin/tfplugindocs"
 go -C "$root/tools/docs" build -o "$generator" github.com/hashicorp/terraform-plugin-docs/cmd/tfplugindocs

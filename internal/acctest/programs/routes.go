@@ -24,7 +24,7 @@ func conda(name string, specs ...string) route {
 	return route{"conda-forge", func(ctx context.Context, version, prefix string) error {
 		for _, client := range []string{"micromamba", "mamba", "conda"} {
 			if _, err := exec.LookPath(client); err == nil {
-				return run(ctx, nil, client, append([]string{"create", "--yes", "--quiet",
+				return run(ctx, nil, client, append([]string{"create", "--yes",
 					"--prefix", prefix, "--override-channels", "--channel", "conda-forge",
 					name + "==" + version}, specs...)...)
 			}
@@ -33,10 +33,11 @@ func conda(name string, specs ...string) route {
 	}}
 }
 
+// goInstall sets main.version, without which syft omits its version from the SBOMs.
 func goInstall(command string) route {
 	return route{"go install", func(ctx context.Context, version, prefix string) error {
 		return run(ctx, []string{"GOBIN=" + filepath.Join(prefix, "bin")},
-			"go", "install", command+"@v"+version)
+			"go", "install", "-ldflags", "-X main.version="+version, command+"@v"+version)
 	}}
 }
 

@@ -14,6 +14,9 @@ var table = map[string]program{
 		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),
 	"actionlint": tool("actionlint", "1.7.12", conda("actionlint"),
 		goInstall("github.com/rhysd/actionlint/cmd/actionlint")),
+	"goreleaser": tool("goreleaser", "2.11.2", conda("goreleaser"),
+		goInstall("github.com/goreleaser/goreleaser/v2")),
+	"syft": tool("syft", "1.44.0", conda("syft"), goInstall("github.com/anchore/syft/cmd/syft")),
 
 	"terraform-provider-aws":        peer("aws", "6.46.0"),
 	"terraform-provider-helm":       peer("helm", "3.1.2"),
@@ -22,9 +25,9 @@ var table = map[string]program{
 	"terraform-provider-time":       peer("time", "0.14.0"),
 
 	"moto": {
-		version: "5.2.1", path: "bin/moto_server", own: anyOnPath,
+		version: "5.1.22", path: "bin/moto_server", own: anyOnPath,
 		routes: []route{conda("moto"), pip("moto[server]")},
-		remedy: "install Python 3 with its venv module",
+		remedy: "put moto_server on PATH",
 	},
 	// A directory with kube-apiserver and etcd. envtest publishes only some patch releases, and
 	// the source build takes its version from tools/controlplane/go.mod.
