@@ -62,10 +62,11 @@ test-compat: ## the README's version table, then the tests with hashicorp/aws
 		ARGS='-v -run TestAccThisVersion ./internal/provider' || exit 1; done
 	$(MAKE) --no-print-directory test-aws
 
+COMPAT_PACKAGES = $(sort $(dir $(shell grep -rl '^func TestAccCompat' ./internal)))
 test-aws:
 	@$(WITH_CLI) $(PROVIDE) terraform-provider-aws
 	BILLET_TEST_COMPAT=1 $(MAKE) --no-print-directory test-cli CLI=terraform \
-		ARGS='-v -run ^TestAccCompat ./internal/provider/...'
+		ARGS='-v -run ^TestAccCompat $(COMPAT_PACKAGES)'
 
 CLI := terraform
 ARGS := ./internal/provider/... ./internal/acctest/...

@@ -22,8 +22,8 @@ const reattach = "TF_REATTACH_PROVIDERS="
 // the environment that Terraform sees, and writes its log into the same file, if there is one.
 func (t *Terraform) Serve(mirror string) (stop func() error, err error) {
 	program := filepath.Join(mirror, filepath.FromSlash(fromEnvironment(hostVariable, host)+"/"+
-		ownProvider.address), ownProvider.version, runtime.GOOS+"_"+runtime.GOARCH,
-		"terraform-provider-billet_v"+ownProvider.version)
+		providerAddress), providerVersion, runtime.GOOS+"_"+runtime.GOARCH,
+		"terraform-provider-billet_v"+providerVersion)
 	ctx, cancel := context.WithCancel(context.Background())
 	command := exec.CommandContext(ctx, program, "-debug")
 	command.Dir, command.Env = t.Directory, t.environment

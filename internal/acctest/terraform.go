@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -24,42 +23,22 @@ const (
 	interruptGrace = 30 * time.Second
 )
 
-// mirrored is a provider in the mirror, and what it is built from: a package, and the directory of the
-// module, below the top of the project, that knows it. Its address is without the host.
-type mirrored struct{ address, version, module, source string }
-
-var (
-	ownProvider = mirrored{"billetdev/billet", "0.1.0", ".", "."}
-
-	// The providers that examples use beside it.
-	neighbours = []mirrored{
-		{"hashicorp/helm", "3.0.0", ".", "./internal/acctest/helmstub"}, // a stub
-		{"hashicorp/time", "0.13.1", "tools/time-provider", // as in its go.mod
-			"github.com/hashicorp/terraform-provider-time"},
-	}
+// This provider in the mirror. The address has no host.
+const (
+	providerAddress = "billetdev/billet"
+	providerVersion = "0.1.0"
 )
 
 // BuildProvider builds the provider of this tree into a file-system mirror and returns the mirror's
 // directory, for NewTerraform. The second build takes a second.
 func BuildProvider(ctx context.Context) (mirror string, err error) {
 	mirror = mirrorDirectory()
-	return mirror, ownProvider.build(ctx, mirror)
+	return mirror, buildProvider(ctx, mirror)
 }
 
-// BuildNeighbours adds to the mirror the providers that the examples use beside this one: the time
-// provider from its Go module, which takes half a minute once, and a stub in place of the helm provider.
-func BuildNeighbours(ctx context.Context, mirror string) error {
-	for _, one := range neighbours {
-		if err := one.build(ctx, mirror); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (m mirrored) build(ctx context.Context, mirror string) (err error) {
-	address := fromEnvironment(hostVariable, host) + "/" + m.address
-	directory := filepath.Join(mirror, filepath.FromSlash(address), m.version,
+func buildProvider(ctx context.Context, mirror string) (err error) {
+	address := fromEnvironment(hostVariable, host) + "/" + providerAddress
+	directory := filepath.Join(mirror, filepath.FromSlash(address), providerVersion,
 		runtime.GOOS+"_"+runtime.GOARCH)
 	if err := os.MkdirAll(directory, 0o755); err != nil {
 		return err
@@ -70,7 +49,7 @@ func (m mirrored) build(ctx context.Context, mirror string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	name := "terraform-provider-" + path.Base(m.address) + "_v" + m.version
+	name := "terraform-provider-billet_v" + providerVersion
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}
@@ -82,10 +61,10 @@ func (m mirrored) build(ctx context.Context, mirror string) (err error) {
 		}
 	}
 	build := exec.CommandContext(ctx, "go", "build",
-		"-ldflags", "-s -w -X main.version="+m.version, "-o", built, m.source)
-	build.Dir = filepath.Join(Root(), filepath.FromSlash(m.module))
+		"-ldflags", "-s -w -X main.version="+providerVersion, "-o", built, ".")
+	build.Dir = Root()
 	if output, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("building %s: %w\n%s", m.address, err, output)
+		return fmt.Errorf("building %s: %w\n%s", address, err, output)
 	}
 	return os.Rename(built, installed)
 }
