@@ -36,6 +36,8 @@ var (
 	_ provider.ProviderWithListResources      = (*billetProvider)(nil)
 )
 
+const providerTypeName = "billet"
+
 // billetProvider is one provider as Terraform starts it.
 type billetProvider struct {
 	version string
@@ -53,7 +55,7 @@ type providerModel struct {
 func (p *billetProvider) Metadata(
 	_ context.Context, _ provider.MetadataRequest, resp *provider.MetadataResponse,
 ) {
-	resp.TypeName = "billet"
+	resp.TypeName = providerTypeName
 	resp.Version = p.version
 }
 

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"os"
 
-	"github.com/hashicorp/terraform-plugin-framework/providerserver"
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -48,7 +47,7 @@ func newServer(
 			Env: options.Lookup, Known: known, Transport: options.Transport,
 			PodDirectory: options.PodDirectory, Trace: trace,
 		}}
-		return gate.New(providerserver.NewProtocol6(served)(), known)
+		return gate.New(newDefaultingServer(served), known)
 	}
 	return func() tfprotov6.ProviderServer { return apart.New(one) }
 }

@@ -31,7 +31,6 @@ func (m *model) refresh(
 	}
 	m.Labels = managedIn(m.Labels, live.Labels, withholds)
 	m.Annotations = managedIn(m.Annotations, live.Annotations, withholds)
-	m.spellDefaults()
 	return m.setLive(ctx, live)
 }
 

@@ -3,6 +3,7 @@ package tf
 import (
 	"context"
 
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	rschema "github.com/hashicorp/terraform-plugin-framework/resource/schema"
@@ -18,7 +19,7 @@ func TakeOver(ctx context.Context, state *tfsdk.State, values map[string]any) di
 	for name, attribute := range state.Schema.GetAttributes() {
 		value, ok := values[name]
 		if !ok {
-			value = defaultOf(ctx, attribute)
+			value = DefaultOf(ctx, attribute)
 		}
 		if value != nil {
 			diags.Append(state.SetAttribute(ctx, path.Root(name), value)...)
@@ -27,8 +28,8 @@ func TakeOver(ctx context.Context, state *tfsdk.State, values map[string]any) di
 	return diags
 }
 
-// defaultOf is the default of the attribute; nil for one that has none.
-func defaultOf(ctx context.Context, attribute any) any {
+// DefaultOf is the default of the attribute; nil for one that has none.
+func DefaultOf(ctx context.Context, attribute rschema.Attribute) attr.Value {
 	switch one := attribute.(type) {
 	case rschema.StringAttribute:
 		if one.Default != nil {

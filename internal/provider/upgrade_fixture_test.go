@@ -1,0 +1,320 @@
+package provider_test
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	secrettypes "github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
+	"github.com/aws/aws-sdk-go-v2/service/ssm"
+	ssmtypes "github.com/aws/aws-sdk-go-v2/service/ssm/types"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+const upgradeFixtures = "testdata/upgrade"
+
+func failOn(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// upgradeFixture is what a release wrote; see testdata/README.md. HostFiles is keyed by path and
+// the other maps by resource name.
+type upgradeFixture struct {
+	config, state string
+
+	Secrets           map[string]*corev1.Secret `json:"secrets,omitempty"`
+	HostFiles         map[string]fixtureFile    `json:"host_files,omitempty"`
+	Documents         map[string]string         `json:"documents,omitempty"`
+	ReplacedDocuments map[string]string         `json:"replaced_documents,omitempty"`
+}
+
+type fixtureFile struct {
+	Mode    fs.FileMode `json:"mode"`
+	Content string      `json:"content"`
+}
+
+func loadUpgradeFixture(t *testing.T, release, resource string) upgradeFixture {
+	t.Helper()
+	read := func(name string) []byte {
+		content, err := os.ReadFile(filepath.Join(upgradeFixtures, release, resource, name))
+		failOn(t, err)
+		return content
+	}
+	fixture := upgradeFixture{config: string(read("main.tf")), state: string(read("state.json"))}
+	failOn(t, json.Unmarshal(read("objects.json"), &fixture))
+	return fixture
+}
+
+// placeholders maps each placeholder of a fixture to its value in this test.
+type placeholders map[string]string
+
+func (p placeholders) expand(text string) string {
+	for placeholder, value := range p {
+		text = strings.ReplaceAll(text, placeholder, value)
+	}
+	return text
+}
+
+// session starts from the fixture's state, with private state encoded as Terraform stores it.
+func (p placeholders) session(t *testing.T, provider string, f upgradeFixture) *harness.Session {
+	t.Helper()
+	s := harness.NewSession(t, provider+p.expand(f.config))
+	s.Write("terraform.tfstate", replacePrivateState(p.expand(f.state), func(decoded []byte) string {
+		var values map[string]json.RawMessage
+		failOn(t, json.Unmarshal(decoded, &values))
+		private := map[string][]byte{}
+		for key, value := range values {
+			private[key] = value
+		}
+		encoded, err := json.Marshal(private)
+		failOn(t, err)
+		return `"` + base64.StdEncoding.EncodeToString(encoded) + `"`
+	}))
+	return s
+}
+
+// replacePrivateState edits the text, so that the rest of the state stays as Terraform wrote it.
+func replacePrivateState(state string, replace func(value []byte) string) string {
+	const key = `"private": `
+	return regexp.MustCompile(key+`.*["}]`).ReplaceAllStringFunc(state, func(match string) string {
+		return key + replace([]byte(match[len(key):]))
+	})
+}
+
+type upgradeAttributes struct {
+	PrimaryKey        string `json:"primary_key_fingerprint"`
+	Fingerprint       string `json:"fingerprint"`
+	PublishedPrevious string `json:"published_previous_fingerprint"`
+	Consent           string `json:"allow_replacing_published"`
+}
+
+func upgradeResources(t *testing.T, state string) map[string]upgradeAttributes {
+	t.Helper()
+	var parsed struct {
+		Resources []struct {
+			Name      string
+			Instances []struct{ Attributes upgradeAttributes }
+		}
+	}
+	failOn(t, json.Unmarshal([]byte(state), &parsed))
+	byName := map[string]upgradeAttributes{}
+	for _, resource := range parsed.Resources {
+		byName[resource.Name] = resource.Instances[0].Attributes
+	}
+	return byName
+}
+
+func acceptedFingerprints(t *testing.T, state string) map[string]string {
+	t.Helper()
+	byName := map[string]string{}
+	for name, attributes := range upgradeResources(t, state) {
+		byName[name] = cmp.Or(attributes.PrimaryKey, attributes.Fingerprint)
+	}
+	return byName
+}
+
+// upgradeCluster is a namespace in which each Secret is named after its resource.
+type upgradeCluster struct {
+	*harness.World
+	placeholders
+
+	t        *testing.T
+	provider string
+	client   typedcorev1.SecretInterface
+}
+
+func newUpgradeCluster(t *testing.T) upgradeCluster {
+	t.Helper()
+	w := harness.NewWorld(t)
+	server, err := url.Parse(w.Cluster.Config.Host)
+	failOn(t, err)
+	return upgradeCluster{
+		World: w, t: t, client: w.Cluster.Admin.CoreV1().Secrets(w.Namespace),
+		provider: fmt.Sprintf("provider \"billet\" {\n  kubernetes = { config_path = %q }\n}\n",
+			w.Kubeconfig),
+		placeholders: placeholders{
+			"@NAMESPACE@": w.Namespace, "@SERVER@": server.Host,
+			"@TOKEN@": w.Cluster.Account(t, w.Namespace, "upgrade", acctest.AnySecret).Token,
+		},
+	}
+}
+
+func (c upgradeCluster) restore(fixture upgradeFixture) *harness.Session {
+	c.t.Helper()
+	for name, secret := range fixture.Secrets {
+		created, err := c.client.Create(c.t.Context(), secret, metav1.CreateOptions{})
+		failOn(c.t, err)
+		c.placeholders["@UID_"+name+"@"] = string(created.UID)
+	}
+	return c.session(c.t, c.provider, fixture)
+}
+
+func (c upgradeCluster) deleteSecret(name string) {
+	c.t.Helper()
+	failOn(c.t, c.client.Delete(c.t.Context(), name, metav1.DeleteOptions{}))
+}
+
+// versions maps the name of each Secret to its resource version.
+func (c upgradeCluster) versions() map[string]string {
+	c.t.Helper()
+	list, err := c.client.List(c.t.Context(), metav1.ListOptions{})
+	failOn(c.t, err)
+	byName := map[string]string{}
+	for _, secret := range list.Items {
+		byName[secret.Name] = secret.ResourceVersion
+	}
+	return byName
+}
+
+func (c upgradeCluster) fingerprints(name string) []string {
+	c.t.Helper()
+	var fingerprints []string
+	for line := range strings.FieldsSeq(string(c.SecretNamed(name).Data["keys"])) {
+		key, err := base64.StdEncoding.DecodeString(line)
+		failOn(c.t, err)
+		fingerprints = append(fingerprints, keys.Fingerprint(key))
+	}
+	return fingerprints
+}
+
+// upgradeStoreKinds are the prefixes of the names of authority resources.
+var upgradeStoreKinds = []string{"file", "secret", "parameter"}
+
+// upgradeStores has one state directory and one store for each resource name. It bypasses the
+// provider's store packages, so that a change to their layout fails the tests.
+type upgradeStores struct {
+	placeholders
+
+	t          *testing.T
+	root       string
+	cloud      *harness.Cloud
+	parameters *ssm.Client
+}
+
+func newUpgradeStores(t *testing.T) upgradeStores {
+	t.Helper()
+	cloud := harness.NewCloud(t)
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	failOn(t, err)
+	failOn(t, os.Mkdir(filepath.Join(root, "stores"), 0o700))
+	failOn(t, os.Mkdir(filepath.Join(root, "hosts"), 0o700))
+	direct := cloud.Secrets.Options()
+	return upgradeStores{
+		t: t, root: root, cloud: cloud,
+		placeholders: placeholders{"@ROOT@": root, "@AWS_NAME@": cloud.Name},
+		parameters: ssm.New(ssm.Options{
+			Region: direct.Region, BaseEndpoint: direct.BaseEndpoint, Credentials: direct.Credentials,
+		}),
+	}
+}
+
+// upgradeDeployment gives each resource its own deployment, which keeps the resources independent.
+func upgradeDeployment(name string) string {
+	sum := sha256.Sum256([]byte(name))
+	return hex.EncodeToString(sum[:16])
+}
+
+func (u upgradeStores) stateDir(name string) string { return filepath.Join(u.root, "hosts", name) }
+
+func (u upgradeStores) mint(name string) {
+	u.cloud.Mint(u.stateDir(name), wirecerttest.Options{Deployment: upgradeDeployment(name)})
+}
+
+func (u upgradeStores) location(name string) (kind, location string) {
+	kind, _, _ = strings.Cut(name, "_")
+	return kind, map[string]string{
+		"file":      filepath.Join(u.root, "stores", name),
+		"secret":    u.cloud.Name + "/" + name,
+		"parameter": "/" + u.cloud.Name + "/" + name + "/node-wire-authority",
+	}[kind]
+}
+
+func (u upgradeStores) restore(fixture upgradeFixture) *harness.Session {
+	u.t.Helper()
+	for path, file := range fixture.HostFiles {
+		path = u.expand(path)
+		failOn(u.t, os.MkdirAll(filepath.Dir(path), 0o700))
+		failOn(u.t, os.WriteFile(path, []byte(file.Content), file.Mode))
+	}
+	for name, document := range fixture.Documents {
+		var err error
+		switch kind, location := u.location(name); kind {
+		case "secret":
+			_, err = u.cloud.Secrets.CreateSecret(u.t.Context(),
+				&secretsmanager.CreateSecretInput{Name: &location, SecretString: &document})
+		case "parameter":
+			_, err = u.parameters.PutParameter(u.t.Context(), &ssm.PutParameterInput{
+				Name: &location, Value: &document, Type: ssmtypes.ParameterTypeSecureString,
+			})
+		default:
+			err = os.WriteFile(location, []byte(document), 0o600)
+		}
+		failOn(u.t, err)
+	}
+	return u.session(u.t, u.cloud.Provider("")+"\n", fixture)
+}
+
+// document returns the published document, or "" if it is deleted or scheduled for deletion.
+func (u upgradeStores) document(name string) string {
+	u.t.Helper()
+	switch kind, location := u.location(name); kind {
+	case "secret":
+		output, err := u.cloud.Secrets.GetSecretValue(u.t.Context(),
+			&secretsmanager.GetSecretValueInput{
+				SecretId: &location, VersionStage: aws.String("AWSCURRENT"),
+			})
+		if errors.As(err, new(*secrettypes.InvalidRequestException)) {
+			return ""
+		}
+		failOn(u.t, err)
+		return *output.SecretString
+	case "parameter":
+		output, err := u.parameters.GetParameter(u.t.Context(),
+			&ssm.GetParameterInput{Name: &location, WithDecryption: aws.Bool(true)})
+		if errors.As(err, new(*ssmtypes.ParameterNotFound)) {
+			return ""
+		}
+		failOn(u.t, err)
+		return *output.Parameter.Value
+	default:
+		content, err := os.ReadFile(location)
+		if !errors.Is(err, fs.ErrNotExist) {
+			failOn(u.t, err)
+		}
+		return string(content)
+	}
+}
+
+// expectNoWrites returns a check that the provider wrote to no host and no store.
+func (u upgradeStores) expectNoWrites() func() {
+	checkFiles := harness.Untouched(u.t, u.root)
+	return func() {
+		u.t.Helper()
+		checkFiles()
+		u.cloud.WroteNothing(u.cloud.Secret())
+		u.cloud.WroteNothing(u.cloud.Parameter())
+	}
+}
