@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 
-func TestAccEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.T) {
+func TestEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
@@ -57,7 +57,7 @@ func TestAccEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.
 	}
 }
 
-func TestAccRun_puts_a_deleted_Secret_back_on_a_real_API_server(t *testing.T) {
+func TestRun_puts_a_deleted_Secret_back_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
@@ -82,7 +82,7 @@ func TestAccRun_puts_a_deleted_Secret_back_on_a_real_API_server(t *testing.T) {
 	}
 }
 
-func TestAccRun_says_who_emptied_the_Secret(t *testing.T) {
+func TestRun_says_who_emptied_the_Secret(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
@@ -110,7 +110,7 @@ func TestAccRun_says_who_emptied_the_Secret(t *testing.T) {
 }
 
 // W10, W31, W32: with the API server's own preconditions and finalizers.
-func TestAccDeleteAccepted_on_a_real_API_server(t *testing.T) {
+func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
@@ -189,7 +189,7 @@ func (e *editing) Delete(ctx context.Context, name string, options metav1.Delete
 }
 
 // W24: the watch of a real API server, and its managedFields.
-func TestAccRun_puts_back_a_key_that_was_rotated_and_deleted_at_once(t *testing.T) {
+func TestRun_puts_back_a_key_that_was_rotated_and_deleted_at_once(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
@@ -242,7 +242,7 @@ func receive[T any](t *testing.T, from <-chan T) T {
 	}
 }
 
-func TestAccEnsureSecret_makes_a_key_that_memberlist_nodes_form_a_cluster_with(t *testing.T) {
+func TestEnsureSecret_makes_a_key_that_memberlist_nodes_form_a_cluster_with(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)

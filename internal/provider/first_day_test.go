@@ -13,7 +13,7 @@ import (
 )
 
 // The documentation says: "Id of the deployment, as in STATE_DIR/deployment-id".
-func TestTheIdFromItsFile(t *testing.T) {
+func TestAccTheIdFromItsFile(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir, _ := f.Publisher()
@@ -30,7 +30,7 @@ func TestTheIdFromItsFile(t *testing.T) {
 }
 
 // The cure that "There is no authority to read" names.
-func TestTheAuthorityOfTheHostInTheSameRun(t *testing.T) {
+func TestAccTheAuthorityOfTheHostInTheSameRun(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	f.Publisher()
@@ -49,7 +49,7 @@ ephemeral "billet_wire_authority" "local" {
 }
 
 // A key that is given for one run, as by the documentation with an ephemeral variable, and not for the next.
-func TestAKeyThatIsGivenOnce(t *testing.T) {
+func TestAccAKeyThatIsGivenOnce(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	s := harness.NewSession(t, `

@@ -17,8 +17,8 @@ func (w *World) Protocol() *protocol {
 // Identities skips what runs under a Terraform or OpenTofu before 1.12, which imports by id alone.
 func Identities(t *testing.T, steps ...resource.TestStep) {
 	t.Helper()
-	resource.Test(t, resource.TestCase{
-		ProtoV6ProviderFactories: factories(), Steps: steps,
+	RunCase(t, resource.TestCase{
+		Steps:                  steps,
 		TerraformVersionChecks: []tfversion.TerraformVersionCheck{tfversion.SkipBelow(tfversion.Version1_12_0)},
 	})
 }

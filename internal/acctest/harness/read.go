@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/echoprovider"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
@@ -77,19 +75,6 @@ func Has(address string, attributes map[string]any) []statecheck.StateCheck {
 		checks = append(checks, statecheck.ExpectKnownValue(address, at, check))
 	}
 	return checks
-}
-
-// Echoed applies the configuration, which has the ephemeral resource of the type, and shows what it
-// opened in the state of another provider: echo.test, attribute data.
-func Echoed(t *testing.T, kind string, steps ...resource.TestStep) {
-	t.Helper()
-	both := factories()
-	both["echo"] = echoprovider.NewProviderServer()
-	for i := range steps {
-		steps[i].Config += fmt.Sprintf(
-			"\nprovider \"echo\" {\n  data = ephemeral.%s.test\n}\nresource \"echo\" \"test\" {}\n", kind)
-	}
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: both, Steps: steps})
 }
 
 func (f *Fleet) Object() string { return fmt.Sprintf("{ file = { path = %q } }", f.Store) }

@@ -19,7 +19,7 @@ import (
 const authorityResource = "billet_wire_authority"
 
 // Terraform before 1.12 imports by id alone, so this speaks the protocol.
-func TestAccWireAuthority_imported_by_identity_is_as_imported_by_id(t *testing.T) {
+func TestWireAuthority_imported_by_identity_is_as_imported_by_id(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir, want := f.Publisher()
@@ -57,7 +57,7 @@ func TestAccWireAuthority_imported_by_identity_is_as_imported_by_id(t *testing.T
 }
 
 // The store may change in place, and is part of what an import has to know.
-func TestAccWireAuthority_its_identity_follows_the_store(t *testing.T) {
+func TestWireAuthority_its_identity_follows_the_store(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir, _ := f.Publisher()

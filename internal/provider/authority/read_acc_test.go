@@ -156,7 +156,7 @@ func TestAccWireAuthorityRead_wants_the_one_place_that_its_source_has(t *testing
 	}
 }
 
-func TestAccWireAuthorityFiles_opens_what_the_host_and_the_store_hold(t *testing.T) {
+func TestWireAuthorityFiles_opens_what_the_host_and_the_store_hold(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir := f.Host()

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -105,7 +107,9 @@ func TestAccWireAuthority_two_new_ones_with_two_stores_make_none(t *testing.T) {
 	t.Parallel()
 	f, other := harness.NewFleet(t), harness.NewFleet(t)
 	two := strings.Replace(other.Config(other.Host(), ""), `"test"`, `"other"`, 1)
-	s := harness.NewSession(t, f.Config(f.Host(), "")+two)
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to make two authorities of one deployment",
-		"Nothing was written")
+	harness.Run(t, resource.TestStep{
+		Config: f.Config(f.Host(), "") + two,
+		ExpectError: harness.PlanFails("Refusing to make two authorities of one deployment",
+			"Nothing was written"),
+	})
 }

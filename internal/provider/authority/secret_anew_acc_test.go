@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -66,8 +67,10 @@ func TestAccWireAuthority_an_import_beside_a_wrong_store_makes_nothing(t *testin
 		id := "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + "," + p.Kind + "=" +
 			map[string]string{harness.InSecretsManager: c.Name, harness.InParameterStore: c.Prefix}[p.Kind]
 		misspelt := strings.NewReplacer(c.Name+`"`, c.Name+`x"`, c.Prefix+`"`, c.Prefix+`x"`).Replace(c.In(p, dir, ""))
-		s := harness.NewSession(t, misspelt+importOf(id))
-		harness.Wants(t, s.Apply(harness.Refused), "There is no authority to adopt")
+		harness.Run(t, resource.TestStep{
+			Config:      misspelt + importOf(id),
+			ExpectError: harness.Says("There is no authority to adopt"),
+		})
 		if _, err := os.Stat(dir); err == nil {
 			t.Error("something was made on the host")
 		}

@@ -84,9 +84,11 @@ func TestAccWireAuthority_an_unknown_consent_lifts_no_other_refusal(t *testing.T
 	f.Mint(dir, wirecerttest.Options{})
 	f.Mint(other, wirecerttest.Options{})
 	f.Publish(other)
-	resource, use := later("mint_if_absent", "true")
-	s := harness.NewSession(t, resource+f.Config(dir, use))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities")
+	harness.Run(t, resource.TestStep{
+		Config: f.Config(dir, "mint_if_absent = "+harness.Unknown) +
+			harness.UnknownUntilApply("true"),
+		ExpectError: harness.PlanFails("Refusing to choose between two authorities"),
+	})
 }
 
 // Of another store the refresh has seen nothing.
@@ -96,10 +98,10 @@ func TestAccWireAuthority_a_new_store_is_looked_at_before_the_plan(t *testing.T)
 	dir, other := f.Host(), f.Host()
 	theirs := elsewhere.Mint(other, wirecerttest.Options{})
 	elsewhere.Publish(other)
-	s := harness.NewSession(t, f.Config(dir, ""))
-	s.Apply(0)
-	s.Configure(elsewhere.Config(dir, ""))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities", theirs)
+	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, resource.TestStep{
+		Config:      elsewhere.Config(dir, ""),
+		ExpectError: harness.PlanFails("Refusing to choose between two authorities", theirs),
+	})
 }
 
 // What apply saw is what a plan without refresh goes by: it does not look, and plans nothing.

@@ -12,6 +12,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
+	"github.com/hashicorp/terraform-plugin-testing/statecheck"
+	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -193,17 +195,19 @@ provider "billet" {
 data "billet_memberlist_secret" "test" { %s }
 `, api.URL, more)
 	}
-	s := harness.NewSession(t, config(""))
-	harness.Wants(t, s.Plan(harness.Refused), "This cannot be read yet", "kubernetes.host", "depends_on")
-	if asked := api.asked(); len(asked) > 0 {
-		t.Errorf("asked %v", asked)
-	}
-	s.Configure(config("depends_on = [terraform_data.cluster]"))
-	s.Apply(0)
-	if got := s.Attributes(dataSecret)["primary_key_fingerprint"]; got != harness.Print("a") {
-		t.Errorf("read %v", got)
-	}
-	s.Plan(harness.Empty)
+	harness.Run(t, resource.TestStep{
+		Config:      config(""),
+		ExpectError: harness.PlanFails("This cannot be read yet", "kubernetes.host", "depends_on"),
+	}, resource.TestStep{
+		PreConfig: func() {
+			if asked := api.asked(); len(asked) > 0 {
+				t.Errorf("asked %v", asked)
+			}
+		},
+		Config: config("depends_on = [terraform_data.cluster]"),
+		ConfigStateChecks: []statecheck.StateCheck{statecheck.ExpectKnownValue(dataSecret,
+			tfjsonpath.New("primary_key_fingerprint"), knownvalue.StringExact(harness.Print("a")))},
+	})
 }
 
 // T6: the credentials that a data source brings along are not in the state, nor is a key anywhere.

@@ -18,7 +18,7 @@ import (
 
 const keysType = "billet_memberlist_keys"
 
-func TestAccMemberlistKeys_opens_the_keys_in_file_order(t *testing.T) {
+func TestMemberlistKeys_opens_the_keys_in_file_order(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	before := w.Put(" " + harness.Line("b") + "\r\n" + harness.Line("a"))
@@ -76,7 +76,7 @@ func TestAccMemberlistKeys_needs_get_and_says_when_it_is_denied(t *testing.T) {
 
 // T14, T5: with an unknown argument Terraform itself puts the opening off; with an unknown setting of
 // the provider it does not, and the values are unknown in the plan. In both cases nothing is dialled.
-func TestMemberlistKeys_dials_nothing_at_plan_while_something_is_unknown(t *testing.T) {
+func TestAccMemberlistKeys_dials_nothing_at_plan_while_something_is_unknown(t *testing.T) {
 	t.Parallel()
 	for name, config := range map[string]string{
 		"argument": `

@@ -17,7 +17,7 @@ import (
 )
 
 // Terraform before 1.12 imports by id alone, so this speaks the protocol.
-func TestAccMemberlistSecret_imported_by_identity_is_as_imported_by_id(t *testing.T) {
+func TestMemberlistSecret_imported_by_identity_is_as_imported_by_id(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	before := w.Put(harness.Line("a"))
@@ -75,7 +75,7 @@ func TestAccMemberlistSecret_an_import_block_takes_its_identity(t *testing.T) {
 
 // A state of an earlier version has no identity, and one with write-only credentials is not refreshed:
 // Terraform wants an identity after every Read.
-func TestAccMemberlistSecret_a_state_without_identity_gets_one(t *testing.T) {
+func TestMemberlistSecret_a_state_without_identity_gets_one(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	w.Put(harness.Line("a"))

@@ -229,13 +229,15 @@ func TestAccMemberlistSecret_warns_of_a_standing_consent(t *testing.T) {
 func TestAccMemberlistSecret_an_empty_rotate_when_changed_rotates_nothing(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
-	s := harness.NewSession(t, w.Config("rotate_when_changed = {}"))
-	s.Apply(0)
-	before := w.Secret()
-	for _, arguments := range []string{rotateAt("1"), "rotate_when_changed = {}", ""} {
-		s.Configure(w.Config(arguments))
-		s.Apply(0)
-		w.Unchanged(before)
-		s.Plan(harness.Empty)
-	}
+	var before *corev1.Secret
+	harness.Run(t,
+		resource.TestStep{
+			Config:        w.Config("rotate_when_changed = {}"),
+			PostApplyFunc: func() { before = w.Secret() },
+		},
+		resource.TestStep{Config: w.Config(rotateAt("1"))},
+		resource.TestStep{Config: w.Config("rotate_when_changed = {}")},
+		resource.TestStep{Config: w.Config("")},
+	)
+	w.Unchanged(before)
 }

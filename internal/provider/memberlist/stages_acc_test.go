@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
@@ -54,17 +56,12 @@ func TestAccMemberlistSecret_an_unknown_promotion_after_a_rotation_elsewhere(t *
 	t.Parallel()
 	w := harness.NewWorld(t)
 	w.Put(harness.Line("a"))
-	s := harness.NewSession(t, w.Config(""))
-	s.Apply(0)
-	w.Put(harness.Line("b") + harness.Line("a"))
-	s.Configure(w.Config("promote_key = terraform_data.undo.output") + fmt.Sprintf(`
-resource "terraform_data" "undo" {
-  input = %q
-}`, harness.Print("a")))
-	s.Apply(0)
-	if err := w.HoldsKeys("ab")(nil); err != nil {
-		t.Error(err)
-	}
+	harness.Run(t, resource.TestStep{Config: w.Config("")}, resource.TestStep{
+		PreConfig: func() { w.Put(harness.Line("b") + harness.Line("a")) },
+		Config: w.Config("promote_key = "+harness.Unknown) +
+			harness.UnknownUntilApply(fmt.Sprintf("%q", harness.Print("a"))),
+		Check: w.HoldsKeys("ab"),
+	})
 }
 
 func TestAccMemberlistSecret_an_unknown_keep_previous_key_may_drop_a_key(t *testing.T) {

@@ -109,13 +109,8 @@ func TestAccMemberlistSecret_drops_no_key_that_it_did_not_keep(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	w.Put(harness.Line("a") + harness.Line("x"))
-	s := harness.NewSession(t, w.Config(keeps))
-	s.Apply(0)
-	s.Configure(w.Config(""))
-	s.Apply(0)
-	if err := w.HoldsKeys("ax")(nil); err != nil {
-		t.Error(err)
-	}
+	harness.Run(t, resource.TestStep{Config: w.Config(keeps)},
+		resource.TestStep{Config: w.Config(""), Check: w.HoldsKeys("ax")})
 }
 
 // W8: what apply will refuse, plan refuses, and by its name.
