@@ -3,6 +3,7 @@ package tf
 import (
 	"context"
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -18,8 +19,10 @@ type MoveSource struct {
 }
 
 func (s MoveSource) matches(req resource.MoveStateRequest) bool {
+	// OpenTofu 1.11.5 sends only the provider's name, such as "aws", instead of its address.
+	nameOnly := req.SourceProviderAddress == path.Base(s.Provider)
 	return req.SourceRawState != nil && slices.Contains(s.Types, req.SourceTypeName) &&
-		strings.HasSuffix("/"+req.SourceProviderAddress, "/"+s.Provider)
+		(nameOnly || strings.HasSuffix("/"+req.SourceProviderAddress, "/"+s.Provider))
 }
 
 // Movable reads the state of a source as a model that fills the new state.
