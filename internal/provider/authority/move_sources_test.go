@@ -136,7 +136,7 @@ func (m awsMove) movedSession(t *testing.T, dir string) *harness.Session {
 	if acctest.UnderOpenTofu() {
 		registry = "registry.opentofu.org"
 	}
-	s := harness.Traced(t, m.cloud.In(m.store, dir, ""))
+	s := harness.Traced(t, m.cloud.Provider("")+m.cloud.Authority(m.store, dir, ""))
 	s.Write("terraform.tfstate", fmt.Sprintf(`{
   "version": 4, "serial": 1, "lineage": "moved",
   "resources": [{
