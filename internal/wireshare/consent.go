@@ -1,6 +1,7 @@
 package wireshare
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -167,6 +168,12 @@ func (o Observation) isBehind() bool {
 	return local != "" && published.PreviousFingerprint == local
 }
 
+// Predecessor returns the fingerprint of the authority that info replaced, or "" if none is known.
+// Older billet versions name no predecessor in the certificate, so the previous pair stands in.
+func Predecessor(info wirecert.Info) string {
+	return cmp.Or(info.Replaces, info.PreviousFingerprint)
+}
+
 // reissued says that one key stands in two certificates.
 func reissued(local, published wirecert.Info) bool {
 	return local.CertificateSHA256 != published.CertificateSHA256 ||
@@ -184,6 +191,9 @@ func refuse(o Observation, r *Refusal) (Decision, error) {
 
 // moved is the side whose authority the decision is about.
 func moved(o Observation, d Decision) Side {
+	if o.Local.State == NoHost {
+		return o.Published
+	}
 	switch d.Action {
 	case ActionPublish, ActionHold:
 		return o.Local

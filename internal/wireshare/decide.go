@@ -17,6 +17,9 @@ func Decide(o Observation, prior string, s Settings, now time.Time) (Decision, e
 	if err != nil {
 		return Decision{}, err
 	}
+	if o.Local.State == NoHost {
+		return decideStoreOnly(o, prior, s, given, now)
+	}
 	d, err := choose(o, prior, s, given)
 	if err == nil {
 		err = refusePlace(o, d, prior)
@@ -145,7 +148,7 @@ func choosePublication(
 	if prior != "" && !s.NewStore {
 		d.warn(Warning{Kind: WarnCopyGone, Fingerprint: d.Fingerprint})
 	}
-	succeeds := prior == local.Replaces || prior == local.PreviousFingerprint && local.Replaces == ""
+	succeeds := prior == Predecessor(local)
 	if prior == "" || prior == local.Fingerprint || succeeds && !s.letGo(local) {
 		return d, nil
 	}

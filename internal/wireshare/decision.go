@@ -14,7 +14,8 @@ const (
 	ActionMint Action = "mint"
 	// ActionPublish puts the local authority into the store.
 	ActionPublish Action = "publish"
-	// ActionAdopt installs the published authority on the host.
+	// ActionAdopt installs the published authority on the host. In store-only mode, the authority is
+	// only accepted.
 	ActionAdopt Action = "adopt"
 )
 
@@ -29,7 +30,8 @@ type Settings struct {
 	// Used is which consents were spent before: each does nothing a second time.
 	Used consent.Ledger
 	// PriorLocalPrevious is the previous authority that this host presented when the prior state was
-	// applied. Only that one is known to have been retired here when it is gone.
+	// applied. Only that one is known to have been retired here when it is gone. In store-only mode it
+	// is the previous authority that was published at the last apply.
 	PriorLocalPrevious string
 	// Remembers says that the prior state is that of this very object, so that PriorLocalPrevious tells
 	// what this host had. A new object knows of the one that it replaces only what was accepted.

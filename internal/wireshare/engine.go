@@ -70,11 +70,16 @@ func (e *Engine) Apply(ctx context.Context, req Request) (res Result, err error)
 	if err := wirecert.CheckDeployment(e.deployment); err != nil {
 		return Result{}, err
 	}
+	e.sent, e.step = nil, safefile.StepOf(ctx)
+	if e.stateDir == "" {
+		res, err = e.converge(ctx, req)
+		res.Sent = e.sent
+		return res, sent.Whole(err, e.sent)
+	}
 	_, missing := os.Stat(e.stateDir)
 	lock, err := wirecert.Lock(ctx, e.stateDir, e.lockWait)
 	_, there := os.Stat(e.stateDir)
 	made := errors.Is(missing, fs.ErrNotExist) && there == nil // also where the lock in it failed
-	e.sent, e.step = nil, safefile.StepOf(ctx)
 	if made {
 		e.sent = sent.Record{{What: "making of " + e.stateDir, State: sent.Written}}
 	}
@@ -87,6 +92,11 @@ func (e *Engine) Apply(ctx context.Context, req Request) (res Result, err error)
 		// A failed unlock after a write is no write that failed: the record says so.
 		err = sent.Whole(errors.Join(err, lock.Release()), e.sent)
 	}()
+	return e.converge(ctx, req)
+}
+
+// converge observes, decides and writes, and starts again if another writer changed the store.
+func (e *Engine) converge(ctx context.Context, req Request) (Result, error) {
 	reviewed := req.Reviewed
 	for round := 1; ; round++ {
 		sight := e.look(ctx)
@@ -133,6 +143,11 @@ type sight struct {
 }
 
 func (e *Engine) look(ctx context.Context) sight {
+	if e.stateDir == "" {
+		p := readPublished(ctx, e.store, e.deployment)
+		return sight{published: p,
+			seen: Observation{Deployment: e.deployment, Local: Side{State: NoHost}, Published: p.side}}
+	}
 	state, err := wirecert.Read(e.stateDir, e.deployment)
 	p := readPublished(ctx, e.store, e.deployment)
 	return sight{
@@ -159,6 +174,9 @@ func (e *Engine) execute(ctx context.Context, s sight, d Decision) (Result, erro
 		}
 		return e.result(side, d, OutcomePublished)
 	case ActionAdopt:
+		if e.stateDir == "" {
+			return Result{Outcome: OutcomeAdopted, Fingerprint: d.Fingerprint, Observation: s.seen}, nil
+		}
 		return e.install(s.published.doc.Authority, s.published.side, d, OutcomeAdopted)
 	}
 	return Result{}, fmt.Errorf("no such action %q", d.Action)
@@ -245,6 +263,12 @@ func (e *Engine) mint(ctx context.Context, s sight, d Decision) (Result, error) 
 	a, err := wirecert.Mint(e.deployment, e.now())
 	if err != nil {
 		return Result{}, err
+	}
+	if e.stateDir == "" {
+		if s.seen.Published, err = e.put(ctx, s.published, a); err != nil {
+			return Result{}, err
+		}
+		return Result{Outcome: OutcomeMinted, Fingerprint: a.Info().Fingerprint, Observation: s.seen}, nil
 	}
 	err = e.onDisk(func(w *wirecert.Writer) error { return w.Identify() })
 	if err != nil {

@@ -20,6 +20,8 @@ const (
 	Whole SideState = "whole"
 	// Unreadable is everything else; it never counts as absent.
 	Unreadable SideState = "unreadable"
+	// NoHost is the local side in store-only mode, which an empty state directory path selects.
+	NoHost SideState = "no_host"
 )
 
 // Side is what the host or the store holds, in public facts alone.
@@ -81,6 +83,19 @@ type Observation struct {
 	Earlier wirecert.Info `json:"earlier,omitzero"`
 }
 
+// InUse returns the side that holds the caller's authority: the host, or in store-only mode the store.
+func (o Observation) InUse() Side {
+	if o.Local.State == NoHost {
+		return o.Published
+	}
+	return o.Local
+}
+
+// Empty reports whether each observed side was read and holds no authority.
+func (o Observation) Empty() bool {
+	return o.InUse().State == Absent && o.Published.State == Absent
+}
+
 // exposureReporter is a store that can say that others than its owner may access what it keeps.
 type exposureReporter interface {
 	// Exposed returns the path to close to others, or nothing.
@@ -101,18 +116,22 @@ func Observe(
 	if err := wirecert.CheckDeployment(deployment); err != nil {
 		return Observation{}, err
 	}
-	state, lerr := wirecert.Observe(ctx, stateDir, deployment)
+	local, err := ObserveLocal(ctx, stateDir, deployment)
+	if err != nil {
+		return Observation{}, err
+	}
 	seen := readPublished(ctx, store, deployment)
 	if err := over(ctx, seen.side); err != nil {
 		return Observation{}, err
 	}
-	return Observation{
-		Deployment: deployment, Local: localSide(state, deployment, lerr), Published: seen.side,
-	}, nil
+	return Observation{Deployment: deployment, Local: local, Published: seen.side}, nil
 }
 
 // ObserveLocal is Observe of the directory alone.
 func ObserveLocal(ctx context.Context, stateDir, deployment string) (Side, error) {
+	if stateDir == "" {
+		return Side{State: NoHost}, nil
+	}
 	state, err := wirecert.Observe(ctx, stateDir, deployment)
 	if cerr := ctx.Err(); cerr != nil {
 		return Side{}, cerr

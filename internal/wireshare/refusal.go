@@ -113,6 +113,8 @@ type Refusal struct {
 	// Fingerprints as they were found; empty where there is none.
 	Local, LocalPrevious         string
 	Published, PublishedPrevious string
+	// Accepted is the fingerprint in the state; it is set in store-only mode.
+	Accepted string
 	// Consents lists what would allow the step; empty when nothing does.
 	Consents []Consent
 	// Used are the consents that name what would go, and that were spent before.
@@ -135,6 +137,7 @@ func (r *Refusal) Error() string {
 	if r.Cause != nil {
 		b.WriteString(": " + r.Cause.Error())
 	}
+	writeSide(&b, "accepted", r.Accepted, "")
 	writeSide(&b, "this host", r.Local, r.LocalPrevious)
 	writeSide(&b, "published", r.Published, r.PublishedPrevious)
 	for i, c := range r.Consents {

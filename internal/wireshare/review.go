@@ -65,7 +65,7 @@ func review(r *Reviewed, o Observation, d Decision) error {
 	if r.Action != ActionHold && d.Action == ActionHold && reached(r, o) {
 		return nil
 	}
-	if r.Action == ActionMint && d.Action == ActionAdopt && o.Local.State == Absent {
+	if r.Action == ActionMint && d.Action == ActionAdopt && o.Local.State != Whole {
 		return nil
 	}
 	switch {

@@ -27,6 +27,12 @@ const (
 	WarnNoIdentity WarningKind = "no_identity"
 	// WarnAcceptedChanged: Other was accepted before and Fingerprint will be.
 	WarnAcceptedChanged WarningKind = "accepted_changed"
+	// WarnRotated: in store-only mode, the published Fingerprint is the successor of Other.
+	WarnRotated WarningKind = "rotated"
+	// WarnPreviousRetired: in store-only mode, Fingerprint is now published without Other.
+	WarnPreviousRetired WarningKind = "previous_retired"
+	// WarnPreviousBack: in store-only mode, Fingerprint is published with the retired Other again.
+	WarnPreviousBack WarningKind = "previous_back"
 	// WarnExpired: Fingerprint expired at Time. It is a previous authority if Other, which retires it, is
 	// set.
 	WarnExpired WarningKind = "expired"

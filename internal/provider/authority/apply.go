@@ -180,9 +180,9 @@ func (r *authority) apply(
 	diags.Append(tf.NoteValue(ctx, s.private, ownerNote, cmp.Or(s.known.owner, rand.Text()))...)
 	diags.Append(noteHome(ctx, r.Connections, s.private, a.store, store)...)
 	diags.Append(tf.NoteValue(ctx, s.private, previousNote,
-		result.Observation.Local.Info.PreviousFingerprint)...)
+		result.Observation.InUse().Info.PreviousFingerprint)...)
 	diags.Append(spend(ctx, s.private, a, result.Decision.Spends,
-		result.Observation.Local)...)
+		result.Observation.InUse())...)
 	diags.Append(keep(ctx, s.private, result.Observation)...)
 }
 

@@ -27,6 +27,12 @@ func remarksOf(model model, result wireshare.Result, err error) diag.Diagnostics
 			diags.Append(warnings(model, place{}, []wireshare.Warning{warning})...)
 		}
 	}
+	if !model.storeOnly() &&
+		(result.Outcome == wireshare.OutcomeMinted || result.Outcome == wireshare.OutcomeAdopted) {
+		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
+			"running server keeps its old authority until you run:\n\n    sudo systemctl restart "+
+			"billet-server", result.Fingerprint, model.dir()))
+	}
 	if len(result.MovedAside) == 0 {
 		return diags
 	}
@@ -43,8 +49,8 @@ func remarksOf(model model, result wireshare.Result, err error) diag.Diagnostics
 func leftByPublish(names []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("An earlier publish left something in the store", fmt.Sprintf(
 		"It may hold private keys, and nobody adopts it: %s. This publish removes the files and the "+
-			"stage of a publish that did not end. Secrets Manager removes versions without a stage in "+
-			"its own time.", strings.Join(names, ", ")))
+			"stage of a publish that did not end. Secrets Manager keeps the last 100 versions "+
+			"readable, with or without a stage.", strings.Join(names, ", ")))
 }
 
 func storeInside(err error) diag.Diagnostic {
@@ -172,7 +178,7 @@ func spentBefore(use consent.Use) diag.Diagnostic {
 
 // notKnownYet warns of a plan under the terms of the prior state. A store may change in place: then
 // nothing is replaced, and apply decides as for any other store.
-func notKnownYet(state model, unknown []string) diag.Diagnostics {
+func notKnownYet(state, plan model, unknown []string) diag.Diagnostics {
 	if len(unknown) > 0 && state.Deployment.IsNull() {
 		return tf.One(tf.PlaceUnknown(unknown...)) // a new one
 	}
@@ -180,10 +186,14 @@ func notKnownYet(state model, unknown []string) diag.Diagnostics {
 	if rest := slices.DeleteFunc(slices.Clone(unknown), isStore); len(rest) > 0 {
 		diags.Append(tf.IdentityUnknown(state.subject(), rest...))
 	}
-	if slices.ContainsFunc(unknown, isStore) {
-		diags.AddWarning("The store is not known yet", fmt.Sprintf("Nothing is planned for another one "+
-			"than %s. If apply finds another, it stops and writes nothing: plan again then. If the plan is "+
-			"refused because the old one is gone, first apply what the new one comes from, with -target.",
+	switch {
+	case !slices.ContainsFunc(unknown, isStore):
+	case plan.storeOnly():
+		diags.Append(onlyCopyAtStake(state))
+	default:
+		diags.AddWarning("The store is not known yet", fmt.Sprintf("The plan assumes %s. If apply "+
+			"finds a different store, it publishes this host's authority there. If the plan is refused "+
+			"because the old store is gone, first create the new store with -target.",
 			storeOf(state.Store)))
 	}
 	return diags
@@ -200,17 +210,14 @@ func storeNotKnown(unknown []string) diag.Diagnostics {
 		connection.SettingNames("aws", unknown))))
 }
 
-// otherStore is for a store that changes in place. Terraform alone knows, when it applies, whether
-// the plan has shown that, and its own words for it blame the provider.
+// otherStore is for a store that changes in place.
 func otherStore(was, now place) diag.Diagnostic {
 	at := now.String()
 	if now.kind == "" {
 		at = "not known before apply"
 	}
 	return diag.NewWarningDiagnostic("The store is another one", fmt.Sprintf("It is %s, and was %s: "+
-		"what is published there stays, with its private keys. If Terraform stops here with "+
-		"\"inconsistent final plan\", the store was not known when it planned: nothing was written. "+
-		"Plan again.", at, was))
+		"what is published there stays, with its private keys.", at, was))
 }
 
 // otherAccount refuses a store that moves only because somebody else's credentials are in the

@@ -108,6 +108,8 @@ type aim struct {
 	accepted string
 	// newStore says that the store is another than that of the state.
 	newStore bool
+	// newMode is set when state_dir was added or removed.
+	newMode bool
 	// renamed says that the same store is named in other words: the refresh went by the old ones.
 	renamed bool
 	// newArguments says that the same store has another KMS key, description or tags in the
@@ -137,6 +139,10 @@ func (r *authority) aimOf(ctx context.Context, m, prior model, known memory) aim
 		store: m.in(), accepted: tf.Fingerprint(prior.Fingerprint),
 		moved: prior.moved(), first: prior.Store.IsNull(),
 	}
+	a.newMode = !a.first && m.storeOnly() != prior.storeOnly()
+	if a.newMode && prior.storeOnly() {
+		known.localPrevious = "" // recorded from the store, so it says nothing about this host
+	}
 	r.Connections.Show(a.deployment)
 	a.store.owner = known.owner
 	a.place = placeOf(ctx, r.Connections, a.store)
@@ -153,7 +159,7 @@ func (r *authority) aimOf(ctx context.Context, m, prior model, known memory) aim
 		AllowReplacingPublished: tf.Fingerprint(m.AllowReplacingPublished),
 		AllowReplacingLocal:     tf.Fingerprint(m.AllowReplacingLocal),
 		NewStore:                a.newStore,
-		Moved:                   a.moved,
+		Moved:                   !a.first && prior.storeOnly(),
 		Used:                    known.used,
 		PriorLocalPrevious:      known.localPrevious,
 		Remembers:               !prior.Store.IsNull(),

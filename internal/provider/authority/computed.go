@@ -16,7 +16,8 @@ type attribute struct {
 // computed is the one list of what the resource computes: the schema, what a plan carries over or
 // leaves unknown, and what an apply fills in are made from it.
 var computed = []attribute{
-	{"id", "`deployment:state_dir`.", func(m *model) *types.String { return &m.ID }},
+	{"id", "`deployment:state_dir`, or `deployment` alone without `state_dir`.",
+		func(m *model) *types.String { return &m.ID }},
 	{"fingerprint", "Fingerprint of the accepted authority: `SHA256:` and the unpadded base64 of " +
 		"SHA-256 over its public key.", func(m *model) *types.String { return &m.Fingerprint }},
 	{"local_fingerprint", "Fingerprint of this host's authority as last read; null when it has none.",

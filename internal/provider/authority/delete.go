@@ -109,8 +109,7 @@ func (r *authority) isLost(ctx context.Context, state model) bool {
 	defer cancel()
 	seen, err := wireshare.Observe(ctx, open(ctx, r.Connections, state.in(), state.dir()),
 		state.dir(), state.Deployment.ValueString())
-	return err == nil && seen.Local.State == wireshare.Absent &&
-		seen.Published.State == wireshare.Absent
+	return err == nil && seen.Empty()
 }
 
 // checkReplaced keeps the object in the state where its replacement would be refused, which comes
@@ -152,7 +151,7 @@ func (r *authority) checkReplaced(
 	switch {
 	case err != nil: // the time is over, and nobody has looked
 		diags.Append(diagnostics(state, err)...)
-	case seen.Local.State == wireshare.Absent && seen.Published.State == wireshare.Absent &&
+	case seen.Empty() &&
 		(itself || planned == nil || planned.Local.State != wireshare.Whole): // else that is published
 		diags.Append(madeAnew(state))
 	case planned != nil:

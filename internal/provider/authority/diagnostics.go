@@ -29,6 +29,8 @@ var summaries = []struct {
 }{
 	{wireshare.ErrLost, "Refusing to mint: this host lost its authority"},
 	{wireshare.ErrGone, "Refusing to mint: the accepted authority is gone"},
+	{wireshare.ErrPublishedMissing, "Published authority is missing"},
+	{wireshare.ErrPublishedForeign, "Published authority is not the accepted authority"},
 	{wireshare.ErrNothingToAdopt, "There is no authority to adopt"},
 	{wireshare.ErrLocalAhead, "Refusing to replace the published authority"},
 	{wireshare.ErrLocalBehind, "Refusing to replace the local authority"},
@@ -133,7 +135,23 @@ func warnings(model model, at place, warnings []wireshare.Warning) diag.Diagnost
 func warningText(model model, at place, w wireshare.Warning) (summary, detail string) {
 	where := model.StateDir.ValueString()
 	switch w.Kind {
+	case wireshare.WarnRotated:
+		return "Published authority was rotated", fmt.Sprintf("%s is the successor of the accepted "+
+			"authority %s. Applying accepts the successor and writes nothing.", w.Fingerprint, w.Other)
+	case wireshare.WarnPreviousRetired:
+		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
+			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
+	case wireshare.WarnPreviousBack:
+		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
+			"predecessor %s again, probably by a controller that missed the retirement. Applying "+
+			"updates the trust bundle and writes nothing.", w.Fingerprint, w.Other) + howToRetire
 	case wireshare.WarnMint:
+		if model.storeOnly() {
+			return "A new authority will be made", fmt.Sprintf("Nothing is published at %s. If a "+
+				"controller of deployment %s already has an authority, do not apply: run "+
+				"terraform-provider-billet publish on that controller first.%s", at,
+				model.Deployment.ValueString(), mountFirst(model))
+		}
 		return "A new authority will be made", fmt.Sprintf(
 			"%s holds no authority, and none is published at %s. If deployment %s has one on another host, "+
 				"at another place or in a backup, do not apply: its nodes would drop off. Bring that one "+
@@ -221,10 +239,14 @@ func notRefreshed(model model, seen wireshare.Observation) diag.Diagnostics {
 func destroyed(state model) diag.Diagnostic {
 	deployment, dir := state.Deployment.ValueString(), state.StateDir.ValueString()
 	if state.withdraws() && !state.PublishedFingerprint.IsNull() {
+		rest := dir + " stays as it is."
+		if state.storeOnly() {
+			rest = "The published copy may be the only copy of the authority."
+		}
 		return diag.NewWarningDiagnostic("The published authority will be deleted", fmt.Sprintf(
 			"deletion_policy = %q deletes the published copy of deployment %s if it still is %s. A host "+
-				"that has no authority of its own then finds none to adopt. %s stays as it is.",
-			policyDeletePublished, deployment, tf.Fingerprint(state.Fingerprint), dir))
+				"that has no authority of its own then finds none to adopt. %s",
+			policyDeletePublished, deployment, tf.Fingerprint(state.Fingerprint), rest))
 	}
 	why := ""
 	switch {
@@ -237,9 +259,17 @@ func destroyed(state model) diag.Diagnostic {
 			policyDeletePublished, state.Outcome.ValueString())
 	}
 	return diag.NewWarningDiagnostic("The authority is not deleted", fmt.Sprintf(
-		"Terraform forgets the authority of deployment %s and deletes nothing, neither in %s nor in the "+
-			"store.%s",
-		deployment, dir, why))
+		"Terraform forgets the authority of deployment %s and deletes nothing.%s", deployment, why))
+}
+
+// onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
+func onlyCopyAtStake(state model) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("The only copy of the authority may be at stake", fmt.Sprintf(
+		"The store is not known until apply, and %s may hold the only copy of authority %s. Without "+
+			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nIf this plan "+
+			"replaces the store, do not apply. Create the new store beside the old store, run "+
+			"terraform-provider-billet publish on a controller, and then change the store argument.",
+		storeOf(state.Store), tf.Fingerprint(state.Fingerprint)))
 }
 
 // nothingThere is for a destroy that was to delete a file, and found none: its keys may still be on

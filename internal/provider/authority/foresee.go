@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -48,13 +47,16 @@ func (m *model) foresee(
 	accepted := types.StringValue(decision.Fingerprint)
 	changed := newStore || !accepted.Equal(m.Fingerprint)
 	m.Fingerprint = accepted
-	switch decision.Action {
-	case wireshare.ActionPublish:
+	switch {
+	case seen.Local.State == wireshare.NoHost:
+		m.present(seen.Published)
+		changed = changed || decision.Action == wireshare.ActionAdopt
+	case decision.Action == wireshare.ActionPublish:
 		m.PublishedFingerprint = m.LocalFingerprint
 		m.PublishedPreviousFingerprint = m.LocalPreviousFingerprint
 		m.PublishedAt = types.StringUnknown()
 		changed = true
-	case wireshare.ActionAdopt:
+	case decision.Action == wireshare.ActionAdopt:
 		m.LocalFingerprint = m.PublishedFingerprint
 		m.LocalPreviousFingerprint = m.PublishedPreviousFingerprint
 		m.present(seen.Published)
@@ -92,8 +94,8 @@ func (r *authority) planPublish(
 	}
 	one := first.decision
 	if first.err == nil && one.Action == wireshare.ActionAdopt {
-		if one.Spends == nil {
-			held := run.Of("the authority of host " + safefile.Resolve(terms.dir()))
+		if one.Spends == nil && !terms.storeOnly() {
+			held := run.Of("the authority of host " + wireshare.ResolvePath(terms.dir()))
 			if other := thisRun.PlanFor(held, one.Fingerprint); other != "" {
 				return tf.One(adoptsTwo(terms, other, one.Fingerprint))
 			}

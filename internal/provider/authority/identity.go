@@ -61,7 +61,7 @@ func (r *authority) IdentitySchema(
 			RequiredForImport: true, Description: "Id of the billet deployment.",
 		},
 		"state_dir": identityschema.StringAttribute{
-			RequiredForImport: true, Description: "State directory of billet on the host.",
+			OptionalForImport: true, Description: "State directory of billet, if the resource has a host.",
 		},
 		secretsManager: optional("Name or full ARN of the secret. One store has to be given."),
 		ssmParameter:   optional("Path above the parameter."),
@@ -70,7 +70,7 @@ func (r *authority) IdentitySchema(
 	}}
 }
 
-var importID = regexp.MustCompile(`^deployment=([^,]*),state_dir=(.*),(` +
+var importID = regexp.MustCompile(`^deployment=([^,]*)(?:,state_dir=(.+))??,(` +
 	strings.Join(slices.Sorted(maps.Keys(storePlaces)), "|") + `)=(.*)$`)
 
 // importRegion is the end of the place of a store on AWS, which has no comma itself.
@@ -87,7 +87,7 @@ func (r *authority) ImportState(
 		refusal = badImportIdentity
 		resp.Diagnostics.Append(req.Identity.Get(ctx, &identity)...)
 	} else if parts := importID.FindStringSubmatch(req.ID); parts != nil {
-		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), types.StringValue(parts[2])
+		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), tf.OrNull(parts[2])
 		place := parts[4]
 		if in := importRegion.FindStringSubmatch(place); in != nil && parts[3] != inFile {
 			place, identity.Region = in[1], types.StringValue(in[2])
@@ -136,7 +136,7 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 		{"deployment", i.Deployment, isDeployment()}, {"state_dir", i.StateDir, tf.AbsolutePath()},
 		{kind, *places[kind], isStorePlace(kind)},
 	} {
-		if one.value.IsNull() {
+		if one.value.IsNull() && one.name != "state_dir" {
 			problems = append(problems, one.name+" is missing.")
 		}
 		var found validator.StringResponse
@@ -152,12 +152,13 @@ func badImportIdentity(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", strings.TrimSpace(
 		"The identity is deployment, a deployment id of 32 lower-case hex characters, state_dir, an "+
 			"absolute path, and one of secrets_manager, ssm_parameter and file; region, if that of a "+
-			"store on AWS is not the provider's. "+problem))
+			"store on AWS is not the provider's. Omit state_dir if the resource has none. "+problem))
 }
 
 func badImportID(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", strings.TrimSpace(
 		"The ID is deployment=ID,state_dir=PATH, and then secrets_manager=NAME, ssm_parameter=PREFIX or "+
 			"file=PATH, with a deployment id of 32 lower-case hex characters and absolute paths. A store "+
-			"on AWS in another region than the provider's ends with ,region=REGION. "+problem))
+			"on AWS in another region than the provider's ends with ,region=REGION. Omit state_dir "+
+			"if the resource has none. "+problem))
 }

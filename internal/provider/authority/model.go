@@ -44,20 +44,32 @@ func (m *model) in() store {
 }
 
 func (m *model) id() types.String {
+	if m.storeOnly() {
+		return m.Deployment
+	}
 	return types.StringValue(m.Deployment.ValueString() + ":" + m.StateDir.ValueString())
 }
+
+// storeOnly reports whether the resource manages the published authority without a host.
+func (m *model) storeOnly() bool { return m.StateDir.IsNull() }
 
 // dir is the state directory, as the system knows it.
 func (m *model) dir() string { return tf.ExpandHome(m.StateDir.ValueString()) }
 
 // whole names everything that a failure may be about.
 func (m *model) whole() string {
+	if m.storeOnly() {
+		return "Deployment " + m.Deployment.ValueString() + ", store " + storeOf(m.Store).String()
+	}
 	return "Deployment " + m.Deployment.ValueString() + ", state directory " +
 		m.StateDir.ValueString() + ", store " + storeOf(m.Store).String()
 }
 
 // subject names the authority of the resource, for messages.
 func (m *model) subject() string {
+	if m.storeOnly() {
+		return "deployment " + m.Deployment.ValueString() + " at " + storeOf(m.Store).String()
+	}
 	return "deployment " + m.Deployment.ValueString() + " in " + m.StateDir.ValueString() +
 		", published at " + storeOf(m.Store).String()
 }
@@ -83,6 +95,9 @@ func (m *model) observe(seen wireshare.Observation) {
 		}
 	}
 	switch {
+	case seen.Local.State == wireshare.NoHost && !m.CertificatePEM.IsNull():
+		// The certificates stay those of the accepted authority, so that a refresh never passes a
+		// foreign certificate to other resources, and a retirement shows as an update.
 	case seen.Local.State == wireshare.Whole:
 		m.present(seen.Local)
 	case seen.Published.State == wireshare.Whole:
@@ -107,4 +122,4 @@ const policyDeletePublished = "delete_published"
 func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // moved says that this is the state as a move made it, before any apply.
-func (m *model) moved() bool { return !m.Store.IsNull() && m.StateDir.IsNull() }
+func (m *model) moved() bool { return m.ID.IsNull() && !m.Outcome.IsNull() }

@@ -96,6 +96,8 @@ func (m movedAuthority) Into(
 	if side.State == wireshare.Whole {
 		state.Deployment = types.StringValue(deployment)
 		state.Fingerprint = types.StringValue(side.Info.Fingerprint)
+		diags.Append(tf.NoteValue(ctx, resp.TargetPrivate, previousNote,
+			side.Info.PreviousFingerprint)...)
 		state.observe(wireshare.Observation{Published: side})
 	}
 	diags.Append(resp.TargetState.Set(ctx, &state)...)

@@ -14,7 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -29,7 +29,7 @@ func placeOf(ctx context.Context, c *connection.Connections, s store) place {
 	case !s.placed:
 		return place{}
 	case s.kind == inFile:
-		return place{kind: s.kind, name: safefile.Resolve(s.place)}
+		return place{kind: s.kind, name: wireshare.ResolvePath(s.place)}
 	}
 	at := s.home.from(inherited(ctx, c))
 	region, account := at.Region, at.Account
@@ -103,7 +103,7 @@ func (p place) own() run.Names {
 
 // sameDir says that both name one directory, also through links. It is false while one of them is
 // not known.
-func sameDir(a, b types.String) bool { return bothAre(a, b, safefile.Resolve) }
+func sameDir(a, b types.String) bool { return bothAre(a, b, wireshare.ResolvePath) }
 
 // bothAre says that both paths are known, and one text in the form.
 func bothAre(a, b types.String, form func(string) string) bool {
@@ -113,10 +113,10 @@ func bothAre(a, b types.String, form func(string) string) bool {
 	return form(tf.ExpandHome(a.ValueString())) == form(tf.ExpandHome(b.ValueString()))
 }
 
-// replaces says whether the change is a replacement. What a move could not know is none, what is
+// replaces says whether the change is a replacement. Adding or removing a value is none, what is
 // not known yet is none, and neither is another spelling of the same directory.
 func replaces(state, plan types.String) bool {
-	if state.IsNull() || plan.IsUnknown() {
+	if state.IsNull() || plan.IsNull() || plan.IsUnknown() {
 		return false
 	}
 	return state.ValueString() != plan.ValueString() && !sameDir(state, plan)
@@ -130,7 +130,12 @@ func replacesIfOther(
 }
 
 // hostOf is the directory of the host, as a place where an authority may be.
-func hostOf(m model) run.Names { return run.Of("host " + safefile.Resolve(m.dir())) }
+func hostOf(m model) run.Names {
+	if m.storeOnly() {
+		return nil
+	}
+	return run.Of("host " + wireshare.ResolvePath(m.dir()))
+}
 
 // deploymentOf is what all authorities of a deployment are known by: there may be one, wherever it
 // is held and published.
@@ -138,10 +143,13 @@ func deploymentOf(deployment string) run.Names { return run.Of("deployment " + d
 
 // itself is one object of this resource, wherever it publishes; nil while that is not known.
 func (m *model) itself() run.Names {
-	if m.Deployment.ValueString() == "" || m.dir() == "" {
+	if m.Deployment.ValueString() == "" || m.StateDir.IsUnknown() {
 		return nil
 	}
-	return run.Of("deployment " + m.Deployment.ValueString() + " in " + safefile.Resolve(m.dir()))
+	if m.storeOnly() {
+		return run.Of("deployment " + m.Deployment.ValueString() + " in a store")
+	}
+	return run.Of("deployment " + m.Deployment.ValueString() + " in " + wireshare.ResolvePath(m.dir()))
 }
 
 // isOther says that the new object is for another deployment, whose first day may be today.
@@ -156,7 +164,7 @@ func (m *model) unnamed() run.Names {
 	if m.dir() == "" {
 		return nil
 	}
-	return run.Of("an authority in " + safefile.Resolve(m.dir()))
+	return run.Of("an authority in " + wireshare.ResolvePath(m.dir()))
 }
 
 func ofDeployment(state model) string {

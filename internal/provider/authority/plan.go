@@ -79,9 +79,7 @@ func (r *authority) ModifyPlan(
 
 // isWhole refuses a configuration that was valid, until ignore_changes took something out of it.
 func (m *model) isWhole() diag.Diagnostics {
-	missing := tf.Missing(map[string]attr.Value{
-		"deployment": m.Deployment, "state_dir": m.StateDir, "store": m.Store,
-	})
+	missing := tf.Missing(map[string]attr.Value{"deployment": m.Deployment, "store": m.Store})
 	if missing != "" {
 		return tf.One(tf.IgnoresTooMuch(
 			"The state has no " + missing + ", and the plan is not given any"))
@@ -142,7 +140,7 @@ func (r *authority) planOne(
 	if existing && a.newStore && !a.store.placed {
 		unknown = slices.DeleteFunc(unknown, isStore) // it is planned like a first one
 	}
-	diags := notKnownYet(state, unknown)
+	diags := notKnownYet(state, terms, unknown)
 	unread, _ := tf.IsNoted(ctx, before, tf.UnreadNote)
 	settings := unknownFor(r.Connections, state.in())
 	if existing && !unread && !a.moved && len(settings) > 0 {
@@ -150,6 +148,9 @@ func (r *authority) planOne(
 	}
 	if existing {
 		plan.carry(state)
+		if a.newMode {
+			plan.ID = types.StringNull()
+		}
 		if a.newStore {
 			was := placeOf(ctx, r.Connections, state.in())
 			now := storeOf(plan.Store)
@@ -160,6 +161,9 @@ func (r *authority) planOne(
 				return append(diags, otherAccount(was, a.place))
 			}
 			diags.Append(otherStore(was, a.place))
+			if terms.storeOnly() && !a.store.placed {
+				diags.Append(onlyCopyAtStake(state))
+			}
 		}
 		if scheduled, _ := tf.IsNoted(ctx, before, scheduledNote); scheduled && !a.newStore &&
 			plan.withdraws() {
@@ -183,10 +187,14 @@ func (r *authority) planOne(
 		return diags
 	}
 	diags.Append(r.decide(ctx, before, after, existing, a, terms, plan)...)
-	if existing && a.newStore && unread {
-		// All else is unknown where nobody could look. So Terraform stops an apply that finds another
-		// store than it had planned.
-		plan.ID = types.StringUnknown()
+	if existing && slices.ContainsFunc(unknown, isStore) {
+		// The store may turn out to be a new store, to which apply then publishes.
+		plan.PublishedFingerprint, plan.PublishedAt = types.StringUnknown(), types.StringUnknown()
+		plan.PublishedPreviousFingerprint = types.StringUnknown()
+		plan.Outcome, plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
+		for _, argument := range a.settings.Standing() {
+			diags.Append(replacesPerhaps(terms, argument[0], argument[1]))
+		}
 	}
 	return diags
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -37,7 +36,7 @@ func (r *authority) decide(
 			!r.Connections.ThisRun().Refreshes() {
 			return append(diags, run.ReplacesUnseen("An authority", "authority"))
 		}
-		if refused := r.planBlind(terms, a, existing, plan); refused != nil {
+		if refused := r.planBlind(ctx, terms, a, existing, plan); refused != nil {
 			return append(diags, refused...)
 		}
 		if !unread {
@@ -61,6 +60,12 @@ func (r *authority) decide(
 		}
 		seen = now
 	}
+	if a.newMode {
+		var err error
+		if seen.Local, err = wireshare.ObserveLocal(ctx, a.dir, a.deployment); err != nil {
+			return append(diags, diagnostics(terms, err)...)
+		}
+	}
 	if plan.ID.IsNull() || plan.ID.IsUnknown() { // another spelling of state_dir leaves it as it is
 		plan.ID = terms.id()
 	}
@@ -68,12 +73,14 @@ func (r *authority) decide(
 }
 
 // planBlind is for a plan that can compare nothing: apply makes every check.
-func (r *authority) planBlind(terms model, a aim, existing bool, plan *model) diag.Diagnostics {
+func (r *authority) planBlind(
+	ctx context.Context, terms model, a aim, existing bool, plan *model,
+) diag.Diagnostics {
 	plan.unknown()
 	if existing {
 		return nil
 	}
-	accepted, beside := r.promised(terms, a)
+	accepted, beside := r.promised(ctx, terms, a)
 	if beside != "" {
 		return tf.One(mayMakeBeside(terms, beside))
 	}
@@ -177,7 +184,9 @@ func (a aim) ineffective(seen wireshare.Observation, first choice) diag.Diagnost
 // came meanwhile is taken up. beside is what another object of the state has accepted, where this
 // one may make an authority: Terraform plans the two in any order, so that it cannot be promised
 // that one.
-func (r *authority) promised(terms model, a aim) (promise types.String, beside string) {
+func (r *authority) promised(
+	ctx context.Context, terms model, a aim,
+) (promise types.String, beside string) {
 	former := r.formerOf(terms)
 	deployment := cmp.Or(terms.Deployment.ValueString(), former.Deployment.ValueString())
 	if deployment == "" {
@@ -186,20 +195,20 @@ func (r *authority) promised(terms model, a aim) (promise types.String, beside s
 	accepted := cmp.Or(r.Connections.ThisRun().Ended(deploymentOf(deployment)),
 		tf.Fingerprint(former.Fingerprint))
 	known := accepted != ""
-	if !terms.StateDir.IsUnknown() {
-		held, err := wirecert.Read(a.dir, deployment)
+	if a.dir != "" {
+		held, err := wireshare.ReadLocal(ctx, a.dir, deployment)
 		if err != nil {
 			return types.StringUnknown(), ""
 		}
-		if held.Authority != nil {
-			if known && accepted != held.Authority.Info().Fingerprint {
+		if held != nil {
+			if known && accepted != held.Info().Fingerprint {
 				return types.StringUnknown(), "" // apply takes it, or keeps what was accepted
 			}
-			accepted = held.Authority.Info().Fingerprint
+			accepted = held.Info().Fingerprint
 		}
 	}
 	switch {
-	case known && !terms.StateDir.IsUnknown() && !terms.AllowReplacingLocal.IsUnknown() &&
+	case known && a.dir != "" && !terms.AllowReplacingLocal.IsUnknown() &&
 		terms.AllowReplacingLocal.ValueString() == "":
 		return types.StringValue(accepted), ""
 	case accepted == "" && (a.settings.MintIfAbsent || terms.MintIfAbsent.IsUnknown()):

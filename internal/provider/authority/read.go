@@ -63,8 +63,7 @@ func (r *authority) Read(
 		_, err := wireshare.Decide(seen, "", wireshare.Settings{}, time.Now())
 		resp.Diagnostics.Append(diagnostics(state, err)...)
 		return
-	case imported && !unread && seen.Local.State == wireshare.Absent &&
-		seen.Published.State == wireshare.Absent:
+	case imported && !unread && seen.Empty():
 		resp.State.RemoveResource(ctx)
 		return
 	case imported:
@@ -92,7 +91,7 @@ func (m *model) accept(
 ) {
 	m.ID = m.id()
 	m.spelt(ctx, c)
-	local, published := seen.Local, seen.Published
+	local, published := seen.InUse(), seen.Published
 	if local.State == wireshare.Whole {
 		m.Fingerprint = types.StringValue(local.Info.Fingerprint)
 		if published.State == wireshare.Whole &&
@@ -144,7 +143,7 @@ func (r *authority) notePrevious(
 	}
 	previous := tf.Fingerprint(state.LocalPreviousFingerprint)
 	if state.LocalFingerprint.IsNull() {
-		previous = seen.Local.Info.PreviousFingerprint
+		previous = seen.InUse().Info.PreviousFingerprint
 	}
 	return append(diags, tf.NoteValue(ctx, after, previousNote, previous)...)
 }

@@ -29,6 +29,12 @@ const howToRetire = "\nTo retire the previous authority on a host:\n" +
 var advice = map[error]string{
 	wireshare.ErrDiffer: " Find out first which of the two the nodes trust, which is that of the " +
 		"host that they are connected to now: the other one goes.",
+	wireshare.ErrPublishedMissing: " No new authority is minted, because nodes may trust the " +
+		"accepted authority. Check the store's name, region and account. To restore the published copy, " +
+		"run terraform-provider-billet publish on a controller. To destroy the resource instead, run:" +
+		"\n  terraform destroy -refresh=false",
+	wireshare.ErrPublishedForeign: " Run terraform-provider-billet status on the active controller. " +
+		"If the controller holds the accepted authority, publish from there.",
 	wireshare.ErrPlanChanged: " Plan again, and review what it shows now.",
 	wireshare.ErrContradiction: " Find out first which of the two the nodes trust. Leave only " +
 		"allow_replacing_published if it is that of this host, and only allow_replacing_local if it is " +
@@ -59,6 +65,7 @@ func refusalDetail(model model, refusal *wireshare.Refusal, written string) stri
 	var text strings.Builder
 	text.WriteString(model.whole() + ".\n")
 	for _, side := range []struct{ name, current, previous string }{
+		{"Accepted is", refusal.Accepted, ""},
 		{"This host holds", refusal.Local, refusal.LocalPrevious},
 		{"Published is", refusal.Published, refusal.PublishedPrevious},
 	} {

@@ -49,10 +49,11 @@ func (r *authority) Schema(
 			MarkdownDescription: "Id of the billet deployment: 32 lower-case hex characters.",
 		},
 		"state_dir": schema.StringAttribute{
-			Required: true, PlanModifiers: replace, Validators: []validator.String{tf.AbsolutePath()},
-			MarkdownDescription: "State directory of billet on this host: an absolute path, or one that " +
-				"begins with `~/`; billet's packages keep it at `/var/lib/billet/server`. The authority is " +
-				"in `ca/` below it.",
+			Optional: true, PlanModifiers: replace, Validators: []validator.String{tf.AbsolutePath()},
+			MarkdownDescription: "billet's `server.state_dir` or `server.identity_dir`, if Terraform runs " +
+				"on a controller: an absolute path, or a path that begins with `~/`. Omit it to manage " +
+				"only the published authority, for example from CI. Adding or removing it keeps the " +
+				"accepted authority; changing it replaces the resource.",
 		},
 		"store": ownStore(storeField("Where the authority is published: exactly one of the " +
 			"three. Changing it publishes to the new store and leaves the old one as it is.")),
@@ -68,9 +69,9 @@ func (r *authority) Schema(
 		},
 		"allow_replacing_local": schema.StringAttribute{
 			Optional: true, Validators: consents,
-			MarkdownDescription: "Consent to adopt the published authority instead of the one with this " +
-				"fingerprint, which this host has. The old directory is moved aside, never deleted. It " +
-				"allows one step, as `allow_replacing_published` does.",
+			MarkdownDescription: "Consent to adopt the published authority in place of the authority with " +
+				"this fingerprint: the host's authority, which is moved aside and never deleted, or " +
+				"without `state_dir` the accepted authority. A consent allows one step.",
 		},
 		"publish_rotations": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(false),

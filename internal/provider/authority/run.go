@@ -164,7 +164,7 @@ func deletesWhatItKeeps(s store, clash run.Clash) diag.Diagnostics {
 // checkLost refuses a run that ends this object, whose authority is gone, and may make another or
 // take one up.
 func (r *authority) checkLost(state model, seen wireshare.Observation) diag.Diagnostics {
-	if state.Fingerprint.IsNull() || seen.Local.State != wireshare.Absent ||
+	if state.Fingerprint.IsNull() || seen.Local.State != wireshare.Absent && !state.storeOnly() ||
 		seen.Published.State == wireshare.Unreadable ||
 		seen.Published.Info.Fingerprint == tf.Fingerprint(state.Fingerprint) ||
 		r.Connections.ThisRun().Lost(kindOfPlace, deploymentOf(state.Deployment.ValueString())) {

@@ -126,8 +126,8 @@ func readAuthority(
 	defer cancel()
 	deployment := s.Deployment.ValueString()
 	if s.Source.ValueString() == sourceLocal {
-		state, err := wirecert.Observe(ctx, tf.ExpandHome(s.StateDir.ValueString()), deployment)
-		return state.Authority, s.unreadable(err)
+		held, err := wireshare.ReadLocal(ctx, tf.ExpandHome(s.StateDir.ValueString()), deployment)
+		return held, s.unreadable(err)
 	}
 	body, err := open(ctx, c, storeOf(s.Store), "").GetAuthority(ctx)
 	if errors.Is(err, wireshare.ErrNoAuthority) {

@@ -11,7 +11,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
@@ -107,7 +106,7 @@ func open(
 	ctx context.Context, c *connection.Connections, s store, dir string,
 ) wireshare.Withdrawer {
 	if dir != "" {
-		c.HideFiles(wirecert.Path(dir, wirecert.KeyName), wirecert.Path(dir, wirecert.PreviousKeyName))
+		wireshare.RegisterLocalKeys(dir, c.HideDocument)
 	}
 	if s.kind == inFile {
 		return filestore.New(s.place).Telling(c.HideDocument)

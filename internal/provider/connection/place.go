@@ -10,7 +10,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 // ThisRun is what this run keeps and deletes. Before the provider is configured it is one that
@@ -95,19 +94,6 @@ func spelled(keys [][]byte) []string {
 func (c *Connections) Show(ids ...string) {
 	if c != nil {
 		c.Known.Show(ids...)
-	}
-}
-
-// HideFiles adds what is private in files to what no text may show. One that cannot be read is for
-// its reader to tell of.
-func (c *Connections) HideFiles(paths ...string) {
-	if c == nil {
-		return
-	}
-	for _, path := range paths {
-		if content, _, err := safefile.ReadFile(path); err == nil {
-			c.HideDocument(content)
-		}
 	}
 }
 
