@@ -36,7 +36,7 @@ func TestApply_looks_for_its_write_after_the_end_of_its_time(t *testing.T) {
 				f.lose("create", context.DeadlineExceeded, func() { <-ctx.Done() })
 				f.provisioner.client = slowly{f.provisioner.client, f, test.slow}
 				began := time.Now()
-				result, err := f.provisioner.Apply(ctx, Terms{})
+				result, err := f.provisioner.EnsureSecret(ctx, Terms{})
 				var doubt *InDoubtError
 				if errors.As(err, &doubt) != test.inDoubt || !test.inDoubt && (err != nil || result.Made != MadeSecret) {
 					t.Errorf("%+v, %v", result, err)

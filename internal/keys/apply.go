@@ -19,14 +19,18 @@ const (
 	firstPause = 100 * time.Millisecond
 )
 
-// Apply does what Decide says of the Secret as it is now. Losing a race is not an error: what the
+// EnsureSecret makes sure that the Secret holds keys. With the zero Terms, valid keys are remembered
+// and nothing is written; missing keys become the keys seen last, else the supplied keys, else one
+// new key. A Secret that only a person can repair is unchanged, and the error wraps ErrInvalidSecret.
+//
+// It does what Decide says of the Secret as it is now. Losing a race is not an error: what the
 // winner left in the Secret is decided on, and after six lost races the error wraps ErrRace. After a
 // write whose outcome is not known it looks again, also when ctx has ended meanwhile: a write that is
 // there is success, and where the look fails too the error is an *InDoubtError. The errors of Decide
 // come back as they are, those of a request as a *RequestError; for a namespace that cannot hold the
 // Secret it wraps ErrNamespaceMissing or ErrNamespaceTerminating. Every error carries what was sent,
 // for sent.Of.
-func (p *Provisioner) Apply(ctx context.Context, terms Terms) (Result, error) {
+func (p *Provisioner) EnsureSecret(ctx context.Context, terms Terms) (Result, error) {
 	return p.apply(ctx, &call{terms: terms})
 }
 
@@ -212,13 +216,4 @@ func (c *call) carriedOut(secret *corev1.Secret, found [][]byte) (Result, bool) 
 	c.remember(live.UID, found)
 	c.watched.stored(live.UID)
 	return Result{Action: d.action, Made: d.made, Live: live}, true
-}
-
-// EnsureSecret makes sure that the Secret holds keys. It reads live: valid keys are remembered and
-// nothing is written; where the Secret or its keys are missing it writes the keys seen last, else
-// the supplied ones, else one new key. A Secret that only a person can put right is an error that
-// wraps ErrInvalidSecret. It stays as it is then, and also after any failure to read it.
-func (p *Provisioner) EnsureSecret(ctx context.Context) error {
-	_, err := p.Apply(ctx, Terms{})
-	return err
 }

@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// call is one Apply: what it was asked, and what it has sent so far.
+// call is one EnsureSecret: what it was asked, and what it has sent so far.
 type call struct {
 	*Provisioner
 	terms Terms

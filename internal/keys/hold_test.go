@@ -201,7 +201,7 @@ func TestRun_does_not_blame_itself_for_a_loss(t *testing.T) {
 				l := newLate(before)
 				l.provisioner = NewProvisionerWith(l.CoreV1().Secrets(namespace), namespace,
 					Options{Report: l.said.add, FieldManager: test.manager})
-				if err := l.provisioner.EnsureSecret(t.Context()); err != nil {
+				if _, err := l.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 					t.Fatal(err)
 				}
 				running(t, l.fixture, func(context.Context) {

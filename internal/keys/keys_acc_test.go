@@ -31,7 +31,7 @@ func TestEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.T) 
 	var all sync.WaitGroup
 	for i := range reported {
 		all.Go(func() {
-			result, err := keys.NewProvisioner(client, namespace).Apply(t.Context(), keys.Terms{})
+			result, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{})
 			if err != nil {
 				t.Error(err)
 			}
@@ -88,7 +88,7 @@ func TestRun_says_who_emptied_the_Secret(t *testing.T) {
 	client := cluster.Admin.CoreV1().Secrets(namespace)
 	reports := make(chan error, 10)
 	provisioner := keys.NewProvisionerWith(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
-	if err := provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := provisioner.EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -114,7 +114,7 @@ func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
-	made, err := keys.NewProvisioner(client, namespace).Apply(t.Context(), keys.Terms{})
+	made, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{})
 	if err != nil || made.Sent.State() != sent.Written {
 		t.Fatalf("%+v, %v", made, err)
 	}
@@ -156,12 +156,12 @@ func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 		t.Errorf("once more: %+v, %v", again, err)
 	}
 	var deleting *keys.DeletingError
-	if err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context()); !errors.As(err, &deleting) {
+	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); !errors.As(err, &deleting) {
 		t.Errorf("ensured: %v", err)
 	}
 	edit("finalizer", func(s *corev1.Secret) { s.Finalizers = nil })
 	back, err := keys.NewProvisionerWith(client, namespace, keys.Options{Restore: deleted.Keys}).
-		Apply(t.Context(), keys.Terms{AcceptedUID: made.Live.UID})
+		EnsureSecret(t.Context(), keys.Terms{AcceptedUID: made.Live.UID})
 	if err != nil || back.Action != keys.Restore || back.Live.Primary() != deletion.Accepted || !back.Anew() {
 		t.Errorf("put back: %+v, %v", back, err)
 	}
@@ -195,11 +195,11 @@ func TestRun_puts_back_a_key_that_was_rotated_and_deleted_at_once(t *testing.T) 
 	client := cluster.Admin.CoreV1().Secrets(namespace)
 	reports := make(chan error, 100)
 	// Another process of this provider made it: this one does not know the name it writes under.
-	if err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context()); err != nil {
+	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	provisioner := keys.NewProvisionerWith(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
-	if err := provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := provisioner.EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -246,7 +246,7 @@ func TestEnsureSecret_makes_a_key_that_memberlist_nodes_form_a_cluster_with(t *t
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
-	if err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context()); err != nil {
+	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	secret, err := client.Get(t.Context(), keys.DefaultName, metav1.GetOptions{})

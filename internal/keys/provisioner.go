@@ -16,7 +16,7 @@ import (
 type Options struct {
 	// Name of the Secret; DefaultName if empty.
 	Name string
-	// Metadata is put on the Secret whenever Apply or EnsureSecret finds it different.
+	// Metadata is put on the Secret whenever EnsureSecret finds it different.
 	Metadata Metadata
 	// SuppliedKeys are written where a key is missing, in place of a generated one.
 	SuppliedKeys [][]byte

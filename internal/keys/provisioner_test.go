@@ -91,7 +91,7 @@ func (f *fixture) fail(verb string, err error) {
 
 func TestEnsureSecret_creates_an_Opaque_Secret_that_nobody_owns(t *testing.T) {
 	f := newFixture(Options{Metadata: Metadata{Labels: map[string]string{"team": "net"}}})
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	got := f.stored(t)
@@ -113,7 +113,7 @@ func TestApply_losing_the_create_race_reports_the_winners_key(t *testing.T) {
 			return true, nil, errors.Join(f.Tracker().Add(secretWith(line(keyW))),
 				apierrors.NewAlreadyExists(resource, DefaultName))
 		})
-		result, err := f.provisioner.Apply(t.Context(), Terms{})
+		result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if err != nil || result.Live.Primary() != Fingerprint(keyW) || result.Made != MadeNothing {
 			t.Errorf("%+v, %v; want the key of the winner", result, err)
 		}
@@ -134,7 +134,7 @@ func TestApply_after_a_lost_race_decides_on_what_is_there(t *testing.T) {
 			return true, nil, errors.Join(f.Tracker().Add(secretWith("garbage")),
 				apierrors.NewAlreadyExists(resource, DefaultName))
 		})
-		_, err := f.provisioner.Apply(t.Context(), Terms{})
+		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if !errors.Is(err, ErrInvalidSecret) || string(f.stored(t).Data["keys"]) != "garbage" {
 			t.Errorf("%v, want ErrInvalidSecret and the data untouched", err)
 		}
@@ -142,7 +142,7 @@ func TestApply_after_a_lost_race_decides_on_what_is_there(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
 		f.fail("create", apierrors.NewAlreadyExists(resource, DefaultName))
-		_, err := f.provisioner.Apply(t.Context(), Terms{})
+		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if !errors.Is(err, ErrRace) || len(f.Actions()) != 2*attempts {
 			t.Errorf("%v after %d requests, want ErrRace after %d", err, len(f.Actions()), 2*attempts)
 		}
@@ -161,7 +161,7 @@ func TestApply_whose_answer_is_lost_reports_its_own_key_as_created(t *testing.T)
 			return true, nil, errors.Join(f.Tracker().Add(a.(kubetesting.CreateAction).GetObject()),
 				io.ErrUnexpectedEOF)
 		})
-		result, err := f.provisioner.Apply(t.Context(), Terms{})
+		result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if err != nil || result.Made != MadeSecret || result.Action != Provide {
 			t.Errorf("%+v, %v; want the Secret reported as made", result, err)
 		}
@@ -198,7 +198,7 @@ func TestApply_filling_a_Secret_that_somebody_else_edits(t *testing.T) {
 				f.once("update", func() (bool, runtime.Object, error) {
 					return true, nil, errors.Join(test.edit(f), conflict)
 				})
-				result, err := f.provisioner.Apply(t.Context(), Terms{})
+				result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 				if err != nil || result.Made != test.made {
 					t.Fatalf("%+v, %v; want made=%d", result, err, test.made)
 				}
@@ -223,7 +223,7 @@ func TestApply_fills_that_one_entry_and_nothing_else(t *testing.T) {
 	before.Finalizers = []string{"example.com/f"}
 	before.Data = map[string][]byte{"other": []byte("x"), "keys": {}}
 	f := newFixture(Options{}, before.DeepCopy())
-	result, err := f.provisioner.Apply(t.Context(), Terms{})
+	result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 	if err != nil || result.Made != MadeEntry {
 		t.Fatalf("%+v, %v", result, err)
 	}
@@ -249,7 +249,7 @@ func TestApply_writes_nothing_over_what_a_person_has_to_fix(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(Options{}, secret)
-			err := f.provisioner.EnsureSecret(t.Context())
+			_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 			if !errors.Is(err, ErrInvalidSecret) || !slices.Equal(f.verbs(), []string{"get"}) {
 				t.Errorf("%v after %v", err, f.verbs())
 			}
@@ -280,7 +280,7 @@ func TestEnsureSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 			f.PrependReactor("get", "secrets", func(kubetesting.Action) (bool, runtime.Object, error) {
 				return true, &corev1.Secret{}, failure
 			})
-			err := f.provisioner.EnsureSecret(t.Context())
+			_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 			var request *RequestError
 			if !errors.As(err, &request) || request.Verb != "get" || !slices.Equal(f.verbs(), []string{"get"}) {
 				t.Errorf("%v after %v, want a *RequestError and no write", err, f.verbs())
@@ -302,7 +302,7 @@ func TestApply_says_what_the_namespace_is(t *testing.T) {
 	} {
 		f := newFixture(Options{})
 		f.fail("create", failure)
-		_, err := f.provisioner.Apply(t.Context(), Terms{})
+		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if !errors.Is(err, want) || !slices.Equal(f.verbs(), []string{"get", "create"}) {
 			t.Errorf("%v after %v, want %v at once", err, f.verbs(), want)
 		}
@@ -316,7 +316,7 @@ func TestApply_changes_metadata_without_the_keys(t *testing.T) {
 	f := newFixture(Options{Metadata: Metadata{
 		Labels: map[string]string{"mine": "new"}, RemoveLabels: []string{"gone"},
 	}}, before)
-	if _, err := f.provisioner.Apply(t.Context(), Terms{Accepted: Fingerprint(keyW)}); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{Accepted: Fingerprint(keyW)}); err != nil {
 		t.Fatal(err)
 	}
 	after := f.stored(t)
@@ -325,20 +325,20 @@ func TestApply_changes_metadata_without_the_keys(t *testing.T) {
 		t.Errorf("data %q, labels %v", after.Data["keys"], after.Labels)
 	}
 	f.ClearActions()
-	if _, err := f.provisioner.Apply(t.Context(), Terms{}); err != nil || !slices.Equal(f.verbs(), []string{"get"}) {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil || !slices.Equal(f.verbs(), []string{"get"}) {
 		t.Errorf("%v after %v, want no second write", err, f.verbs())
 	}
 }
 
 func TestEnsureSecret_puts_a_deleted_Secret_back_with_the_keys_it_saw(t *testing.T) {
 	f := newFixture(Options{SuppliedKeys: [][]byte{keyV}}, secretWith(line(keyW)+line(keyV)))
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Tracker().Delete(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	if got, want := string(f.stored(t).Data["keys"]), line(keyW)+line(keyV); got != want {
@@ -348,7 +348,7 @@ func TestEnsureSecret_puts_a_deleted_Secret_back_with_the_keys_it_saw(t *testing
 
 func TestEnsureSecret_creates_with_the_supplied_keys(t *testing.T) {
 	f := newFixture(Options{SuppliedKeys: [][]byte{keyV, keyW}})
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	if got := string(f.stored(t).Data["keys"]); got != line(keyV)+line(keyW) {
@@ -364,7 +364,7 @@ func TestApply_gives_up_when_its_context_ends(t *testing.T) {
 			cancel()
 			return true, nil, context.Canceled
 		})
-		_, err := f.provisioner.Apply(ctx, Terms{})
+		_, err := f.provisioner.EnsureSecret(ctx, Terms{})
 		// It looks for what it has sent, and sends nothing more.
 		if !errors.Is(err, context.Canceled) || !slices.Equal(f.verbs(), []string{"get", "create", "get"}) {
 			t.Errorf("%v after %v", err, f.verbs())

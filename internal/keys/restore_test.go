@@ -39,7 +39,7 @@ func TestApply_puts_back_what_was_deleted_just_now(t *testing.T) {
 			f.provisioner.restore = NewKeyring([][]byte{keyW, keyV})
 			f.provisioner.supplied = NewKeyring([][]byte{keyX})
 			f.provisioner.generate = func() ([]byte, error) { return nil, errors.New("a key was generated") }
-			result, err := f.provisioner.Apply(t.Context(), test.terms)
+			result, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 			if got := string(f.stored(t).Data["keys"]); got != both {
 				t.Fatalf("the keys are not back: %v", err)
 			}
@@ -58,13 +58,13 @@ func TestApply_puts_back_what_was_deleted_just_now(t *testing.T) {
 
 func TestApply_puts_nothing_over_what_came_back_meanwhile(t *testing.T) {
 	f := newFixture(Options{Restore: NewKeyring([][]byte{keyW})}, secretWith(line(keyV)))
-	result, err := f.provisioner.Apply(t.Context(), Terms{})
+	result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 	if err != nil || result.Action != Adopt || !slices.Equal(f.verbs(), []string{"get"}) {
 		t.Errorf("%+v, %v", result, err)
 	}
 	var gone *GoneError
 	f = newFixture(Options{Restore: NewKeyring([][]byte{keyW})})
-	if _, err := f.provisioner.Apply(t.Context(), Terms{Accepted: Fingerprint(keyV)}); !errors.As(err, &gone) {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{Accepted: Fingerprint(keyV)}); !errors.As(err, &gone) {
 		t.Errorf("other keys than the accepted ones: %v", err)
 	}
 }
@@ -74,7 +74,7 @@ func TestApply_keeps_the_refusal_when_the_answer_was_lost(t *testing.T) {
 		f := newFixture(Options{Restore: NewKeyring([][]byte{keyW})})
 		f.lose("create", io.ErrUnexpectedEOF, nil)
 		var pinned *PinnedError
-		_, err := f.provisioner.Apply(t.Context(), Terms{Pinned: Fingerprint(keyX)})
+		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{Pinned: Fingerprint(keyX)})
 		if !errors.As(err, &pinned) || f.stored(t).Data == nil {
 			t.Errorf("%v", err)
 		}
@@ -104,7 +104,7 @@ func TestApply_neither_writes_into_a_Secret_in_deletion_nor_relies_on_it(t *test
 				options.Metadata.Labels = map[string]string{"a": "b"}
 			}
 			f := newFixture(options, secret)
-			_, err := f.provisioner.Apply(t.Context(), test.terms)
+			_, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 			var deleting *DeletingError
 			if !errors.As(err, &deleting) || !slices.Equal(f.verbs(), []string{"get"}) {
 				t.Fatalf("%v after %v", err, f.verbs())
@@ -142,7 +142,7 @@ func TestDecide_refuses_to_change_the_keys_of_an_immutable_Secret(t *testing.T) 
 		secret := secretWith(line(keyW) + line(keyV))
 		secret.Immutable = new(true)
 		f := newFixture(Options{}, secret)
-		_, err := f.provisioner.Apply(t.Context(), terms)
+		_, err := f.provisioner.EnsureSecret(t.Context(), terms)
 		live, _, _ := Reveal(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName)
 		_, planned := Decide(live.Seen, nil, terms)
 		for _, err := range []error{err, planned} {
@@ -161,7 +161,7 @@ func TestApply_tells_the_accepted_Secret_from_one_that_was_made_anew(t *testing.
 		secret.UID = "uid"
 		f := newFixture(Options{}, secret)
 		terms := Terms{Accepted: Fingerprint(keyW), AcceptedUID: accepted}
-		result, err := f.provisioner.Apply(t.Context(), terms)
+		result, err := f.provisioner.EnsureSecret(t.Context(), terms)
 		if err != nil || result.Action != Accept || result.SameSecret() != same || result.Anew() == same {
 			t.Errorf("%s: %+v, %v", accepted, result, err)
 		}
@@ -204,14 +204,14 @@ func TestApply_appends_promotes_drops_and_undoes(t *testing.T) {
 		{Terms{Accepted: x, Promote: v}, [][]byte{keyV, keyX}},
 		{Terms{Accepted: v, Rotate: true, KeepPrevious: true}, [][]byte{keyX, keyV}},
 	} {
-		result, err := f.provisioner.Apply(t.Context(), stage.terms)
+		result, err := f.provisioner.EnsureSecret(t.Context(), stage.terms)
 		if got := string(f.stored(t).Data["keys"]); err != nil || got != string(FormatKeys(stage.want)) ||
 			!slices.Equal(result.Live.Fingerprints, Fingerprints(stage.want)) {
 			t.Fatalf("%+v: %+v, %v", stage.terms, result, err)
 		}
 	}
 	f.provisioner.supplied = NewKeyring(nil)
-	result, err := f.provisioner.Apply(t.Context(), Terms{Accepted: x, Rotate: true, KeepPrevious: true})
+	result, err := f.provisioner.EnsureSecret(t.Context(), Terms{Accepted: x, Rotate: true, KeepPrevious: true})
 	if live := result.Live.Fingerprints; err != nil || len(live) != 2 || live[1] != x || slices.Contains([]string{v, w, x}, live[0]) {
 		t.Errorf("%v, %v", live, err)
 	}

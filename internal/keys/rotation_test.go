@@ -24,7 +24,7 @@ func TestApply_rotates_to_one_new_key_with_the_read_resourceVersion(t *testing.T
 	before := secretWith(line(keyW) + line(keyV))
 	before.Data["other"], before.UID = []byte("theirs"), "uid"
 	f := newFixture(Options{}, before)
-	result, err := f.provisioner.Apply(t.Context(), rotating())
+	result, err := f.provisioner.EnsureSecret(t.Context(), rotating())
 	if err != nil || result.Action != Rotate || result.Made != MadeRotation {
 		t.Fatalf("%+v, %v", result, err)
 	}
@@ -49,17 +49,17 @@ func TestApply_rotates_to_one_new_key_with_the_read_resourceVersion(t *testing.T
 // What was seen last is what a rotation leaves behind, and not what it writes.
 func TestApply_that_has_seen_the_keys_rotates_to_others(t *testing.T) {
 	f := newFixture(Options{}, secretWith(line(keyW)))
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
-	result, err := f.provisioner.Apply(t.Context(), rotating())
+	result, err := f.provisioner.EnsureSecret(t.Context(), rotating())
 	if err != nil || result.Live.Primary() == Fingerprint(keyW) {
 		t.Errorf("%+v, %v", result, err)
 	}
 	if err := f.Tracker().Delete(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.provisioner.EnsureSecret(t.Context()); err != nil {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	if found, err := ParseKeys(f.stored(t).Data["keys"]); err != nil || Fingerprint(found[0]) != result.Live.Primary() {
@@ -95,7 +95,7 @@ func TestApply_that_lost_a_race_rotates_no_key_but_the_reviewed_one(t *testing.T
 				})
 				terms := rotating()
 				terms.Planned, terms.PlannedWrite = Fingerprint(keyX), false
-				result, err := f.provisioner.Apply(t.Context(), terms)
+				result, err := f.provisioner.EnsureSecret(t.Context(), terms)
 				var changed *ChangedError
 				if errors.As(err, &changed) != test.change || !test.change && (err != nil || result.Action != test.action) {
 					t.Errorf("%+v, %v", result, err)

@@ -211,7 +211,7 @@ func lastSeen(p *Provisioner) string {
 func TestRun_leaves_labels_to_whoever_changes_them(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{Metadata: Metadata{Labels: map[string]string{"team": "net"}}}, secretWith(line(keyW)))
-		if _, err := f.provisioner.Apply(t.Context(), Terms{}); err != nil {
+		if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 			t.Fatal(err)
 		}
 		running(t, f, func(ctx context.Context) {

@@ -45,7 +45,7 @@ func (f *fixture) lose(verb string, failure error, then func()) {
 	})
 }
 
-// writing are the four ways in which Apply writes.
+// writing are the four ways in which EnsureSecret writes.
 func writing() map[string]struct {
 	before *corev1.Secret
 	terms  Terms
@@ -93,7 +93,7 @@ func TestApply_whose_answer_is_lost_finds_its_write_with_one_look(t *testing.T) 
 				synctest.Test(t, func(t *testing.T) {
 					f := newWriting(test.before)
 					f.lose(test.verb, failure, nil)
-					result, err := f.provisioner.Apply(t.Context(), test.terms)
+					result, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 					if err != nil || result.Action != test.action || result.Made != test.made {
 						t.Errorf("%+v, %v", result, err)
 					}
@@ -118,7 +118,7 @@ func TestApply_that_cannot_look_again_is_in_doubt(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					f := newWriting(test.before)
 					f.lose(test.verb, failure, func() { f.fail("get", denied) })
-					_, err := f.provisioner.Apply(t.Context(), test.terms)
+					_, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 					var doubt *InDoubtError
 					if !errors.As(err, &doubt) || !errors.Is(err, failure) || !errors.Is(err, denied) {
 						t.Fatalf("%v", err)
@@ -139,7 +139,7 @@ func TestApply_that_is_refused_says_so(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newWriting(test.before)
 			f.fail(test.verb, apierrors.NewForbidden(resource, DefaultName, errors.New("admission")))
-			_, err := f.provisioner.Apply(t.Context(), test.terms)
+			_, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 			if !apierrors.IsForbidden(err) || sent.Of(err).State() != sent.Refused ||
 				!slices.Equal(f.verbs(), []string{"get", test.verb}) {
 				t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
@@ -147,7 +147,7 @@ func TestApply_that_is_refused_says_so(t *testing.T) {
 		})
 	}
 	f := newFixture(Options{}, secretWith("garbage"))
-	if _, err := f.provisioner.Apply(t.Context(), Terms{}); sent.Of(err).State() != sent.Nothing {
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); sent.Of(err).State() != sent.Nothing {
 		t.Errorf("sent %v", sent.Of(err))
 	}
 }
@@ -185,7 +185,7 @@ func TestOutcomeOf_believes_the_client_and_then_the_API_server(t *testing.T) {
 func TestApply_sends_nothing_past_a_guard(t *testing.T) {
 	f := newFixture(Options{})
 	f.fail("create", tells{errors.New("not this cluster"), sent.Nothing})
-	_, err := f.provisioner.Apply(t.Context(), Terms{})
+	_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 	if err == nil || len(sent.Of(err)) != 0 || !slices.Equal(f.verbs(), []string{"get", "create"}) {
 		t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
 	}
@@ -196,7 +196,7 @@ func TestApply_that_was_not_carried_out_after_all(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
 		f.fail("create", apierrors.NewInternalError(errors.New("webhook")))
-		_, err := f.provisioner.Apply(t.Context(), Terms{})
+		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if !apierrors.IsInternalError(err) || sent.Of(err).State() != sent.Unknown || errors.Is(err, ErrRace) ||
 			!slices.Equal(f.verbs(), []string{"get", "create", "get"}) {
 			t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
@@ -205,7 +205,7 @@ func TestApply_that_was_not_carried_out_after_all(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
 		f.once("create", func() (bool, runtime.Object, error) { return true, nil, io.ErrUnexpectedEOF })
-		result, err := f.provisioner.Apply(t.Context(), Terms{})
+		result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 		if err != nil || result.Made != MadeSecret || result.Sent.State() != sent.Written || len(result.Sent) != 2 {
 			t.Errorf("%+v, %v", result, err)
 		}
@@ -224,20 +224,20 @@ func TestApply_whose_answer_holds_other_keys_looks_at_what_is_stored(t *testing.
 	}
 	f := newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, secretWith(line(keyX)), bogus("1"))
-	if result, err := f.provisioner.Apply(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
+	if result, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
 		result.Live.Primary() != Fingerprint(keyX) || result.Sent.State() != sent.Written {
 		t.Errorf("stored as sent: %+v, %v", result, err)
 	}
 	f = newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, bogus("1"), bogus("1"))
-	if result, err := f.provisioner.Apply(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
+	if result, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
 		result.Live.Primary() != Fingerprint(keyV) || result.Sent.State() != sent.Written {
 		t.Errorf("changed by a webhook: %+v, %v", result, err)
 	}
 	f = newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, bogus("1"), bogus("1"))
 	var changed *ChangedError
-	_, err := f.provisioner.Apply(t.Context(), Terms{Planned: Fingerprint(keyX)})
+	_, err := f.provisioner.EnsureSecret(t.Context(), Terms{Planned: Fingerprint(keyX)})
 	if !errors.As(err, &changed) || sent.Of(err).State() != sent.Written {
 		t.Errorf("changed by a webhook against the plan: %v, sent %v", err, sent.Of(err))
 	}
@@ -249,14 +249,14 @@ func TestApply_that_meets_its_own_write_has_written(t *testing.T) {
 	f := newFixture(Options{}, secretWith(line(keyW)))
 	f.lose("update", conflict, nil)
 	terms := Terms{Accepted: Fingerprint(keyW), Rotate: true, PlannedWrite: true}
-	result, err := f.provisioner.Apply(t.Context(), terms)
+	result, err := f.provisioner.EnsureSecret(t.Context(), terms)
 	if err != nil || result.Action != Rotate || result.Sent.State() != sent.Written {
 		t.Errorf("%v, %v: %v", result.Action, result.Sent, err)
 	}
 	// What somebody else may have written as well is no proof.
 	f = newFixture(Options{SuppliedKeys: [][]byte{[]byte("0123456789abcdef")}}, secretWith(line(keyW)))
 	f.lose("update", conflict, nil)
-	if result, err = f.provisioner.Apply(t.Context(), terms); err == nil {
+	if result, err = f.provisioner.EnsureSecret(t.Context(), terms); err == nil {
 		t.Errorf("%v, %v", result.Action, result.Sent)
 	}
 }

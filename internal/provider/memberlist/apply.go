@@ -166,7 +166,7 @@ func (r *secret) apply(
 	}
 	ensuring, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	result, err := provisioner.Apply(ensuring, terms)
+	result, err := provisioner.EnsureSecret(ensuring, terms)
 	r.decided(ctx, connection.InApply, about, result.Live.Seen, terms, result.Action, err)
 	diags.Append(spend(ctx, private, config, n, terms, result, err)...)
 	if err != nil {

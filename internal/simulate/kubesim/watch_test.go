@@ -107,7 +107,7 @@ func TestTheProvisionerAndTheWatcherWorkOnTheSimulatedCluster(t *testing.T) {
 		secrets := clientset(t, network.Direct(cluster)).CoreV1().Secrets("kube-system")
 		stop, seen := make(chan struct{}), make(chan [][]byte, 8)
 		keys.NewSecretWatcher(secrets, "kube-system").Watch(stop, func(k [][]byte) { seen <- k })
-		if err := keys.NewProvisioner(secrets, "kube-system").EnsureSecret(t.Context()); err != nil {
+		if _, err := keys.NewProvisioner(secrets, "kube-system").EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 			t.Fatal(err)
 		}
 		select {
