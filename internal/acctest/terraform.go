@@ -92,7 +92,8 @@ type Terraform struct {
 }
 
 // NewTerraform prepares the directory. The extra variables, as NAME=value, are all that Terraform
-// sees of KUBE*, AWS_* and TF_*.
+// sees of KUBE*, AWS_* and TF_*. The EC2 instance metadata service is disabled, so that a test on
+// an instance cannot pick up its role or region.
 func NewTerraform(directory, mirror string, extra ...string) (*Terraform, error) {
 	private := filepath.Join(directory, ".terraform-cli")
 	if err := os.MkdirAll(private, 0o700); err != nil {
@@ -104,7 +105,8 @@ func NewTerraform(directory, mirror string, extra ...string) (*Terraform, error)
 		return nil, err
 	}
 	environment := append(foreignFree(os.Environ()), "HOME="+private, "CHECKPOINT_DISABLE=1",
-		"TF_CLI_CONFIG_FILE="+config, "TF_IN_AUTOMATION=1", "TF_INPUT=0")
+		"TF_CLI_CONFIG_FILE="+config, "TF_IN_AUTOMATION=1", "TF_INPUT=0",
+		"AWS_EC2_METADATA_DISABLED=true")
 	return &Terraform{Directory: directory, environment: append(environment, extra...)}, nil
 }
 

@@ -40,6 +40,7 @@ func Main(m *testing.M) int {
 		}
 	}
 	_ = os.Setenv("TF_CLI_CONFIG_FILE", empty)
+	_ = os.Setenv("AWS_EC2_METADATA_DISABLED", "true")
 	_ = os.Setenv("TF_ACC", "1")
 	_ = os.Setenv("CHECKPOINT_DISABLE", "1")
 	code := acctest.Main(m)

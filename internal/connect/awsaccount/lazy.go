@@ -3,6 +3,7 @@ package awsaccount
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,10 @@ import (
 type Lazy struct {
 	settings Settings
 	process  setting.Process
+	region   regionSource // nil: the region must be configured
+
+	mu            sync.Mutex
+	byStoreRegion map[string]*Lazy // see OpenFor
 
 	last   atomic.Pointer[attempt] // nil: none yet
 	cut    atomic.Pointer[attempt] // the last one that was cut off
@@ -31,7 +36,7 @@ type attempt struct {
 
 // NewLazy returns a Lazy that opens the settings for the process.
 func NewLazy(a Settings, process setting.Process) *Lazy {
-	return &Lazy{settings: a, process: process}
+	return &Lazy{settings: a, process: process, byStoreRegion: map[string]*Lazy{}}
 }
 
 // Unknown names the attributes that are not known yet, and for which Open would fail.
@@ -66,14 +71,14 @@ func (l *Lazy) ready() (*attempt, bool) {
 
 func (l *Lazy) open(ctx context.Context) (*attempt, error) {
 	began := time.Now()
-	account, err := l.settings.Open(ctx, l.process)
+	account, err := l.settings.open(ctx, l.process, l.region)
 	if err != nil && ctx.Err() != nil {
 		l.cut.Store(&attempt{err: err})
 		return nil, err // whoever comes next has more time
 	}
 	made := &attempt{account: account, err: err}
 	var refused *AccountError
-	if err != nil && !errors.As(err, &refused) {
+	if err != nil && !errors.As(err, &refused) && !errors.Is(err, errNoRegion) {
 		made.until = time.Now().Add(time.Since(began))
 	}
 	l.last.Store(made)

@@ -53,7 +53,15 @@ func bareMachine(t *testing.T) (home string) {
 	t.Setenv("USERPROFILE", home)
 	t.Setenv("AWS_CONFIG_FILE", filepath.Join(home, ".aws", "config"))
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", filepath.Join(home, ".aws", "credentials"))
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
 	return home
+}
+
+// useMetadata enables the instance metadata service at the address of a mock.
+func useMetadata(t *testing.T, address string) {
+	t.Helper()
+	t.Setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", address)
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "false")
 }
 
 // sharedFile writes ~/.aws/NAME.

@@ -26,9 +26,15 @@ import (
 // The environment of the process is for the variables that this package judges itself. The SDK reads
 // the process's own environment besides.
 func (a Settings) Open(ctx context.Context, process setting.Process) (*Account, error) {
+	return a.open(ctx, process, nil)
+}
+
+func (a Settings) open(
+	ctx context.Context, process setting.Process, fallback regionSource,
+) (*Account, error) {
 	return (&opening{
 		settings: a, env: process.Env, userAgent: process.UserAgent, instead: process.Transport,
-		known: process.Known, waits: productionWaits, trace: process.Trace,
+		known: process.Known, waits: productionWaits, trace: process.Trace, fallbackRegion: fallback,
 	}).open(ctx)
 }
 
@@ -63,7 +69,7 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 	if cfg.Region == "" {
 		return nil, &setting.Error{Attribute: "region",
 			Problem: "no region: neither the attribute nor AWS_REGION, AWS_DEFAULT_REGION or the " +
-				"profile gives one", Cure: "Set region"}
+				"profile gives one", Cure: "Set region", Cause: errNoRegion}
 	}
 	err = o.takeRoles(ctx, &cfg)
 	found := &Account{config: cfg, endpoints: o.endpoints, clients: map[string]*regional{},
@@ -116,6 +122,11 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 				w.Client = stsAt{nil, w.Client, o.endpoints["sts"]}
 			}
 		}),
+	}
+	if first.Region == "" && o.fallbackRegion != nil {
+		if o.settings.Region, err = o.fallbackRegion(ctx, metadata); err != nil {
+			return aws.Config{}, err
+		}
 	}
 	if own := o.ownCredentials(); own != nil {
 		options = append(options, config.WithCredentialsProvider(own))

@@ -400,9 +400,11 @@ func TestWithoutCredentialsTheErrorComesSoon(t *testing.T) {
 		<-r.Context().Done()
 	}))
 	t.Cleanup(silent.Close)
-	for _, address := range []string{"http://192.0.2.1", silent.URL} {
+	closed := httptest.NewServer(http.NotFoundHandler())
+	closed.Close()
+	for _, address := range []string{closed.URL, silent.URL} {
 		bareMachine(t)
-		t.Setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", address)
+		useMetadata(t, address)
 		start := time.Now()
 		_, _, err := openAWS(t, Settings{Region: "eu-west-1"})
 		var none *CredentialsError
@@ -425,6 +427,8 @@ func metadata(t *testing.T, requests *atomic.Int64) string {
 		case r.Method == http.MethodPut:
 			w.Header().Set("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "300")
 			_, _ = w.Write([]byte("token"))
+		case r.URL.Path == "/latest/dynamic/instance-identity/document":
+			connecttest.WriteJSON(w, http.StatusOK, map[string]string{"region": "ap-south-1"})
 		case r.URL.Path == role:
 			_, _ = w.Write([]byte("billet"))
 		case r.URL.Path == role+"billet":
@@ -447,7 +451,7 @@ func TestTheMetadataServiceIsTheLastResort(t *testing.T) {
 	var who signers
 	who.watch(proxy)
 	var requests atomic.Int64
-	t.Setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata(t, &requests))
+	useMetadata(t, metadata(t, &requests))
 	// The mode that asks it for the region.
 	t.Setenv("AWS_DEFAULTS_MODE", "auto")
 	settings := static(proxy.URL)
@@ -469,12 +473,17 @@ func TestTheMetadataServiceIsTheLastResort(t *testing.T) {
 }
 
 func TestTheMetadataServiceIsNotDialledBesideEndpoints(t *testing.T) {
-	bareMachine(t)
+	// The guard treats an address from the profile like the default address.
+	var requests atomic.Int64
+	address := metadata(t, &requests)
+	sharedFile(t, bareMachine(t), "config", "[default]\nec2_metadata_service_endpoint = "+address)
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "false")
 	settings := static("http://127.0.0.1:1")
 	settings.AccessKey, settings.SecretKey = "", setting.Secret{}
 	_, wires, err := openAWS(t, settings)
 	var refused *EndpointError
-	if !errors.As(err, &refused) || refused.Host != "169.254.169.254" || wires.foreign() != nil {
+	if !errors.As(err, &refused) || "http://"+refused.Host != address || requests.Load() != 0 ||
+		wires.foreign() != nil {
 		t.Errorf("got %v, dialled %v", err, wires.foreign())
 	}
 }

@@ -11,6 +11,8 @@ import (
 
 // opening is one Open under way.
 type opening struct {
+	fallbackRegion regionSource // may be nil
+
 	instead   http.RoundTripper // of the network, in tests
 	settings  Settings
 	env       setting.Environment

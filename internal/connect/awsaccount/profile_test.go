@@ -138,7 +138,7 @@ func TestAMachineDoesNotStandInForAProfile(t *testing.T) {
 	home := bareMachine(t)
 	sharedFile(t, home, "config", "[profile prod]\nregion = eu-west-1\n")
 	var requests atomic.Int64
-	t.Setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata(t, &requests))
+	useMetadata(t, metadata(t, &requests))
 	for _, settings := range []Settings{
 		{Profile: "prod"},
 		{Region: "eu-west-1", SharedCredentialsFiles: []string{sharedFile(t, home, "ci", profiles("ci"))}},

@@ -55,7 +55,7 @@ type Settings struct {
 
 	// SkipCredentialsValidation leaves out the one call to STS that Open makes.
 	SkipCredentialsValidation bool
-	// SkipMetadataAPICheck never asks the instance metadata service for credentials. nil:
+	// SkipMetadataAPICheck never asks the instance metadata service. nil:
 	// AWS_EC2_METADATA_DISABLED.
 	SkipMetadataAPICheck *bool
 	// SkipRequestingAccountID leaves the account unknown; no account guard can be set beside it.

@@ -50,7 +50,7 @@ func noteHome(
 	if s.kind == inFile {
 		return nil
 	}
-	at := inherited(ctx, c)
+	at := inherited(ctx, c, s)
 	if found, ok := opened.(interface{ Account() string }); ok && at.Account == "" &&
 		secretsmanagerstore.AccountOf(s.place) == "" {
 		at.Account = found.Account() // where STS was not asked

@@ -31,7 +31,7 @@ func placeOf(ctx context.Context, c *connection.Connections, s store) place {
 	case s.kind == inFile:
 		return place{kind: s.kind, name: wireshare.ResolvePath(s.place)}
 	}
-	at := s.home.from(inherited(ctx, c))
+	at := s.home.from(inherited(ctx, c, s))
 	region, account := at.Region, at.Account
 	if s.region != "" {
 		region = s.region
@@ -51,11 +51,11 @@ func placeOf(ctx context.Context, c *connection.Connections, s store) place {
 // inherited are the region and the account of the provider, as far as they are known: the region
 // also while STS is silent, for one place must not have two names in one run. Whoever reaches for
 // the store gets the error.
-func inherited(ctx context.Context, c *connection.Connections) home {
+func inherited(ctx context.Context, c *connection.Connections, s store) home {
 	if c == nil || c.AWS == nil || len(c.AWS.Unknown()) > 0 {
 		return home{}
 	}
-	opened, _ := c.AWS.Open(ctx)
+	opened, _ := c.AWS.OpenFor(ctx, s.ownRegion())
 	if opened == nil {
 		return home{}
 	}

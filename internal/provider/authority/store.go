@@ -86,6 +86,11 @@ func (s store) named(other store) bool {
 	return s.kind == other.kind && s.place == other.place && s.region == other.region
 }
 
+// ownRegion is the region in the store's region argument or ARN, or empty.
+func (s store) ownRegion() string {
+	return cmp.Or(s.region, secretsmanagerstore.RegionOf(s.place))
+}
+
 // String names the store, for messages and to tell one from another.
 func (s store) String() string { return s.kind + " " + s.place }
 
@@ -114,7 +119,7 @@ func open(
 	if c == nil {
 		return unreachable{connection.ErrNotConfigured}
 	}
-	account, err := c.AWS.Open(ctx)
+	account, err := c.AWS.OpenFor(ctx, s.ownRegion())
 	if err != nil {
 		var fault *setting.Error
 		if errors.As(err, &fault) && fault.Attribute != "" {
@@ -126,10 +131,7 @@ func open(
 		return unreachable{fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s,
 			owner)}
 	}
-	region := s.region
-	if region == "" && s.kind == secretsManager {
-		region = secretsmanagerstore.RegionOf(s.place)
-	}
+	region := s.ownRegion()
 	at, own := s.home.from(home{account.Region(), account.ID()}), account.ID()
 	if own != "" && at.Account != own && secretsmanagerstore.AccountOf(s.place) == "" {
 		return unreachable{fmt.Errorf("%s is in AWS account %s, and the credentials are of account %s; "+

@@ -92,7 +92,8 @@ func AWSField() tf.Field {
 		"hashicorp/aws provider. These settings take precedence over the environment, and that over " +
 		"the shared files. No credentials are looked for unless an authority is in a store on " +
 		"AWS.", Fields: map[string]tf.Field{
-		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile)."),
+		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile). Without one, a " +
+			"store uses its own `region` or ARN, or else the region of the EC2 instance."),
 		"profile": text("Profile in the shared files (`AWS_PROFILE`, `AWS_DEFAULT_PROFILE`). If it is " +
 			"missing there, that is an error."),
 		"access_key": text("Access key id (`AWS_ACCESS_KEY_ID`)."),
@@ -132,7 +133,7 @@ func AWSField() tf.Field {
 		"use_fips_endpoint":           flag("Use FIPS endpoints (`AWS_USE_FIPS_ENDPOINT`)."),
 		"use_dualstack_endpoint":      flag("Use dual-stack endpoints (`AWS_USE_DUALSTACK_ENDPOINT`)."),
 		"skip_credentials_validation": flag("Skip the call to STS that checks the credentials."),
-		"skip_metadata_api_check": flag("Never ask the instance metadata service for credentials " +
+		"skip_metadata_api_check": flag("Never ask the instance metadata service " +
 			"(`AWS_EC2_METADATA_DISABLED`)."),
 		"skip_requesting_account_id": flag("Do not keep the account. STS is still asked, unless " +
 			"`skip_credentials_validation` is set. It excludes the guards on the account."),

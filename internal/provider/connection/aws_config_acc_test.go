@@ -43,7 +43,7 @@ func forbiddenMachine(t *testing.T) (address string, variables []string) {
 	address = "http://" + listener.Addr().String()
 	return address, []string{
 		"HTTPS_PROXY=" + address, "HTTP_PROXY=" + address, "NO_PROXY=", "https_proxy=", "http_proxy=", "no_proxy=",
-		"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + address,
+		"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + address, "AWS_EC2_METADATA_DISABLED=false",
 	}
 }
 
@@ -180,7 +180,8 @@ func TestAccProvider_knows_whose_credentials_and_region_count(t *testing.T) {
 			[]string{"AWS_PROFILE=one"}, "AKIDtwo us-west-2"},
 		"a missing profile": {`profile = "three"`, []string{"AWS_PROFILE=one"},
 			`Invalid connection setting|profile|"three"`},
-		"no region": {static, nil, "Invalid connection setting|region|AWS_REGION"},
+		"no region": {static + ", skip_metadata_api_check = true", nil,
+			"Invalid connection setting|region|AWS_REGION"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := harness.NewCloud(t)
