@@ -2,12 +2,16 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6/tf6server"
 
+	"github.com/billetdev/terraform-provider-billet/internal/hostcmd"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 	"github.com/billetdev/terraform-provider-billet/internal/startup"
 )
@@ -16,15 +20,27 @@ import (
 var version = "dev"
 
 func main() {
-	debug := flag.Bool("debug", false, "serve to a debugger, and print how Terraform reaches it")
-	show := flag.Bool("version", false, "print the version and exit")
-	flag.Parse()
-	if *show {
+	// The flag package would exit with status 2, which the status command reserves for a difference.
+	flags := flag.NewFlagSet("terraform-provider-billet", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	debug, show := flags.Bool("debug", false, ""), flags.Bool("version", false, "")
+	switch err := flags.Parse(os.Args[1:]); {
+	case errors.Is(err, flag.ErrHelp):
+		fmt.Fprint(os.Stdout, hostcmd.Usage)
+		return
+	case err != nil:
+		fail(fmt.Errorf("%w; a command comes before its flags, see --help", err))
+	case *show:
 		fmt.Fprintln(os.Stdout, "terraform-provider-billet "+version)
 		return
 	}
 	if err := startup.Logs(); err != nil {
 		fail(err)
+	}
+	if flags.NArg() > 0 {
+		stderr := os.Stderr
+		startup.Silence() // only redacted text may reach the real stream
+		os.Exit(hostcmd.Run(context.Background(), version, flags.Args(), os.Stdout, stderr))
 	}
 	var options []tf6server.ServeOpt
 	if *debug {

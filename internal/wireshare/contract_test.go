@@ -2,7 +2,6 @@ package wireshare_test
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"testing"
 	"time"
@@ -12,53 +11,69 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// plainStore is the first interface and nothing more: what billet itself passes.
-type plainStore struct{ m *memory }
-
-func (s plainStore) GetAuthority(ctx context.Context) ([]byte, error) {
-	return s.m.GetAuthority(ctx)
+func runPublish(t *testing.T, store *memory, dir string) error {
+	_, err := wireshare.NewEngine(store, dir, deployment).Run(t.Context(),
+		wireshare.Command{Action: wireshare.ActionPublish})
+	return err
 }
 
-func (s plainStore) PutAuthority(ctx context.Context, body []byte) error {
-	if s.m.swap != nil {
-		return s.m.swap(s.m, body)
+// runAdopt runs the adopt command. With replace, it consents to replacing the host's authority.
+func runAdopt(t *testing.T, store *memory, dir string, replace bool) (wireshare.Outcome, error) {
+	command := wireshare.Command{Action: wireshare.ActionAdopt}
+	if replace {
+		side, err := wireshare.ObserveLocal(t.Context(), dir, deployment)
+		must(t, err)
+		command.Consent = side.Info.Fingerprint
 	}
-	return s.m.PutAuthority(ctx, body)
+	result, err := wireshare.NewEngine(store, dir, deployment).Run(t.Context(), command)
+	return result.Outcome, err
 }
 
 // B1
 func TestPublishThenAdoptCarriesARotationToAnEmptyHost(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
-	store, dir := plainStore{&memory{}}, t.TempDir()
-	must(t, wireshare.Publish(t.Context(), store, install(t, a), deployment))
-	got, err := wireshare.Adopt(t.Context(), store, dir, deployment, false)
-	if err != nil || got != wireshare.AdoptedInstalled {
+	store, dir := &memory{}, t.TempDir()
+	must(t, runPublish(t, store, install(t, a)))
+	got, err := runAdopt(t, store, dir, false)
+	if err != nil || got != wireshare.OutcomeAdopted {
 		t.Fatalf("%s, %v", got, err)
 	}
 	if !local(t, dir).Files().Equal(a.Files()) {
 		t.Error("the files changed on the way")
 	}
 	before := tree(t, dir)
-	got, err = wireshare.Adopt(t.Context(), store, dir, deployment, true)
-	if err != nil || got != wireshare.AdoptedAlreadyHeld {
+	got, err = runAdopt(t, store, dir, true)
+	if err != nil || got != wireshare.OutcomeAlreadyHeld {
 		t.Errorf("again: %s, %v", got, err)
 	}
 	sameTree(t, before, tree(t, dir))
 }
 
-func TestPublishReplacesWhateverIsPublished(t *testing.T) {
-	a, b := newAuthority(t, wirecerttest.Options{}, nil), newAuthority(t,
-		wirecerttest.Options{}, nil)
-	for name, body := range map[string][]byte{
-		"nothing": nil, "another authority": encode(t, b), "text": []byte("text"),
+func TestPublishWithoutConsentReplacesOnlyWhatItCanProve(t *testing.T) {
+	old, unclaimed := newPair(t, wirecerttest.Options{}), newPair(t, wirecerttest.Options{})
+	next := newPair(t, wirecerttest.Options{Replaces: old.Fingerprint})
+	first, rotated, retired := whole(t, old, nil), whole(t, next, &old), whole(t, next, nil)
+	other := whole(t, unclaimed, nil)
+	for name, c := range map[string]struct {
+		local *wirecert.Authority
+		body  []byte
+		want  error
+	}{
+		"empty store":         {first, nil, nil},
+		"rotation":            {rotated, encode(t, first), nil},
+		"retirement":          {retired, encode(t, rotated), nil},
+		"unproven retirement": {other, encode(t, whole(t, unclaimed, &old)), wireshare.ErrPublishedPresents},
+		"both steps at once":  {retired, encode(t, first), wireshare.ErrDiffer},
+		"missed rotation":     {first, encode(t, rotated), wireshare.ErrLocalBehind},
+		"missed retirement":   {rotated, encode(t, retired), wireshare.ErrRetiredElsewhere},
+		"foreign":             {first, encode(t, other), wireshare.ErrDiffer},
+		"text":                {first, []byte("text"), wireshare.ErrDocument},
 	} {
-		store := plainStore{&memory{body: body}}
-		must(t, wireshare.Publish(t.Context(), store, install(t, a), deployment))
-		doc, err := wireshare.DecodeDocument(store.m.body, deployment)
-		must(t, err)
-		if !doc.Authority.Files().Equal(a.Files()) {
-			t.Errorf("%s is still published", name)
+		store := &memory{body: c.body}
+		err := runPublish(t, store, install(t, c.local))
+		if !errors.Is(err, c.want) || bytes.Equal(store.body, c.body) != (c.want != nil) {
+			t.Errorf("%s: %v after %d writes, want %v", name, err, store.puts, c.want)
 		}
 	}
 }
@@ -66,9 +81,9 @@ func TestPublishReplacesWhateverIsPublished(t *testing.T) {
 // B4: no second version with the same content.
 func TestPublishDoesNotRepeatWhatIsPublished(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
-	store := plainStore{&memory{body: encode(t, a)}}
-	must(t, wireshare.Publish(t.Context(), store, install(t, a), deployment))
-	if store.m.puts != 0 {
+	store := &memory{body: encode(t, a)}
+	must(t, runPublish(t, store, install(t, a)))
+	if store.puts != 0 {
 		t.Error("published again")
 	}
 }
@@ -100,13 +115,13 @@ func TestPublishRefusesWhatIsNotWholeAndWritesNothing(t *testing.T) {
 			dir := t.TempDir()
 			must(t, wirecerttest.Write(dir, c.files))
 			before := tree(t, dir)
-			store := plainStore{&memory{}}
-			err := wireshare.Publish(t.Context(), store, dir, deployment)
+			store := &memory{}
+			err := runPublish(t, store, dir)
 			if !errors.Is(err, c.want) {
 				t.Errorf("got %v, want %v", err, c.want)
 			}
 			sameTree(t, before, tree(t, dir))
-			if store.m.puts != 0 {
+			if store.puts != 0 {
 				t.Error("something was published")
 			}
 		})
@@ -114,9 +129,9 @@ func TestPublishRefusesWhatIsNotWholeAndWritesNothing(t *testing.T) {
 }
 
 func TestPublishWithoutAnAnswerIsAnError(t *testing.T) {
-	store := plainStore{&memory{swap: func(*memory, []byte) error { return errUnreachable }}}
+	store := &memory{swap: func(*memory, []byte) error { return errUnreachable }}
 	a := newAuthority(t, wirecerttest.Options{}, nil)
-	err := wireshare.Publish(t.Context(), store, install(t, a), deployment)
+	err := runPublish(t, store, install(t, a))
 	if !errors.Is(err, wireshare.ErrPublishUnknown) || !errors.Is(err, errUnreachable) {
 		t.Errorf("error %v", err)
 	}
@@ -132,25 +147,28 @@ func TestAdoptWritesNothingWhenItDoesNotAdopt(t *testing.T) {
 	expired := newAuthority(t, wirecerttest.Options{
 		NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(-time.Hour),
 	}, nil)
+	other := newPair(t, wirecerttest.Options{})
 	half := a.Files()
 	delete(half, wirecert.KeyName)
-	const nothing, held = wireshare.AdoptedNothing, wireshare.AdoptedAlreadyHeld
+	const nothing, held = wireshare.Outcome(""), wireshare.OutcomeAlreadyHeld
 	doc := func(a *wirecert.Authority) []byte { return encode(t, a) }
 	late, behind, reissued := wireshare.ErrExpired, wireshare.ErrLocalBehind, wireshare.ErrReissued
 	for name, c := range map[string]struct {
 		local   wirecert.Files
 		body    []byte
 		replace bool
-		want    wireshare.Adopted
+		want    wireshare.Outcome
 		err     error
 	}{
-		"nothing is published":              {nil, nil, false, nothing, nil},
-		"nothing is published, replace":     {a.Files(), nil, true, nothing, nil},
+		"nothing is published":              {nil, nil, false, nothing, wireshare.ErrNoAuthority},
+		"nothing is published, replace":     {a.Files(), nil, true, nothing, wireshare.ErrNoAuthority},
 		"a different one":                   {a.Files(), doc(b), false, nothing, wireshare.ErrDiffer},
 		"a rotation":                        {a.Files(), doc(rotated), false, nothing, behind},
 		"a re-issued one":                   {a.Files(), doc(again), false, nothing, reissued},
-		"the same and more":                 {rotated.Files(), doc(retired), true, held, nil},
-		"the same and less":                 {retired.Files(), doc(rotated), true, held, nil},
+		"the same and more":                 {rotated.Files(), doc(retired), true, nothing, wireshare.ErrRetiredElsewhere},
+		"the same and less":                 {retired.Files(), doc(rotated), true, nothing, wireshare.ErrPublishedPresents},
+		"a rotation back":                   {rotated.Files(), doc(a), true, nothing, wireshare.ErrLocalAhead},
+		"another previous authority":        {rotated.Files(), doc(whole(t, next, &other)), true, nothing, wireshare.ErrPreviousDiffer},
 		"half of the published one":         {half, doc(a), true, nothing, wirecert.ErrIncomplete},
 		"text":                              {nil, []byte("text"), true, nothing, wireshare.ErrDocument},
 		"an expired one":                    {nil, doc(expired), true, nothing, late},
@@ -162,14 +180,17 @@ func TestAdoptWritesNothingWhenItDoesNotAdopt(t *testing.T) {
 			if c.local != nil {
 				must(t, wirecerttest.Write(dir, c.local))
 			}
+			if c.want == held { // adopt would restore a missing deployment-id
+				must(t, wirecert.NewWriter(dir, deployment).Identify())
+			}
 			before := tree(t, dir)
-			store := plainStore{&memory{body: c.body}}
-			got, err := wireshare.Adopt(t.Context(), store, dir, deployment, c.replace)
+			store := &memory{body: c.body}
+			got, err := runAdopt(t, store, dir, c.replace)
 			if got != c.want || !errors.Is(err, c.err) || (err == nil) != (c.err == nil) {
 				t.Errorf("%s, %v; want %s, %v", got, err, c.want, c.err)
 			}
 			sameTree(t, before, tree(t, dir))
-			if store.m.puts != 0 || !bytes.Equal(store.m.body, c.body) {
+			if store.puts != 0 || !bytes.Equal(store.body, c.body) {
 				t.Error("the store was written")
 			}
 		})
@@ -179,8 +200,8 @@ func TestAdoptWritesNothingWhenItDoesNotAdopt(t *testing.T) {
 func TestAdoptNamesBothWhenItRefuses(t *testing.T) {
 	a, b := newAuthority(t, wirecerttest.Options{}, nil), newAuthority(t,
 		wirecerttest.Options{}, nil)
-	store := plainStore{&memory{body: encode(t, b)}}
-	_, err := wireshare.Adopt(t.Context(), store, install(t, a), deployment, false)
+	store := &memory{body: encode(t, b)}
+	_, err := runAdopt(t, store, install(t, a), false)
 	refusal(t, err, wireshare.ErrDiffer, a, b)
 }
 
@@ -188,20 +209,18 @@ func TestAdoptWithReplaceMovesTheLocalOneAside(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	mine := whole(t, old, nil)
 	next := newPair(t, wirecerttest.Options{Replaces: old.Fingerprint})
-	p, again := newPair(t, wirecerttest.Options{}), newPair(t, wirecerttest.Options{Key: old.Key})
+	again := newPair(t, wirecerttest.Options{Key: old.Key})
 	for name, c := range map[string]struct{ local, published *wirecert.Authority }{
-		"a stranger":                      {mine, newAuthority(t, wirecerttest.Options{}, nil)},
-		"a rotation":                      {mine, whole(t, next, &old)},
-		"a rotation back":                 {whole(t, next, &old), mine},
-		"a re-issued one":                 {mine, whole(t, again, nil)},
-		"the same, other generation gone": {whole(t, next, &old), whole(t, next, &p)},
+		"a stranger":      {mine, newAuthority(t, wirecerttest.Options{}, nil)},
+		"a rotation":      {mine, whole(t, next, &old)},
+		"a re-issued one": {mine, whole(t, again, nil)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := install(t, c.local)
 			keys := privateKeys(t, dir)
-			store := plainStore{&memory{body: encode(t, c.published)}}
-			got, err := wireshare.Adopt(t.Context(), store, dir, deployment, true)
-			if err != nil || got != wireshare.AdoptedInstalled {
+			store := &memory{body: encode(t, c.published)}
+			got, err := runAdopt(t, store, dir, true)
+			if err != nil || got != wireshare.OutcomeAdopted {
 				t.Fatalf("%s, %v", got, err)
 			}
 			if !local(t, dir).Files().Equal(c.published.Files()) {

@@ -41,6 +41,16 @@ type Request struct {
 	Settings Settings
 	// Reviewed is what the plan showed; nil when nothing could be known then.
 	Reviewed *Reviewed
+
+	// command, which Run sets, takes the place of Prior and Settings.
+	command *Command
+}
+
+func (r Request) decide(o Observation, now time.Time) (Decision, error) {
+	if r.command != nil {
+		return r.command.decide(o, now)
+	}
+	return Decide(o, r.Prior, r.Settings, now)
 }
 
 // Result is what Apply did and what both sides hold now.
@@ -104,7 +114,7 @@ func (e *Engine) converge(ctx context.Context, req Request) (Result, error) {
 			return Result{}, err
 		}
 		sight.seen = req.Reviewed.since(sight.seen)
-		d, err := Decide(sight.seen, req.Prior, req.Settings, e.now())
+		d, err := req.decide(sight.seen, e.now())
 		if err != nil {
 			return Result{Observation: sight.seen, Decision: d}, err
 		}
@@ -112,7 +122,7 @@ func (e *Engine) converge(ctx context.Context, req Request) (Result, error) {
 			d.Spends = nil // this round has written nothing
 			return Result{Observation: sight.seen, Decision: d}, err
 		}
-		res, err := e.execute(ctx, sight, d)
+		res, err := e.execute(ctx, req, sight, d)
 		if errors.Is(err, ErrNotPublished) ||
 			err != nil && d.Action == ActionAdopt && e.lacks(sight.published.doc.Authority) {
 			d.Spends = nil // it allowed what did not happen
@@ -158,9 +168,12 @@ func (e *Engine) look(ctx context.Context) sight {
 	}
 }
 
-func (e *Engine) execute(ctx context.Context, s sight, d Decision) (Result, error) {
+func (e *Engine) execute(ctx context.Context, req Request, s sight, d Decision) (Result, error) {
 	switch d.Action {
 	case ActionHold:
+		if req.command != nil && req.command.Action == ActionAdopt { // deployment-id may be missing
+			return e.install(s.published.doc.Authority, s.published.side, d, OutcomeAdopted)
+		}
 		s.seen.Earlier = wirecert.Info{} // both sides agree, and the next refresh finds no more
 		return Result{
 			Outcome: OutcomeAlreadyHeld, Fingerprint: d.Fingerprint, Observation: s.seen, Decision: d,
@@ -190,10 +203,11 @@ func (e *Engine) install(
 	var w *wirecert.Writer
 	err := e.onDisk(func(writer *wirecert.Writer) error {
 		w = writer
-		if d.ReplacesLocal != "" {
-			return w.Replace(a, d.ReplacesLocal)
+		adopted, err := Adopt(w, a, d)
+		if adopted == AdoptedAlreadyHeld {
+			outcome = OutcomeAlreadyHeld
 		}
-		return w.Install(a)
+		return err
 	})
 	if err != nil {
 		return Result{MovedAside: w.Moved()}, err
@@ -246,14 +260,10 @@ func (e *Engine) put(ctx context.Context, read published, a *wirecert.Authority)
 	if err := e.step.Before("put"); err != nil {
 		return Side{}, err
 	}
-	err = e.store.SwapAuthority(ctx, body, read.version)
-	e.sent = append(e.sent, swapped(err)...)
-	switch {
-	case errors.Is(err, ErrChanged), errors.Is(err, ErrNotConfirmed),
-		errors.Is(err, ErrOverwritten):
+	record, err := Publish(ctx, e.store, body, read.version)
+	e.sent = append(e.sent, record...)
+	if err != nil {
 		return Side{}, err
-	case err != nil:
-		return Side{}, notPublished(err)
 	}
 	return Side{State: Whole, Info: a.Info(), PublishedAt: at}, nil
 }

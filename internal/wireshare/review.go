@@ -163,8 +163,7 @@ func sideText(s Side) string {
 
 // Settled says that both sides hold one authority, and no previous one beside it.
 func (o Observation) Settled() bool {
-	return o.Local.State == Whole && o.Published.State == Whole && view(o.Local) == view(o.Published) &&
-		o.Local.Info.PreviousFingerprint == ""
+	return o.Agree() && o.Local.Info.PreviousFingerprint == ""
 }
 
 // since adds to a look what the plan had found, in the same store.

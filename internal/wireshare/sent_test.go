@@ -119,7 +119,7 @@ func TestACreateStopsAtAnotherPreviousPairOrCertificateThanItsPlanShowed(t *test
 // The store was empty in the plan, and what has come into it since is nobody's to go over.
 func TestACreateGoesOverNothingThatItsPlanDidNotShow(t *testing.T) {
 	dir, store := install(t, newAuthority(t, wirecerttest.Options{}, nil)), &memory{}
-	if err := wireshare.Publish(t.Context(), store, dir, deployment); err != nil {
+	if err := runPublish(t, store, dir); err != nil {
 		t.Fatal(err)
 	}
 	old, _, err := wirecerttest.Rotate(t.Context(), dir, deployment)

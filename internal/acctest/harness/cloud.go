@@ -9,7 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/credentials"
@@ -19,7 +18,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
@@ -144,9 +142,7 @@ func (c *Cloud) In(p Place, dir, arguments string) string {
 // PublishTo puts what the host holds into the store, behind Terraform's back.
 func (c *Cloud) PublishTo(p Place, dir string) {
 	c.t.Helper()
-	if err := wireshare.Publish(context.Background(), p.direct, dir, wirecerttest.Deployment); err != nil {
-		c.t.Fatal(err)
-	}
+	c.overwrite(p.direct, dir)
 }
 
 // HoldsPublished is the document that is published, "" if there is none.
@@ -249,18 +245,4 @@ func Overhear(into *Overheard, operations ...string) moto.Fault {
 	return into.Listen(func(x *moto.Exchange) (string, bool) {
 		return string(x.Request), len(operations) == 0 || slices.Contains(operations, x.Operation)
 	})
-}
-
-// DocumentOf is the document that publishes what the host holds.
-func (c *Cloud) DocumentOf(dir string) string {
-	c.t.Helper()
-	state, err := wirecert.Read(dir, wirecerttest.Deployment)
-	if err != nil || state.Authority == nil {
-		c.t.Fatal("the host holds no authority: ", err)
-	}
-	body, err := wireshare.EncodeDocument(state.Authority, wirecerttest.Deployment, time.Now())
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	return string(body)
 }

@@ -2,12 +2,14 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
@@ -76,7 +78,17 @@ func (f *Fleet) Publisher() (dir, fingerprint string) {
 // Publish puts what the host holds into the store, behind Terraform's back.
 func (f *Fleet) Publish(dir string) {
 	f.t.Helper()
-	err := wireshare.Publish(context.Background(), filestore.New(f.Store), dir, wirecerttest.Deployment)
+	f.overwrite(filestore.New(f.Store), dir)
+}
+
+// overwrite publishes the host's authority over whatever the store holds, as billet does.
+func (f *Fleet) overwrite(store wireshare.ConditionalStore, dir string) {
+	f.t.Helper()
+	ctx := context.Background()
+	_, version, err := store.ReadAuthority(ctx)
+	if err == nil || errors.Is(err, wireshare.ErrNoAuthority) {
+		_, err = wireshare.Publish(ctx, store, []byte(f.DocumentOf(dir)), version)
+	}
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -167,4 +179,18 @@ func (f *Fleet) Refuses(dir, arguments string, parts ...string) {
 	if Tree(f.t, dir, filepath.Dir(f.Store)) != before {
 		f.t.Error("the refusal touched the host or the store")
 	}
+}
+
+// DocumentOf is the document that publishes what the host holds.
+func (f *Fleet) DocumentOf(dir string) string {
+	f.t.Helper()
+	state, err := wirecert.Read(dir, wirecerttest.Deployment)
+	if err != nil || state.Authority == nil {
+		f.t.Fatal("the host holds no authority: ", err)
+	}
+	body, err := wireshare.EncodeDocument(state.Authority, wirecerttest.Deployment, time.Now())
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return string(body)
 }

@@ -1,0 +1,121 @@
+package hostcmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// Outcomes in addition to the engine's.
+const (
+	outcomeAgree  wireshare.Outcome = "agree"
+	outcomeDiffer wireshare.Outcome = "differ"
+	outcomeFailed wireshare.Outcome = "failed"
+)
+
+// report is a command's output. Scripts depend on the JSON field names.
+type report struct {
+	// Changed is also true after a failure that wrote something, or may have.
+	Changed    bool              `json:"changed"`
+	Outcome    wireshare.Outcome `json:"outcome"`
+	Local      side              `json:"local,omitzero"`
+	Published  side              `json:"published,omitzero"`
+	MovedAside []string          `json:"moved_aside,omitempty"`
+	Message    string            `json:"message,omitempty"`
+	Warnings   []string          `json:"warnings,omitempty"`
+	Error      string            `json:"error,omitempty"`
+}
+
+// side describes the host or the store. The zero side was not observed.
+type side struct {
+	// Stage is absent, unreadable, steady or rotating.
+	Stage               string    `json:"stage"`
+	Fingerprint         string    `json:"fingerprint,omitempty"`
+	PreviousFingerprint string    `json:"previous_fingerprint,omitempty"`
+	NotAfter            time.Time `json:"not_after,omitzero"`
+}
+
+func newSide(s wireshare.Side) side {
+	stage := string(s.State)
+	if s.Info.PreviousFingerprint != "" {
+		stage = "rotating"
+	} else if s.State == wireshare.Whole {
+		stage = "steady"
+	}
+	return side{stage, s.Info.Fingerprint, s.Info.PreviousFingerprint, s.Info.NotAfter}
+}
+
+func (s side) String() string {
+	if s.Fingerprint == "" {
+		return s.Stage
+	}
+	text := fmt.Sprintf("%s, expires %s, %s", s.Fingerprint, s.NotAfter.Format(time.DateOnly), s.Stage)
+	if s.PreviousFingerprint != "" {
+		text += " from " + s.PreviousFingerprint
+	}
+	return text
+}
+
+func newReport(seen wireshare.Observation, warnings []wireshare.Warning) report {
+	r := report{Local: newSide(seen.Local), Published: newSide(seen.Published)}
+	for _, warning := range warnings {
+		if text := warningText(warning); text != "" {
+			r.Warnings = append(r.Warnings, text)
+		}
+	}
+	return r
+}
+
+// redact cleans the fields that can quote a service, a program or a file.
+func (r *report) redact(redactor *mask.Mask) {
+	r.Error, r.Message = redactor.Clean(r.Error), redactor.Clean(r.Message)
+	for i, warning := range r.Warnings {
+		r.Warnings[i] = redactor.Clean(warning)
+	}
+}
+
+func (r *report) exitStatus() int {
+	switch r.Outcome {
+	case outcomeFailed:
+		return 1
+	case outcomeDiffer:
+		return 2
+	}
+	return 0
+}
+
+func (r *report) printProblems(w io.Writer) {
+	for _, warning := range r.Warnings {
+		fmt.Fprintln(w, "Warning:", warning)
+	}
+	if r.Error == "" {
+		return
+	}
+	effect := "Nothing was written."
+	if r.Changed {
+		effect = "Something may have been written. Run status before starting billet-server."
+	}
+	fmt.Fprintf(w, "Error: %s\n\n%s\n", r.Error, effect)
+}
+
+func (r *report) printJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
+
+func (r *report) printText(w io.Writer) error {
+	var b strings.Builder
+	if r.Error == "" {
+		fmt.Fprintf(&b, "Outcome:   %s\nThis host: %s\nPublished: %s\n", r.Outcome, r.Local, r.Published)
+	}
+	for _, path := range r.MovedAside {
+		fmt.Fprintln(&b, "Moved aside:", path)
+	}
+	if r.Message != "" {
+		fmt.Fprintf(&b, "\n%s\n", r.Message)
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}

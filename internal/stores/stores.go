@@ -1,0 +1,66 @@
+// Package stores builds a store from its kind and place, for the provider and the host commands.
+package stores
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+)
+
+// The kinds of store, as configurations, import ids and the --store flag spell them.
+const (
+	File           = "file"
+	SecretsManager = "secrets_manager"
+	SSMParameter   = "ssm_parameter"
+)
+
+// Config describes one store.
+type Config struct {
+	// Place is a path, a secret's name or ARN, or a parameter's prefix.
+	Kind, Place      string
+	Region, KMSKeyID string
+	// The remaining fields are those of secretsmanagerstore.Config.
+	Description, Owner string
+	Tags, DefaultTags  map[string]string
+}
+
+// Validate checks the kind and the place without contacting the store.
+func (c Config) Validate() error {
+	switch {
+	case c.Kind == File && c.Place != "":
+		return nil
+	case c.Kind == SecretsManager:
+		return secretsmanagerstore.Config{SecretID: c.Place}.Validate()
+	case c.Kind == SSMParameter:
+		return parameterstore.Config{Prefix: c.Place}.Validate()
+	}
+	return errors.New("expected file=PATH, secrets_manager=NAME_OR_ARN or ssm_parameter=PREFIX")
+}
+
+// OwnRegion returns the configured region, else the region in the secret's ARN, else "".
+func (c Config) OwnRegion() string {
+	return cmp.Or(c.Region, secretsmanagerstore.RegionOf(c.Place))
+}
+
+// Open returns the store. A file store needs no account and passes each document to register for
+// redaction; the account's clients register documents themselves.
+func (c Config) Open(account *awsaccount.Account, register func([]byte)) wireshare.Withdrawer {
+	if c.Kind == File {
+		return filestore.New(c.Place).Telling(register)
+	}
+	region := cmp.Or(c.OwnRegion(), account.Region())
+	if c.Kind == SSMParameter {
+		return parameterstore.New(account.SSM(region), parameterstore.Config{
+			Prefix: c.Place, KMSKeyID: c.KMSKeyID, Region: region,
+		})
+	}
+	return secretsmanagerstore.New(account.SecretsManager(region), secretsmanagerstore.Config{
+		SecretID: c.Place, KMSKeyID: c.KMSKeyID, Description: c.Description, Tags: c.Tags,
+		DefaultTags: c.DefaultTags, Region: region, CallerAccount: account.ID(), Owner: c.Owner,
+	})
+}

@@ -1,0 +1,54 @@
+package wireshare
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// ErrUnexpected means that a command found a different authority than its caller expected.
+var ErrUnexpected = errors.New("the authority does not match the expected fingerprint")
+
+// Command is a request from a caller without Terraform state. A command writes in one direction
+// and never mints.
+type Command struct {
+	// Action is ActionAdopt or ActionPublish.
+	Action Action
+	// Expected, if set, is the fingerprint of the authority to adopt or publish. Publishing also
+	// accepts its successor, because Terraform learns of a rotation only from the store.
+	Expected string
+	// Consent is the fingerprint that may be replaced on the side that Action writes.
+	Consent string
+}
+
+// Run carries out a command with the locking and retries of Apply.
+func (e *Engine) Run(ctx context.Context, c Command) (Result, error) {
+	return e.Apply(ctx, Request{command: &c})
+}
+
+// decide restricts Decide to the command's direction.
+func (c Command) decide(o Observation, now time.Time) (Decision, error) {
+	source, adopts := moved(o, Decision{Action: c.Action}), c.Action == ActionAdopt
+	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
+		!adopts && c.Expected == Predecessor(source.Info)
+	switch {
+	case source.State == Absent && adopts:
+		return refuse(o, &Refusal{Err: ErrNoAuthority})
+	case source.State == Absent:
+		return refuse(o, &Refusal{Err: ErrNothingToPublish})
+	case source.State == Whole && !expected:
+		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected})
+	case adopts:
+		return Decide(o, "", Settings{AllowReplacingLocal: c.Consent}, now)
+	}
+	// A rotation keeps the predecessor's key, and every copy carries that key until a retirement. A
+	// host that lacks the predecessor named in its certificate therefore proves the retirement. If
+	// the certificate names no predecessor, Decide asks for consent.
+	return Decide(o, "", Settings{AllowReplacingPublished: c.Consent, PublishRotations: true,
+		PriorLocalPrevious: source.Info.Replaces}, now)
+}
+
+// Agree reports whether both sides hold the same certificates, including the previous certificate.
+func (o Observation) Agree() bool {
+	return o.Local.State == Whole && view(o.Local) == view(o.Published)
+}
