@@ -79,6 +79,11 @@ linters:
           deny:
             - pkg: github.com/aws
               desc: only the stores know their service
+        provider-files:
+          files: ["**/internal/provider/**", "!$test"]
+          deny:
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile
+              desc: the provider reaches a host's files only through wireshare
         provider-below:
           files: ["**/internal/provider/connection/**", "**/internal/provider/tf/**", "!$test"]
           deny:

@@ -21,9 +21,7 @@ const reattach = "TF_REATTACH_PROVIDERS="
 // command costs. Each configuration still gets a server of its own (package apart). The provider sees
 // the environment that Terraform sees, and writes its log into the same file, if there is one.
 func (t *Terraform) Serve(mirror string) (stop func() error, err error) {
-	program := filepath.Join(mirror, filepath.FromSlash(fromEnvironment(hostVariable, host)+"/"+
-		providerAddress), providerVersion, runtime.GOOS+"_"+runtime.GOARCH,
-		"terraform-provider-billet_v"+providerVersion)
+	program := ProviderBinary(mirror)
 	ctx, cancel := context.WithCancel(context.Background())
 	command := exec.CommandContext(ctx, program, "-debug")
 	command.Dir, command.Env = t.Directory, t.environment
@@ -75,4 +73,11 @@ func (t *Terraform) log() (*os.File, error) {
 		path = filepath.Join(t.Directory, path)
 	}
 	return os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+}
+
+// ProviderBinary returns the path of the binary that BuildProvider put into the mirror.
+func ProviderBinary(mirror string) string {
+	return filepath.Join(mirror, filepath.FromSlash(fromEnvironment(hostVariable, host)+"/"+
+		providerAddress), providerVersion, runtime.GOOS+"_"+runtime.GOARCH,
+		"terraform-provider-billet_v"+providerVersion)
 }

@@ -87,13 +87,6 @@ func (m *memory) GetAuthority(ctx context.Context) ([]byte, error) {
 	return body, err
 }
 
-func (m *memory) PutAuthority(_ context.Context, body []byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.set(body)
-	return nil
-}
-
 func (m *memory) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -27,3 +27,6 @@ func RegisterLocalKeys(stateDir string, register func(content []byte)) {
 // ResolvePath follows the symbolic links in the existing part of a path, so that two spellings of
 // a state directory or a file store compare equal.
 func ResolvePath(path string) string { return safefile.Resolve(path) }
+
+// PathError is a failed operation on a file of the host or of a file store.
+type PathError = safefile.PathError

@@ -30,8 +30,6 @@ var ErrOverwritten = errors.New("two writers published at the same moment")
 type Store interface {
 	// GetAuthority returns the published document, or ErrNoAuthority.
 	GetAuthority(ctx context.Context) ([]byte, error)
-	// PutAuthority publishes body in place of whatever is published.
-	PutAuthority(ctx context.Context, body []byte) error
 }
 
 // Version names one published state of one store as a read found it. It is opaque, says nothing

@@ -4,6 +4,7 @@ package storetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -131,7 +132,7 @@ func Document(tag string) []byte {
 // Publish is a publish and a read that must work; it returns the version after them.
 func Publish(t testing.TB, store wireshare.ConditionalStore, body []byte) wireshare.Version {
 	t.Helper()
-	if err := store.PutAuthority(t.Context(), body); err != nil {
+	if err := Overwrite(t, store, body); err != nil {
 		t.Fatalf("publish: %v", err)
 	}
 	_, version, err := store.ReadAuthority(t.Context())
@@ -152,3 +153,12 @@ func WantCalls(t testing.TB, proxy *moto.Proxy, want ...string) {
 
 // ErrorOf is the error of a deletion.
 func ErrorOf(_ wireshare.Deleted, err error) error { return err }
+
+// Overwrite reads the store and publishes body over the version read.
+func Overwrite(t testing.TB, store wireshare.ConditionalStore, body []byte) error {
+	_, read, err := store.ReadAuthority(t.Context())
+	if err != nil && !errors.Is(err, wireshare.ErrNoAuthority) {
+		return err
+	}
+	return store.SwapAuthority(t.Context(), body, read)
+}

@@ -215,7 +215,6 @@ func makesNoCall(t *testing.T, store Opened) {
 	for call, err := range map[string]error{
 		"ReadAuthority": readErr,
 		"SwapAuthority": store.SwapAuthority(t.Context(), Document("A"), ""),
-		"PutAuthority":  store.PutAuthority(t.Context(), Document("A")),
 		"CheckPublish":  store.CheckPublish(t.Context(), 1),
 		"Delete":        deleteErr,
 	} {

@@ -174,6 +174,6 @@ func putBack(
 	if !errors.Is(err, wireshare.ErrNoAuthority) {
 		return false, nil
 	}
-	err = store.SwapAuthority(ctx, gone.Bytes(), "")
+	_, err = wireshare.Publish(ctx, store, gone.Bytes(), "")
 	return err == nil, err
 }

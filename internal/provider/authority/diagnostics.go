@@ -16,7 +16,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -302,7 +301,7 @@ func why(err error) string {
 // cureOf is the way on after a failure that says none itself.
 func cureOf(err error) string {
 	var (
-		file *safefile.PathError
+		file *wireshare.PathError
 		half *wireshare.HalfMinted
 	)
 	switch {

@@ -11,9 +11,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
@@ -88,7 +87,7 @@ func (s store) named(other store) bool {
 
 // ownRegion is the region in the store's region argument or ARN, or empty.
 func (s store) ownRegion() string {
-	return cmp.Or(s.region, secretsmanagerstore.RegionOf(s.place))
+	return stores.Config{Place: s.place, Region: s.region}.OwnRegion()
 }
 
 // String names the store, for messages and to tell one from another.
@@ -113,8 +112,12 @@ func open(
 	if dir != "" {
 		wireshare.RegisterLocalKeys(dir, c.HideDocument)
 	}
+	config := stores.Config{
+		Kind: s.kind, Place: s.place, Region: s.region, KMSKeyID: s.kmsKeyID,
+		Description: s.description, Tags: s.tags, Owner: s.owner,
+	}
 	if s.kind == inFile {
-		return filestore.New(s.place).Telling(c.HideDocument)
+		return config.Open(nil, c.HideDocument)
 	}
 	if c == nil {
 		return unreachable{connection.ErrNotConfigured}
@@ -131,25 +134,13 @@ func open(
 		return unreachable{fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s,
 			owner)}
 	}
-	region := s.ownRegion()
 	at, own := s.home.from(home{account.Region(), account.ID()}), account.ID()
 	if own != "" && at.Account != own && secretsmanagerstore.AccountOf(s.place) == "" {
 		return unreachable{fmt.Errorf("%s is in AWS account %s, and the credentials are of account %s; "+
 			"use credentials of the former", s, at.Account, account.ID())}
 	}
-	if region == "" {
-		region = at.Region
-	}
-	if s.kind == ssmParameter {
-		return parameterstore.New(account.SSM(region), parameterstore.Config{
-			Prefix: s.place, KMSKeyID: s.kmsKeyID, Region: region,
-		})
-	}
-	return secretsmanagerstore.New(account.SecretsManager(region), secretsmanagerstore.Config{
-		SecretID: s.place, KMSKeyID: s.kmsKeyID, Description: s.description,
-		Tags: s.tags, DefaultTags: c.AWS.DefaultTags(), Region: region, CallerAccount: account.ID(),
-		Owner: s.owner,
-	})
+	config.Region, config.DefaultTags = cmp.Or(config.OwnRegion(), at.Region), c.AWS.DefaultTags()
+	return config.Open(account, c.HideDocument)
 }
 
 // publishChecker is a store that can say, before anything is written, why it would refuse a
@@ -162,8 +153,6 @@ type publishChecker interface {
 type unreachable struct{ err error }
 
 func (u unreachable) GetAuthority(context.Context) ([]byte, error) { return nil, u.err }
-
-func (u unreachable) PutAuthority(context.Context, []byte) error { return u.err }
 
 func (u unreachable) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
 	return nil, "", u.err

@@ -47,11 +47,6 @@ func (unsent) Sent() sent.State { return sent.Nothing }
 // Unwrap gives the failure.
 func (u unsent) Unwrap() error { return u.error }
 
-// PutAuthority replaces the file whatever it holds.
-func (s *Store) PutAuthority(ctx context.Context, body []byte) error {
-	return s.publish(ctx, body, safefile.Replace, func() error { return nil })
-}
-
 // SwapAuthority replaces the file only if it still is what was read; ErrChanged otherwise. The first
 // one does not rely on the lock, which a shared file system may not have for more than one host, nor on
 // a look that may be some seconds old there.

@@ -65,11 +65,6 @@ func (s *Store) GetAuthority(ctx context.Context) ([]byte, error) {
 	return awscall.Get(ctx, s)
 }
 
-// PutAuthority publishes body in place of whatever is published.
-func (s *Store) PutAuthority(ctx context.Context, body []byte) error {
-	return awscall.Put(ctx, s, body)
-}
-
 // ReadAuthority returns the document and its Version, in one call.
 func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	if err := s.config.Validate(); err != nil {

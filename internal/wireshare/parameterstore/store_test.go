@@ -123,7 +123,7 @@ func TestAPlainParameterIsNeitherReadNorOverwritten(t *testing.T) {
 	if _, _, err := store.ReadAuthority(t.Context()); !errors.As(err, &plain) {
 		t.Errorf("read: %v", err)
 	}
-	if err := store.PutAuthority(t.Context(), document("B")); !errors.As(err, &plain) {
+	if err := storetest.Overwrite(t, store, document("B")); !errors.As(err, &plain) {
 		t.Errorf("publish: %v", err)
 	}
 	wantHistory(t, b, document("A"))

@@ -159,7 +159,7 @@ func TestABinaryValueIsRefusedAndKept(t *testing.T) {
 		if _, _, err := store.ReadAuthority(t.Context()); !errors.As(err, &binary) {
 			t.Errorf("read: %v", err)
 		}
-		if err := store.PutAuthority(t.Context(), document("B")); !errors.As(err, &binary) {
+		if err := storetest.Overwrite(t, store, document("B")); !errors.As(err, &binary) {
 			t.Errorf("publish: %v", err)
 		}
 		if err := store.SwapAuthority(t.Context(), document("B"), ""); !errors.Is(err,

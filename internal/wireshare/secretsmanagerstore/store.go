@@ -99,8 +99,3 @@ func New(client API, config Config) *Store {
 func (s *Store) GetAuthority(ctx context.Context) ([]byte, error) {
 	return awscall.Get(ctx, s)
 }
-
-// PutAuthority publishes body in place of whatever is published.
-func (s *Store) PutAuthority(ctx context.Context, body []byte) error {
-	return awscall.Put(ctx, s, body)
-}

@@ -1,0 +1,117 @@
+package hostcmd_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+func TestBadInputExitsWith1AndWritesNothing(t *testing.T) {
+	f, dir := harness.NewFleet(t), t.TempDir()
+	f.Publisher()
+	h := &hosts{t: t, store: "file=" + f.Store}
+	defer harness.Untouched(t, dir, f.Store)()
+	for flag, says := range map[string]string{
+		"--typo":                      "not defined",
+		"extra":                       "flags only",
+		"--deployment=":               "required",
+		"--fingerprint=":              "--fingerprint:",
+		"--allow-replacing-local=yes": "--allow-replacing-local:",
+		"--timeout=0":                 "--timeout:",
+		"--store=s3=bucket":           "file=PATH",
+		"--store=file=" + filepath.Join(dir, "store"):  "inside",
+		"--state-dir=" + filepath.Join(dir, "missing"): "existing directory",
+	} {
+		harness.Wants(t, h.run(failed, "adopt", dir, flag), says)
+	}
+	harness.Wants(t, h.run(failed, "mint", dir), "unknown command")
+}
+
+func TestEachCommandWritesOnlyItsOwnSide(t *testing.T) {
+	f, dir, empty := harness.NewFleet(t), t.TempDir(), t.TempDir()
+	h := &hosts{t: t, store: "file=" + f.Store}
+	h.run(failed, "adopt", empty)
+	h.run(failed, "publish", empty)
+	h.run(differs, "status", empty)
+	f.Mint(dir, wirecerttest.Options{})
+	must(t, os.RemoveAll(filepath.Join(dir, "deployment-id")))
+	h.run(failed, "adopt", dir)
+	h.run(changed, "publish", dir)
+	h.run(failed, "publish", empty)
+
+	h.run(unchanged, "publish", dir)
+	harness.Wants(t, h.run(differs, "status", dir), "deployment-id")
+	h.run(changed, "adopt", dir)
+	text, err := h.command("status", dir).Output()
+	must(t, err)
+	harness.Wants(t, string(text), "agree", "This host: "+f.Local(dir), "expires", "Published: ")
+
+	must(t, os.WriteFile(f.Store, []byte("damaged"), 0o600))
+	for _, command := range []string{"adopt", "publish", "status"} {
+		harness.Wants(t, h.run(failed, command, dir), "cannot be read")
+	}
+}
+
+func TestPublishPassesTheKMSKeyToSSM(t *testing.T) {
+	c, dir := harness.NewCloud(t), t.TempDir()
+	h := awsHosts(t, c, harness.InParameterStore)
+	c.Mint(dir, wirecerttest.Options{})
+	harness.Wants(t, h.run(changed, "publish", dir), "Without --kms-key-id")
+	c.Rotate(dir)
+	var requests harness.Overheard
+	c.Proxy.Inject(harness.Overhear(&requests, "PutParameter"))
+	h.run(changed, "publish", dir, "--kms-key-id", "alias/billet")
+	if !strings.Contains(strings.Join(requests.All(), ""), `"KeyId":"alias/billet"`) {
+		t.Error("PutParameter did not name the key")
+	}
+}
+
+// faultyStore returns hosts whose SSM endpoint is the handler.
+func faultyStore(t *testing.T, handler http.HandlerFunc) *hosts {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	return &hosts{t: t, store: "ssm_parameter=/billet", env: []string{"AWS_ENDPOINT_URL=" + server.URL,
+		"AWS_ACCESS_KEY_ID=AKIDHOST", "AWS_SECRET_ACCESS_KEY=" + harness.TestSecretKey}}
+}
+
+func TestSecretsQuotedByTheStoreAreRedacted(t *testing.T) {
+	dir, _ := harness.NewFleet(t).Publisher()
+	for _, secret := range []string{string(harness.KeyOf(t, dir)[1]), harness.TestSecretKey} {
+		h := faultyStore(t, harness.Body(400, "application/json",
+			fmt.Sprintf(`{"__type":"AccessDeniedException","message":%q}`, secret)))
+		harness.Wants(t, h.run(failed, "status", dir), mask.Withheld)
+		harness.WantsNot(t, h.printed.String(), secret)
+	}
+}
+
+func TestASignalOrTheTimeoutEndsTheWaitAndReleasesTheLock(t *testing.T) {
+	dir, started := t.TempDir(), make(chan *os.Process, 1)
+	h := faultyStore(t, func(_ http.ResponseWriter, r *http.Request) {
+		io.Copy(io.Discard, r.Body)
+		(<-started).Signal(syscall.SIGTERM)
+		<-r.Context().Done()
+	})
+	cmd := h.command("adopt", dir)
+	cmd.Stderr = &h.printed
+	must(t, cmd.Start())
+	started <- cmd.Process
+	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 1 {
+		t.Errorf("got %v, want exit status 1", err)
+	}
+	harness.Wants(t, h.printed.String(), "interrupted", "Nothing was written")
+	lock, err := wirecert.Lock(t.Context(), dir, 0)
+	must(t, err)
+	defer lock.Release()
+	harness.Wants(t, h.run(failed, "adopt", dir, "--timeout", "100ms"), "timed out")
+}
