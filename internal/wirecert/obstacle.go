@@ -109,6 +109,10 @@ func misowned(stateDir string) []string {
 
 // unlockable is why this user cannot take the lock, which is there or has to be made.
 func unlockable(stateDir string, exists bool) error {
+	if path := hostPath(hostLockName); safefile.CheckLock(path) != nil {
+		return &FileError{Place: path, Err: ErrObstacle, Detail: "billet's host lock cannot be " +
+			"opened; check that the path is a regular file, and run as billet's user or as root"}
+	}
 	if !exists {
 		return unwritable(stateDir)
 	}

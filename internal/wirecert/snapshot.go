@@ -67,6 +67,9 @@ func (s snapshot) equal(o snapshot) bool {
 
 // take reads everything under the state directory once.
 func take(stateDir string) snapshot {
+	if err := checkNotRetired(); err != nil {
+		return snapshot{err: err}
+	}
 	s := snapshot{files: Files{}}
 	exists, err := checkStateDir(stateDir)
 	if err != nil {
@@ -74,7 +77,7 @@ func take(stateDir string) snapshot {
 	}
 	if !exists {
 		s.elsewhere, s.err = elsewhere(stateDir)
-		s.unlockable = unwritable(existing(stateDir))
+		s.unlockable = unlockable(existing(stateDir), false)
 		return s
 	}
 	for _, step := range []func(*snapshot, string) error{

@@ -42,6 +42,8 @@ var summaries = []struct {
 	{wireshare.ErrAcceptedGone, "Refusing to take another authority for the accepted one"},
 	{wireshare.ErrOvertaken, "Refusing to publish a replaced authority"},
 	{wireshare.ErrConsent, "A consent is not a fingerprint"},
+	{wirecert.ErrRetired, "This controller is retired"},
+	{secretsmanagerstore.ErrReplicated, "Refusing to delete a replicated secret"},
 	{wirecert.ErrWrongDirectory, "This is not billet's state directory"},
 	{wirecert.ErrObstacle, "Something is in the way in the state directory"},
 	{wireshare.ErrExpired, "Refusing to move an expired authority"},

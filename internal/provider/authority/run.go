@@ -146,6 +146,9 @@ func (r *authority) planDestroy(ctx context.Context, state model, forGood bool) 
 	if state.publishesAnother() {
 		return tf.One(notTheAccepted(state))
 	}
+	if refused := r.checkReplication(ctx, state); refused.HasError() {
+		return refused
+	}
 	return diags
 }
 

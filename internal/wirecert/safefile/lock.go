@@ -45,6 +45,31 @@ func LockFile(ctx context.Context, path string, wait time.Duration) (*Lock, erro
 // read-only where that is all this user may. Any failure but an interruption is ErrLock: without
 // the lock nothing may be written.
 func (l Locker) Lock(ctx context.Context, path string, wait time.Duration) (*Lock, error) {
+	return l.lock(ctx, path, wait, openLock)
+}
+
+// LockExisting is LockFile for a lock that another program manages: the file is never created and
+// keeps its owner. A missing file is fs.ErrNotExist.
+func LockExisting(ctx context.Context, path string, wait time.Duration) (*Lock, error) {
+	return Locker{}.lock(ctx, path, wait, openExistingLock)
+}
+
+type lockOpener func(path string) (*os.File, error)
+
+func openExistingLock(path string) (*os.File, error) {
+	if _, err := CheckRegular(path); err != nil {
+		return nil, lockErr(path, err)
+	}
+	f, err := openNoFollow(path, os.O_RDONLY, 0)
+	if err != nil {
+		return nil, lockErr(path, err)
+	}
+	return f, nil
+}
+
+func (l Locker) lock(
+	ctx context.Context, path string, wait time.Duration, open lockOpener,
+) (*Lock, error) {
 	try := l.try
 	if try == nil {
 		try = tryLock
@@ -55,7 +80,7 @@ func (l Locker) Lock(ctx context.Context, path string, wait time.Duration) (*Loc
 		if err := ctx.Err(); err != nil {
 			return nil, pathErr(path, err)
 		}
-		held, err := lockOnce(path, try)
+		held, err := lockOnce(path, open, try)
 		if err == nil {
 			return held, nil
 		}
@@ -80,8 +105,8 @@ func (l *Lock) Release() error {
 	return l.err
 }
 
-func lockOnce(path string, try func(*os.File) error) (*Lock, error) {
-	f, err := openLock(path)
+func lockOnce(path string, open lockOpener, try func(*os.File) error) (*Lock, error) {
+	f, err := open(path)
 	if err != nil {
 		return nil, err
 	}

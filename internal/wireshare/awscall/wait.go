@@ -24,3 +24,16 @@ const settleLimit = 3 * time.Second
 func Settling(ctx context.Context) (context.Context, context.CancelFunc) {
 	return pause.Afterwards(ctx, func(error) time.Duration { return settleLimit })
 }
+
+// WhileLagging repeats a call for as long as the call reports that an earlier write does not show
+// yet. It gives up after the last of Delays, or when sleep fails.
+func WhileLagging(
+	ctx context.Context, sleep func(context.Context, time.Duration) error, call func() (lags bool),
+) {
+	for _, delay := range Delays() {
+		if !call() || sleep(ctx, delay) != nil {
+			return
+		}
+	}
+	call()
+}

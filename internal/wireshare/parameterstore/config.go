@@ -30,16 +30,16 @@ const (
 )
 
 var (
-	prefixRule   = regexp.MustCompile(`^/?[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*$`)
+	prefixRule   = regexp.MustCompile(`^/?[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*/?$`)
 	reservedRule = regexp.MustCompile(`^/?(?i:aws|ssm)`)
 )
 
-// Name is the parameter's name.
-func (c Config) Name() string { return c.Prefix + Leaf }
+// Name is the parameter's name. Like billet, Name ignores one final slash of the prefix.
+func (c Config) Name() string { return strings.TrimSuffix(c.Prefix, "/") + Leaf }
 
 // Place names what the store is: two prefixes with one Place are one store. region is where the
 // calls go.
-func Place(prefix, region string) string { return region + prefix + Leaf }
+func Place(prefix, region string) string { return region + Config{Prefix: prefix}.Name() }
 
 // Validate checks what needs no call. Each operation of the Store checks it again.
 func (c Config) Validate() error {
@@ -50,9 +50,7 @@ func (c Config) Validate() error {
 	case strings.HasPrefix(c.Prefix, "arn:"):
 		return fault("an ARN", "Give the path alone, such as /billet, and set region to that of the ARN. "+
 			"A parameter of another account takes credentials of that account")
-	case strings.HasSuffix(c.Prefix, "/"):
-		return fault("it ends with a slash", "The slash before node-wire-authority is added")
-	case strings.HasSuffix(c.Prefix, Leaf):
+	case strings.HasSuffix(strings.TrimSuffix(c.Prefix, "/"), Leaf):
 		return fault("it ends with "+Leaf+", which is added", "Give the path above it")
 	case !prefixRule.MatchString(c.Prefix):
 		return fault("an empty level, or a character the service refuses",

@@ -74,7 +74,12 @@ func (p *publication) first(ctx context.Context) error {
 	}
 	settling, cancel := awscall.Settling(ctx)
 	defer cancel()
-	found, err := p.get(settling, 0)
+	var found *parameter
+	var err error
+	awscall.WhileLagging(settling, p.sleep, func() bool {
+		found, err = p.get(settling, 0)
+		return err == nil && found == nil && failure.Code == "ParameterAlreadyExists"
+	})
 	var plain *TypeError
 	switch {
 	case errors.As(err, &plain):

@@ -97,7 +97,12 @@ func notPublished(failure error) error {
 func (p *publication) settle(ctx context.Context, failure *awscall.Error) (state, error) {
 	ctx, cancel := awscall.Settling(ctx)
 	defer cancel()
-	found, err := p.describe(ctx)
+	var found state
+	var err error
+	awscall.WhileLagging(ctx, p.sleep, func() bool {
+		found, err = p.describe(ctx)
+		return err == nil && !found.exists && failure.Code == codeExists
+	})
 	switch {
 	case err != nil:
 		p.requests.Settle(failure.Unsettled())

@@ -34,6 +34,9 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 			found.current = version
 		}
 	}
+	for _, replica := range output.ReplicationStatus {
+		found.replicaRegions = append(found.replicaRegions, aws.ToString(replica.Region))
+	}
 	if output.DeletedDate != nil {
 		found.scheduled = &ScheduledError{
 			Subject: s.site.Subject, SecretID: s.config.SecretID,

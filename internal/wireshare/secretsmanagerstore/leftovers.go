@@ -9,7 +9,7 @@ import (
 // Leftovers names the versions that a killed publish left under the stage of this package, and those
 // without any stage, as far as the service shows them. It makes no call: it tells what the last
 // DescribeSecret showed, such as that of CheckPublish, and nothing where there was none. The next
-// publish takes the stage along; a version without one is removed by the service in its own time.
+// publish takes the stage along; the version itself stays while it is among the last 100.
 func (s *Store) Leftovers(context.Context) []string {
 	found := s.described.Load()
 	if found == nil {

@@ -46,8 +46,12 @@ func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
 		input.RemoveFromVersionId = &p.from
 	}
 	var failure *awscall.Error
-	_, err := p.client.UpdateSecretVersionStage(ctx, input, func(o *secretsmanager.Options) {
-		o.Retryer = awscall.RefusedOnly(o.Retryer)
+	var err error
+	awscall.WhileLagging(ctx, p.sleep, func() bool {
+		_, err = p.client.UpdateSecretVersionStage(ctx, input, func(o *secretsmanager.Options) {
+			o.Retryer = awscall.RefusedOnly(o.Retryer)
+		})
+		return awscall.Code(err) == codeNotFound // The version was put a moment ago.
 	})
 	if err != nil {
 		failure = p.site.Fail("UpdateSecretVersionStage", err)

@@ -9,8 +9,9 @@
 // writers that find the same empty secret are told apart only after their puts. And the service
 // promises eventual consistency, not linearizability: the store reads each write back.
 //
-// The version of a writer that lost stays in the secret without a stage. The service removes such
-// versions in its own time; until then the secret holds the losing document too.
+// The version of a writer that lost stays in the secret without a stage. Secrets Manager keeps the
+// last 100 versions, so losing and replaced documents, private keys included, stay readable by
+// version id unless the reader's IAM policy is limited to AWSCURRENT.
 package secretsmanagerstore
 
 import (
@@ -86,6 +87,8 @@ type state struct {
 	replica   *ReplicaError   // nil unless a replica
 	current   string          // the version at AWSCURRENT, "" if none is
 	versions  map[string][]string
+
+	replicaRegions []string
 }
 
 // New returns the store. It makes no call; a fault of config is what every operation answers.

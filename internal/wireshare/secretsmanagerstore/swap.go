@@ -40,7 +40,7 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 // versionID derives the request token, which becomes the version id, from the exact bytes and the
 // version they replace: a repeated request finds its own version and cannot write a second one.
 // Without the replaced version a document published again later (A, B, then A) would name the old
-// version, which the service may be removing. The hash tells nothing about the document, which
+// version, and the put would be ignored. The hash tells nothing about the document, which
 // holds random keys.
 func versionID(body []byte, from string) string {
 	hash := sha256.New()

@@ -1,0 +1,31 @@
+package secretsmanagerstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// ErrReplicated says that the secret has replicas in other regions.
+var ErrReplicated = errors.New("a secret with replicas cannot be deleted")
+
+// CheckReplication reports, for a plan, that the secret cannot be deleted because it is a replica
+// (*ReplicaError) or has replicas (ErrReplicated). Every other obstacle, including a failed call,
+// is left to Delete, which repeats this check before it writes.
+func (s *Store) CheckReplication(ctx context.Context) error {
+	found, _ := s.describe(ctx)
+	if found.replica != nil {
+		return found.replica
+	}
+	if len(found.replicaRegions) > 0 {
+		return s.replicated(found)
+	}
+	return nil
+}
+
+func (s *Store) replicated(found state) error {
+	return fmt.Errorf("%w: %s is replicated to %s. Remove the replicas with aws secretsmanager "+
+		`remove-regions-from-replication, or apply deletion_policy = "retain" first`,
+		ErrReplicated, s.site.Subject, strings.Join(found.replicaRegions, ", "))
+}
