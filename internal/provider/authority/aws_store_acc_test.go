@@ -7,6 +7,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -43,6 +44,7 @@ ephemeral "billet_wire_authority" "test" {
 output "read" { value = data.billet_wire_authority.test.fingerprint }
 `, wirecerttest.Deployment, p.Object, dir, identity), "AWS_ENDPOINT_URL="+c.Proxy.URL,
 			"AWS_ACCESS_KEY_ID=AKIDENV", "AWS_SECRET_ACCESS_KEY="+harness.TestSecretKey)
+		s.SkipBelow(tfversion.Version1_12_0, "import by identity")
 		harness.Wants(t, s.Apply(0), "1 imported", `read = "`+fingerprint)
 		s.Plan(harness.Empty)
 	})

@@ -88,7 +88,11 @@ func TestAccWireAuthority_asks_AWS_what_the_documentation_says(t *testing.T) {
 		s.Apply(0)
 		c.Proxy.Forget()
 		s.Run(0, "destroy", "-auto-approve", "-refresh=false")
-		asked("destroy with `delete_published`", who, who)
+		planned := []string{who}
+		if p.Kind == harness.InSecretsManager {
+			planned = append(planned, "DescribeSecret") // The plan checks for replicas.
+		}
+		asked("destroy with `delete_published`", append(planned, who)...)
 		for step := range documented {
 			if step != "step" && step != "---" {
 				t.Errorf("%q was not tried", step)
