@@ -77,17 +77,18 @@ func TestSeveralNewHostsMakeNoAuthorityBesideOneOfTheState(t *testing.T) {
 }
 
 // Where the provider's own settings are not known either: nobody could look, and all is open.
-func TestAnUnknownStoreThatIsAnotherOneStopsTheApply(t *testing.T) {
+func TestAnUnknownStoreThatIsNewIsPublishedTo(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, t.TempDir())
 	r := authorityIn("secrets_manager", "secret_id", "fleet")(w.root)
 	state := w.applied(terraform.Config{Resources: []terraform.Resource{r}})
-	for value, stops := range map[string]bool{"fleet": false, "another": true} {
+	for value, isNew := range map[string]bool{"fleet": false, "another": true} {
 		r.Values["store"] = map[string]any{"secrets_manager": map[string]any{"secret_id": terraform.Unknown{Value: value}}}
 		config := w.with(terraform.Config{Resources: []terraform.Resource{r}})
 		config.Providers[""]["aws"].(map[string]any)["region"] = terraform.Unknown{Value: "eu-west-1"}
+		writes := len(w.account.Writes())
 		_, said := w.core.Run(t.Context(), config, state, terraform.Options{})
-		if said.HasErrors() != stops {
+		if published := len(w.account.Writes()) > writes; said.HasErrors() || published != isNew {
 			t.Errorf("%s: %s", value, said)
 		}
 	}

@@ -1,12 +1,10 @@
 package provider_test
 
 import (
-	"maps"
 	"net/http"
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-go/tftypes"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -120,23 +118,17 @@ func TestAnAuthorityHasOneStoreAlsoWhereHalfOfItIsIgnored(t *testing.T) {
 	}
 }
 
-// A moved block brings a state without a state_dir, and it was planned to stay so.
+// Ignoring a state_dir that was added later keeps the resource in store-only mode.
 func TestAnIgnoredStateDirIsNotTheWorkingDirectory(t *testing.T) {
-	t.Parallel()
-	_, _, w, r, state := publisher(t)
-	current := state.Instances[r.Address].Current
-	var values map[string]tftypes.Value
-	if err := current.Value.As(&values); err != nil {
-		t.Fatal(err)
-	}
-	values = maps.Clone(values)
-	values["state_dir"] = tftypes.NewValue(tftypes.String, nil)
-	current.Value = tftypes.NewValue(current.Value.Type(), values)
-	config := ignoring(w.with(terraform.Config{Resources: []terraform.Resource{r}}), "state_dir")
-	_, said := w.core.Plan(t.Context(), config, state, terraform.Options{SkipRefresh: true})
-	if !strings.Contains(said.String(), "The state has no state_dir") {
-		t.Error(said)
-	}
+	root := t.TempDir()
+	t.Chdir(root)
+	w := newTroubled(t, t.TempDir())
+	r := authorityAt("a", "", w.root+"/published.json")
+	delete(r.Values, "state_dir")
+	defer harness.Untouched(t, root)()
+	state := w.applied(terraform.Config{Resources: []terraform.Resource{r}})
+	r.Values["state_dir"], r.Values["publish_rotations"] = root+"/host", true
+	w.ran(ignoring(w.with(terraform.Config{Resources: []terraform.Resource{r}}), "state_dir"), state)
 }
 
 // The plan had the credentials, which no plan holds.

@@ -1,6 +1,7 @@
 package wireshare
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -117,11 +118,9 @@ func Observe(
 		return Observation{}, err
 	}
 	local, err := ObserveLocal(ctx, stateDir, deployment)
-	if err != nil {
-		return Observation{}, err
-	}
 	seen := readPublished(ctx, store, deployment)
-	if err := over(ctx, seen.side); err != nil {
+	// After a timeout, the store's error says which request went unanswered.
+	if err := cmp.Or(over(ctx, seen.side), err); err != nil {
 		return Observation{}, err
 	}
 	return Observation{Deployment: deployment, Local: local, Published: seen.side}, nil

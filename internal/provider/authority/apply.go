@@ -112,10 +112,14 @@ func (m *model) reviewed() *wireshare.Reviewed {
 		return nil
 	}
 	reviewed := &wireshare.Reviewed{Fingerprint: accepted}
-	if !m.LocalPreviousFingerprint.IsUnknown() && !m.CertificatePEM.IsUnknown() &&
+	previous := m.LocalPreviousFingerprint
+	if m.storeOnly() {
+		previous = m.PublishedPreviousFingerprint
+	}
+	if !previous.IsUnknown() && !m.CertificatePEM.IsUnknown() &&
 		!m.ReplacedFingerprint.IsUnknown() {
 		reviewed.After = &wireshare.After{
-			Previous:       tf.Fingerprint(m.LocalPreviousFingerprint),
+			Previous:       tf.Fingerprint(previous),
 			CertificatePEM: m.CertificatePEM.ValueString(),
 			Replaced:       tf.Fingerprint(m.ReplacedFingerprint),
 		}

@@ -208,7 +208,7 @@ func (r *authority) promised(
 		}
 	}
 	switch {
-	case known && a.dir != "" && !terms.AllowReplacingLocal.IsUnknown() &&
+	case known && !terms.StateDir.IsUnknown() && !terms.AllowReplacingLocal.IsUnknown() &&
 		terms.AllowReplacingLocal.ValueString() == "":
 		return types.StringValue(accepted), ""
 	case accepted == "" && (a.settings.MintIfAbsent || terms.MintIfAbsent.IsUnknown()):

@@ -146,8 +146,8 @@ func TestAccWireAuthority_an_unknown_deployment_is_no_first_day_at_another_place
 	})
 }
 
-// Lifecycle 1: a store that is known only at apply goes on if it is the same one.
-func TestAccWireAuthority_a_store_that_turns_out_to_be_another_is_not_published_to(t *testing.T) {
+// A store that is known only at apply may be the same store or a new store.
+func TestAccWireAuthority_a_store_that_turns_out_to_be_new_is_published_to(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir, other := f.Host(), f.Store+".other"
@@ -168,13 +168,10 @@ resource "terraform_data" "store" {
 	s.Plan(harness.Empty)
 	s.Configure(config(other, 3))
 	s.Plan(harness.Changes)
-	untouched := harness.Untouched(t, dir)
-	harness.Wants(t, s.ApplySaved(harness.Refused), "The store is another one", "nothing was written")
+	untouched := harness.Untouched(t, dir+"/ca", f.Store)
+	s.ApplySaved(0)
 	untouched()
-	if _, err := os.Stat(other); err == nil {
-		t.Error("it was published there")
-	}
-	s.Apply(0) // known now, and shown
+	s.Plan(harness.Empty)
 	if _, err := os.Stat(other); err != nil {
 		t.Error(err)
 	}

@@ -132,6 +132,10 @@ func (r *run) untold(o remembered, block *terraform.Resource) bool {
 	if block == nil || o.address == block.Address && !block.CreateBeforeDestroy {
 		return false
 	}
+	if r.tainted(block.Address) && block.CreateBeforeDestroy &&
+		(o.text("state_dir") == "") != (argument(*block, "state_dir") == "") {
+		return true // a limit: tainted, created first and changing mode, the block looks like a new host
+	}
 	_, nameless := block.Values["deployment"].(terraform.Unknown)
 	_, nowhere := block.Values["state_dir"].(terraform.Unknown)
 	return len(r.options.Targets) > 0 && o.address != block.Address ||
@@ -149,7 +153,8 @@ func (r *run) toldAfterwards(block *terraform.Resource) bool {
 func (w *world) checkAdopted(r *run, host, made string, block *terraform.Resource) *Failure {
 	for _, o := range recall(r.before, authorityType) {
 		accepted := o.text("fingerprint")
-		if filepath.Clean(o.text("state_dir")) != w.host(host) || accepted == "" || accepted == made ||
+		dir := o.text("state_dir")
+		if dir != "" && filepath.Clean(dir) != w.host(host) || accepted == "" || accepted == made ||
 			r.untold(o, block) || r.toldAfterwards(block) ||
 			block != nil && names(argument(*block, "allow_replacing_local"), accepted) {
 			continue
@@ -276,11 +281,16 @@ func (w *world) checkRetired(r *run, place string, before, after authoritySight)
 		before.previous, before.fingerprint, place, after.previous)
 }
 
+// reportsNoDrift reports whether the run is a complete, refreshed and undisturbed plan that is empty.
+func (r *run) reportsNoDrift() bool {
+	o := r.options
+	return !r.applies && r.plan != nil && r.plan.Empty() && !o.SkipRefresh && !o.RefreshOnly &&
+		!o.Destroy && len(o.Targets) == 0 && !r.faulty && r.intruded == nil
+}
+
 // checkSilence finds a plan that does nothing where both sides disagree.
 func (w *world) checkSilence(r *run) *Failure {
-	o := r.options
-	if r.applies || r.plan == nil || !r.plan.Empty() || o.SkipRefresh || o.RefreshOnly || o.Destroy ||
-		len(o.Targets) > 0 || r.faulty || r.intruded != nil {
+	if !r.reportsNoDrift() {
 		return nil
 	}
 	for _, host := range hostNames {

@@ -2,6 +2,48 @@ package life_test
 
 // scripts are the cases that were found by hand, each as a life of a few steps.
 var scripts = map[string]string{
+	"store-only: tainted and created first in an unknown store": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		a taint authority
+		a first authority
+		a set authority store ?file-other
+		a apply`,
+	"store-only: a foreign authority": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		store-file stranger
+		a apply
+		a pastes
+		a apply`,
+	"store-only: rotation and retirement": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		store-file adopt-a
+		billet-a rotate
+		store-file a
+		a apply
+		billet-a retire
+		store-file a
+		a apply`,
+	"store-only: created during a rotation": `
+		a add authority
+		a unset authority state_dir
+		billet-a start
+		billet-a rotate
+		store-file a
+		a apply`,
+	"store-only: replaced after a rotation": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		store-file adopt-a
+		billet-a rotate
+		store-file a
+		a apply -replace=authority`,
 	"W1 unknown namespace with delete": `
 		a add secret
 		a set secret deletion_policy delete

@@ -11,7 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-type authoritySight struct{ fingerprint, previous, deployment string }
+type authoritySight struct{ fingerprint, previous, replaces, bundle, deployment string }
 
 // parsed keeps what a text came to: the same few texts are looked at after every step.
 type parsed struct {
@@ -51,5 +51,6 @@ func decodeDocument(body, deployment string) authoritySight {
 		return authoritySight{deployment: deployment}
 	}
 	info := document.Authority.Info()
-	return authoritySight{info.Fingerprint, info.PreviousFingerprint, deployment}
+	return authoritySight{info.Fingerprint, info.PreviousFingerprint, info.Replaces,
+		info.TrustBundlePEM, deployment}
 }

@@ -62,6 +62,9 @@ func (g *generator) begin(who string) {
 		if name == "authority" {
 			g.add("%s set authority store %s", who, g.store)
 			if g.IntN(3) == 0 {
+				g.add("%s unset authority state_dir", who)
+			}
+			if g.IntN(3) == 0 {
 				g.add("billet-%s start", who)
 			}
 			if g.IntN(3) == 0 {
@@ -123,6 +126,12 @@ func (g *generator) happening(who string) {
 }
 
 func (g *generator) host(who string) {
+	if g.IntN(5) == 0 { // a controller that Terraform does not manage
+		g.add("store-%s adopt-%s", g.store, who)
+		g.add("billet-%s %s", who, g.pick("rotate", "rotate", "retire"))
+		g.add("store-%s %s", g.store, who)
+		return
+	}
 	if g.IntN(3) == 0 {
 		g.add("store-%s %s", g.store, g.pick("delete", "backup", "restore", "a", "b", "stranger"))
 		return
@@ -145,6 +154,7 @@ func (g *generator) edit(who, name string) {
 	g.add("%s set authority %s", who, g.pick("store "+g.store, "store file", "store file-again",
 		"store file-other", "store sm", "store sm-region", "store ssm", "store ssm-region",
 		"store ?"+g.store, "state_dir a", "state_dir b", "state_dir a/.", "state_dir ?"+who,
+		"state_dir", "state_dir", "state_dir "+who, "store ?file-other",
 		"deployment ?"+deployment, "deletion_policy delete_published", "deletion_policy retain",
 		"publish_rotations true", "publish_rotations false", "mint_if_absent false",
 		"allow_replacing_published @published", "allow_replacing_local @local",

@@ -114,6 +114,9 @@ func (p *person) explain(b *block) bool {
 		default:
 			for _, name := range identities[b.kind] {
 				b.values[name] = textOf(opened(instance.Current.Value)[name])
+				if b.values[name] == "" {
+					delete(b.values, name)
+				}
 			}
 			b.values["deletion_policy"] = "retain"
 			return true

@@ -146,6 +146,9 @@ func (w *world) checkIdentity(r *run) *Failure {
 		other := false
 		for _, name := range identities[change.Type] {
 			is := after[name]
+			if is.IsNull() || before[name].IsNull() {
+				continue // adding or removing state_dir is an update
+			}
 			other = other || is.IsKnown() && meaning(name, textOf(is)) != meaning(name, textOf(before[name]))
 		}
 		if !other {
@@ -183,8 +186,8 @@ func (w *world) checkState(r *run) *Failure {
 			o.text("outcome") != "adopted" && w.memory.scheduled(w.account.Writes()) {
 			continue // by a destroy that was cut off: a warning says so until the next one
 		}
-		if accepted := o.text("fingerprint"); host.Fingerprint != accepted ||
-			published.fingerprint != accepted {
+		if accepted := o.text("fingerprint"); published.fingerprint != accepted ||
+			o.text("state_dir") != "" && host.Fingerprint != accepted {
 			return broken(RuleState, "the state of %s has %s, the host %s, and the store %s", o.address,
 				accepted, host.Fingerprint, published.fingerprint)
 		}

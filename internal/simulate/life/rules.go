@@ -37,6 +37,7 @@ const (
 	RuleState         = "the state tells what is there"
 	RuleEnd           = "a destroy comes to its end"
 	RuleLeft          = "a provider leaves nothing running"
+	RuleStoreOnly     = "without state_dir no host changes and nothing is overwritten"
 	RuleGoing         = "nothing is written into a Secret that is being deleted"
 )
 

@@ -48,6 +48,8 @@ func (w *world) store(place, act string) error {
 			return err
 		}
 		return w.publish(place, body)
+	case "adopt-a", "adopt-b":
+		return w.adopt(place, w.host(strings.TrimPrefix(act, "adopt-")))
 	case "stranger": // another authority of the same deployment, from a host that nobody knows
 		a, err := wirecert.Mint(deployment, time.Now())
 		if err != nil {
@@ -60,6 +62,26 @@ func (w *world) store(place, act string) error {
 		return w.publish(place, string(body))
 	}
 	return errors.New("nobody does " + act)
+}
+
+// adopt installs the published authority on a host that has no authority.
+func (w *world) adopt(place, dir string) error {
+	body, published := w.document(place)
+	if entries, _ := os.ReadDir(filepath.Join(dir, "ca")); !published || len(entries) > 0 {
+		return nil
+	}
+	document, err := wireshare.DecodeDocument([]byte(body), deployment)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	writer := wirecert.NewWriter(dir, deployment)
+	if err := writer.Identify(); err != nil {
+		return err
+	}
+	return writer.Install(document.Authority)
 }
 
 func (w *world) documentOf(host string) (string, error) {

@@ -1,0 +1,285 @@
+package authority_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+	"github.com/hashicorp/terraform-plugin-testing/plancheck"
+	"github.com/hashicorp/terraform-plugin-testing/statecheck"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+const (
+	publishedMissing = "Published authority is missing"
+	publishedForeign = "Published authority is not the accepted authority"
+	restartWarning   = "Restart billet-server"
+)
+
+// omitStateDir removes an empty state_dir from a configuration.
+func omitStateDir(config string) string { return strings.Replace(config, `state_dir  = ""`, "", 1) }
+
+func acceptedAs(outcome, fingerprint string) []statecheck.StateCheck {
+	return []statecheck.StateCheck{
+		harness.Holds("outcome", outcome), harness.Holds("fingerprint", fingerprint),
+		harness.Holds("published_fingerprint", fingerprint),
+	}
+}
+
+func removeTree(t *testing.T, path string) {
+	t.Helper()
+	if err := os.RemoveAll(path); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAccStoreOnly_mints_only_once(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	config := omitStateDir(f.Config("", ""))
+	harness.Run(t, resource.TestStep{
+		Config:      omitStateDir(f.Config("", "mint_if_absent = false")),
+		ExpectError: harness.PlanFails("There is no authority to adopt"),
+	}, resource.TestStep{
+		Config: config,
+		ConfigStateChecks: []statecheck.StateCheck{
+			harness.Holds("outcome", "minted"), harness.Holds("id", wirecerttest.Deployment),
+		},
+	}, resource.TestStep{
+		PreConfig: func() {
+			if err := os.WriteFile(f.Store, []byte("damaged"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		},
+		Config: config, ExpectError: harness.PlanFails("The published authority cannot be read"),
+	}, resource.TestStep{
+		PreConfig: func() { removeTree(t, f.Store) },
+		Config:    config, ExpectError: harness.PlanFails(publishedMissing),
+	})
+}
+
+func TestAccStoreOnly_accepts_the_winner_of_a_race(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		dir, winner := c.Publisher()
+		c.Proxy.Inject(moto.Before(p.Writes[0], func() { c.PublishTo(p, dir) }))
+		harness.Run(t, resource.TestStep{
+			Config: omitStateDir(c.In(p, "", "")), ConfigStateChecks: acceptedAs("adopted", winner),
+		})
+	})
+}
+
+func TestAccStoreOnly_ignores_a_new_version_and_refuses_a_foreign_authority(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	p := c.Secret()
+	dir, accepted := c.Publisher()
+	other := c.Host()
+	foreign := c.Mint(other, wirecerttest.Options{})
+	document := c.DocumentOf(dir)
+	c.Empty()
+	c.Put(document, "AWSCURRENT")
+	config := omitStateDir(c.In(p, "", ""))
+	harness.Run(t, resource.TestStep{
+		Config: config, ConfigStateChecks: acceptedAs("adopted", accepted),
+	}, resource.TestStep{
+		PreConfig: func() {
+			c.Put(publishedYear.ReplaceAllString(document, `"published_at":"2001`), "AWSCURRENT")
+		},
+		Config: config, ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
+		Check: resource.TestMatchResourceAttr(harness.Authority, "published_at",
+			regexp.MustCompile("^2001")),
+	}, resource.TestStep{
+		PreConfig: func() { c.Put(c.DocumentOf(other), "AWSCURRENT") },
+		Config:    config, ExpectError: harness.PlanFails(publishedForeign, accepted, foreign),
+	}, resource.TestStep{
+		Config:            omitStateDir(c.In(p, "", fmt.Sprintf("allow_replacing_local = %q", accepted))),
+		ConfigStateChecks: acceptedAs("adopted", foreign),
+	})
+	c.WroteNothing(p)
+}
+
+var publishedYear = regexp.MustCompile(`"published_at":\s*"\d{4}`)
+
+// The test uses a Session because terraform-plugin-testing cannot check warnings.
+func TestAccStoreOnly_names_each_stage_of_a_rotation(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.Empty()
+	c.Put(c.DocumentOf(dir), "AWSCURRENT")
+	s := harness.NewSession(t, omitStateDir(c.In(c.Secret(), "", "")))
+	s.Apply(0)
+	old, next := c.Rotate(dir)
+	rotating := c.DocumentOf(dir)
+	c.Retire(dir)
+	for _, stage := range []struct {
+		document, warning string
+		certificates      int
+	}{
+		{rotating, "Published authority was rotated", 2},
+		{c.DocumentOf(dir), "Previous authority was retired", 1},
+		{rotating, "Retired authority is published again", 2},
+	} {
+		c.Put(stage.document, "AWSCURRENT")
+		harness.Wants(t, s.Plan(harness.Changes), stage.warning, old, next)
+		harness.WantsNot(t, s.ApplySaved(0), restartWarning)
+		got := s.Attributes(harness.Authority)
+		if got["fingerprint"] != next ||
+			strings.Count(fmt.Sprint(got["trust_bundle_pem"]), "BEGIN") != stage.certificates {
+			t.Errorf("after %q: %v", stage.warning, got)
+		}
+		s.Plan(harness.Empty)
+	}
+	c.WroteNothing(c.Secret())
+}
+
+func TestAccStoreOnly_is_created_and_imported_during_a_rotation(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir, _ := f.Publisher()
+	_, next := f.Rotate(dir)
+	f.Publish(dir)
+	create := resource.TestStep{
+		Config: omitStateDir(f.Config("", "")), ConfigStateChecks: acceptedAs("adopted", next),
+	}
+	t.Run("by ID", func(t *testing.T) {
+		harness.Run(t, create, resource.TestStep{
+			ResourceName: harness.Authority, ImportState: true, ImportStateVerify: true,
+			ImportStateId:           "deployment=" + wirecerttest.Deployment + ",file=" + f.Store,
+			ImportStateVerifyIgnore: []string{"outcome"}, // describes the last apply
+		})
+	})
+	t.Run("by identity", func(t *testing.T) {
+		harness.Identities(t, resource.TestStep{
+			Config: create.Config + fmt.Sprintf(
+				"\nimport {\nto = %s\nidentity = { deployment = %q, file = %q }\n}",
+				harness.Authority, wirecerttest.Deployment, f.Store),
+			ConfigPlanChecks:  expects(plancheck.ResourceActionNoop),
+			ConfigStateChecks: acceptedAs("already_held", next),
+		})
+	})
+}
+
+func TestAccStoreOnly_moved_from_a_captured_aws_state(t *testing.T) {
+	t.Parallel()
+	for _, source := range awsSources {
+		t.Run(source.name, func(t *testing.T) {
+			m := newAWSMove(t, source)
+			s := m.movedSession(t, m.dir)
+			s.Configure(omitStateDir(m.cloud.Provider("") + m.cloud.Authority(m.store, "", "")))
+			refusal := publishedMissing
+			if m.writeOnly() {
+				refusal = "There is no authority to adopt"
+			}
+			harness.Wants(t, s.Apply(harness.Refused), refusal)
+			m.publish()
+			defer m.untouched(t)()
+			harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
+			if got := s.Attributes(harness.Authority)["fingerprint"]; got != m.fingerprint {
+				t.Errorf("accepted %v, want %s", got, m.fingerprint)
+			}
+			s.Plan(harness.Empty)
+			s.LeaksNothing(m.privateKeys(t)...)
+		})
+	}
+}
+
+func TestAccStoreOnly_adding_and_removing_state_dir_keeps_the_authority(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	controller, accepted := f.Publisher()
+	dir := f.Host()
+	withHost := resource.TestStep{
+		Config: f.Config(dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionUpdate),
+		ConfigStateChecks: acceptedAs("adopted", accepted),
+		Check:             resource.TestCheckResourceAttr(harness.Authority, "local_fingerprint", accepted),
+	}
+	withoutHost := withHost
+	withoutHost.Config = omitStateDir(f.Config("", ""))
+	withoutHost.Check = resource.TestCheckNoResourceAttr(harness.Authority, "local_fingerprint")
+	onRunner := withoutHost
+	onRunner.PreConfig = func() {
+		f.Publish(controller)
+		removeTree(t, dir)
+	}
+	emptyStore := func() { removeTree(t, f.Store) }
+	harness.Run(t, resource.TestStep{Config: withoutHost.Config}, withHost, withoutHost, withHost,
+		resource.TestStep{
+			PreConfig: emptyStore, Config: withoutHost.Config,
+			ExpectError: harness.PlanFails(publishedMissing),
+		}, onRunner, resource.TestStep{
+			PreConfig: emptyStore, Config: withHost.Config,
+			ExpectError: harness.PlanFails("Refusing to mint"),
+		})
+	if _, err := os.Stat(dir); err == nil {
+		t.Error("the state directory was created on the runner")
+	}
+}
+
+func TestAccStoreOnly_a_replacement_never_mints(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	config := omitStateDir(f.Config("", ""))
+	s := harness.NewSession(t, config)
+	s.Apply(0)
+	accepted := s.Attributes(harness.Authority)["fingerprint"]
+	s.Apply(0, "-replace="+harness.Authority)
+	removeTree(t, f.Store)
+	harness.Wants(t, s.Apply(harness.Refused, "-replace="+harness.Authority), publishedMissing)
+	s.Configure(strings.Replace(config, `"test"`, `"renamed"`, 1))
+	s.Apply(harness.Refused) // the message depends on which address Terraform plans first
+	s.Configure(config)
+	s.Run(0, "taint", harness.Authority)
+	harness.Wants(t, s.Apply(harness.Refused), publishedMissing)
+	s.Apply(harness.Refused, "-refresh=false")
+	got := s.Attributes(harness.Authority)["fingerprint"]
+	if got != accepted || harness.Tree(t, f.Store) != "" {
+		t.Errorf("accepted %v, want %v and an empty store", got, accepted)
+	}
+}
+
+func TestAccStoreOnly_warns_before_deleting_the_only_copy(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	s := harness.NewSession(t, omitStateDir(f.Config("", `deletion_policy = "delete_published"`)))
+	harness.WantsNot(t, s.Apply(0), restartWarning)
+	harness.Wants(t, s.Plan(harness.Changes, "-destroy"), "may be the only copy")
+	s.ApplySaved(0)
+	if harness.Tree(t, f.Store) != "" {
+		t.Error("the published copy was not deleted")
+	}
+}
+
+func TestAccStoreOnly_first_apply_with_an_unknown_deployment_and_arn(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	deployment := fmt.Sprintf("%q", wirecerttest.Deployment)
+	config := withPlace(omitStateDir(c.In(c.Secret(), "", "")), c.Name)
+	harness.Run(t, resource.TestStep{
+		Config: replaced("one", made(t, c)) + strings.Replace(config, deployment, harness.Unknown, 1) +
+			harness.UnknownUntilApply(deployment),
+		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "minted")},
+	})
+	if c.PublishedPrint(c.Secret()) == "" {
+		t.Error("nothing was published")
+	}
+}
+
+func TestAccWireAuthority_asks_for_a_restart_only_after_changing_the_host(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir := f.Host()
+	s := harness.NewSession(t, f.Config(dir, ""))
+	harness.Wants(t, s.Apply(0), restartWarning) // mints
+	removeTree(t, f.Store)
+	harness.WantsNot(t, s.Apply(0), restartWarning) // publishes
+	removeTree(t, dir)
+	harness.Wants(t, s.Apply(0), restartWarning) // adopts
+}
