@@ -144,7 +144,8 @@ func generation(i wirecert.Info) string {
 // that it replaces: a plan without a refresh knows nothing of what that one has accepted.
 type takes struct {
 	Deployment, Fingerprint string
-	// Instead is set where it comes from the host itself: in whose place it may come.
+	// Instead lists the authorities that Fingerprint may replace. It is set when the authority comes
+	// from the host, and in store-only mode.
 	Instead []string
 	// Spends is the consent that it needs, and all that there is then.
 	Spends *consent.Use

@@ -135,7 +135,7 @@ func (r *authority) planSeen(
 	if plan.foreseeAll(seen, choices, a.newStore) {
 		known := existing && a.store.owner != "" // an import may rename another object
 		if refused = r.planPublish(a, terms, known, first, seen); !refused.HasError() {
-			refused = r.planTake(ctx, after, terms, known, choices, plan)
+			refused = r.planTake(ctx, after, terms, known, choices, seen, plan)
 		}
 	} else if found, comes := r.comes(a); comes && !existing &&
 		errors.Is(first.err, wireshare.ErrNothingToAdopt) {

@@ -185,7 +185,7 @@ func mayMakeAnew(state model) diag.Diagnostic {
 // finds nothing while another new object finds an authority is planned to adopt that.
 func (r *authority) planTake(
 	ctx context.Context, private tf.PrivateWriter, terms model, existing bool, choices []choice,
-	plan *model,
+	seen wireshare.Observation, plan *model,
 ) diag.Diagnostics {
 	deployment := deploymentOf(terms.Deployment.ValueString())
 	at, host := placeOf(ctx, r.Connections, terms.in()).names(), hostOf(terms)
@@ -226,11 +226,15 @@ func (r *authority) planTake(
 		if one.err != nil || one.decision.Action != wireshare.ActionAdopt || one.decision.Spends != nil {
 			continue
 		}
-		if ended := r.Connections.ThisRun().PlanTake(deployment, found); ended != "" {
+		var instead []string
+		if terms.storeOnly() { // a successor needs no consent
+			instead = []string{wireshare.Predecessor(seen.Published.Info)}
+		}
+		if ended := r.Connections.ThisRun().PlanTake(deployment, found, instead...); ended != "" {
 			return tf.One(takesAnother(terms, ended, found, false))
 		}
 		return tf.NoteValue(ctx, private, takesNote, takes{
-			Deployment: terms.Deployment.ValueString(), Fingerprint: found,
+			Deployment: terms.Deployment.ValueString(), Fingerprint: found, Instead: instead,
 		})
 	}
 	return nil
