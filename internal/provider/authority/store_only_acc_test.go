@@ -128,7 +128,7 @@ func TestAccStoreOnly_names_each_stage_of_a_rotation(t *testing.T) {
 		{rotating, "Retired authority is published again", 2},
 	} {
 		c.Put(stage.document, "AWSCURRENT")
-		harness.Wants(t, s.Plan(harness.Changes), stage.warning, old, next)
+		harness.Wants(t, s.Plan(harness.Changes), stage.warning, next, old)
 		harness.WantsNot(t, s.ApplySaved(0), restartWarning)
 		got := s.Attributes(harness.Authority)
 		if got["fingerprint"] != next ||
