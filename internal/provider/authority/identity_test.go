@@ -27,7 +27,7 @@ func TestWireAuthority_imported_by_identity_is_as_imported_by_id(t *testing.T) {
 	p := harness.NewProtocol(t, "")
 	schema, of := p.IdentityType(authorityResource)
 	for _, attribute := range schema.IdentityAttributes {
-		required := attribute.Name == "deployment" || attribute.Name == "state_dir"
+		required := attribute.Name == "deployment"
 		if attribute.RequiredForImport != required || attribute.OptionalForImport == required {
 			t.Errorf("%s is required: %t", attribute.Name, attribute.RequiredForImport)
 		}
