@@ -30,7 +30,7 @@ Flags:
   --state-dir DIR     billet's state directory, or its identity_dir if that is set.
                       The directory must exist; installed files get its owner.
   --store KIND=PLACE  file=PATH, secrets_manager=NAME_OR_ARN or ssm_parameter=PREFIX.
-  --region REGION     AWS region. Default: from the ARN or the AWS configuration.
+  --region REGION     AWS region. Default: from the ARN, the AWS configuration or the instance.
   --fingerprint FP    The expected authority, from Terraform's output.
                       publish also accepts that authority's direct successor.
   --allow-replacing-local FP

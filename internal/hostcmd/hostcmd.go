@@ -85,7 +85,7 @@ func (o options) openStore(ctx context.Context, process setting.Process) (wiresh
 	}
 	// A controller in a private subnet may reach its store but not STS.
 	settings := awsaccount.Settings{Region: o.store.OwnRegion(), SkipCredentialsValidation: true}
-	account, err := settings.Open(ctx, process)
+	account, err := awsaccount.NewLazy(settings, process).OpenFor(ctx, settings.Region)
 	if err != nil {
 		return nil, fmt.Errorf("AWS configuration: %w", err)
 	}

@@ -115,3 +115,18 @@ func TestASignalOrTheTimeoutEndsTheWaitAndReleasesTheLock(t *testing.T) {
 	defer lock.Release()
 	harness.Wants(t, h.run(failed, "adopt", dir, "--timeout", "100ms"), "timed out")
 }
+
+func TestTheRegionDefaultsToTheInstances(t *testing.T) {
+	metadata := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "60")
+		fmt.Fprintf(w, `{"region":%q}`, harness.TestRegion)
+	}))
+	defer metadata.Close()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.PublishTo(c.Parameter(), dir)
+	h := awsHosts(t, c, harness.InParameterStore)
+	h.env = append(h.env, "AWS_EC2_METADATA_SERVICE_ENDPOINT="+metadata.URL,
+		"AWS_EC2_METADATA_DISABLED=false")
+	h.run(changed, "adopt", t.TempDir(), "--region=")
+}
