@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -45,7 +46,8 @@ func (h *hosts) command(name, dir string, flags ...string) *exec.Cmd {
 	cmd := exec.CommandContext(h.t.Context(), acctest.ProviderBinary(mirror), slices.Concat([]string{
 		name, "--deployment", wirecerttest.Deployment, "--state-dir", dir, "--store", h.store,
 		"--region", harness.TestRegion}, flags)...)
-	cmd.Env = append([]string{"HOME=" + h.t.TempDir(), "AWS_EC2_METADATA_DISABLED=true"}, h.env...)
+	cmd.Env = append([]string{"HOME=" + h.t.TempDir(), "AWS_EC2_METADATA_DISABLED=true",
+		wirecert.HostRootVariable + "=" + h.t.TempDir()}, h.env...)
 	return cmd
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -62,6 +63,9 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 func (o options) run(ctx context.Context, process setting.Process) (report, error) {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
+	if err := wirecert.CheckNotRetired(); err != nil {
+		return report{}, err
+	}
 	// A directory created here would have the wrong owner, or hide a typo or an unmounted disk.
 	if _, err := os.Stat(o.stateDir); err != nil {
 		return report{}, fmt.Errorf("--state-dir must be an existing directory that billet's user "+

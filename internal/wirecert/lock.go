@@ -59,7 +59,7 @@ func Lock(ctx context.Context, stateDir string, wait time.Duration) (*Locks, err
 func lockDirectory(
 	ctx context.Context, stateDir string, wait time.Duration,
 ) (*safefile.Lock, error) {
-	if err := checkNotRetired(); err != nil {
+	if err := CheckNotRetired(); err != nil {
 		return nil, err
 	}
 	exists, err := checkStateDir(stateDir)

@@ -26,9 +26,9 @@ func hostPath(name string) string {
 	return filepath.Join(cmp.Or(os.Getenv(HostRootVariable), "/var/lib/billet"), name)
 }
 
-// checkNotRetired refuses a retired controller, which otherwise looks like a new host and would get
-// the private keys back. Like billet, checkNotRetired also refuses a status that it cannot read.
-func checkNotRetired() error {
+// CheckNotRetired refuses a retired controller, which otherwise looks like a new host and would get
+// the private keys back. Like billet, CheckNotRetired also refuses a status that it cannot read.
+func CheckNotRetired() error {
 	path := hostPath("authority-status")
 	content, _, err := safefile.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

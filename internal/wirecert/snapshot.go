@@ -67,7 +67,7 @@ func (s snapshot) equal(o snapshot) bool {
 
 // take reads everything under the state directory once.
 func take(stateDir string) snapshot {
-	if err := checkNotRetired(); err != nil {
+	if err := CheckNotRetired(); err != nil {
 		return snapshot{err: err}
 	}
 	s := snapshot{files: Files{}}
