@@ -37,12 +37,13 @@ install: build ## the provider, to where Terraform and OpenTofu find it
 		mkdir -p "$(PLUGINS)/$$host/$(PLUGIN)" && cp $(PROVIDER) \
 		"$(PLUGINS)/$$host/$(PLUGIN)/terraform-provider-billet_v$(VERSION)" || exit 1; done
 
-# go test hides skips, so a missing peer is reported here.
+# go test hides skips, so a missing peer or Ansible is reported here.
 test: build lint-go ## golangci-lint, all tests, and whether docs/ is up to date
 	$(PROVIDE) controlplane moto
 	@$(WITH_CLI) for peer in helm kubernetes random time; do \
 		$(PROVIDE) terraform-provider-$$peer || { [ -z "$$CI" ] || exit 1; \
 		echo "SKIP: the tests that need hashicorp/$$peer"; }; done
+	@$(PROVIDE) ansible-core || { [ -z "$$CI" ] && echo "SKIP: the test that needs ansible-core"; }
 	$(MAKE) --no-print-directory -j test-docs test-others test-raced
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q

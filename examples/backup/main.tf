@@ -3,10 +3,12 @@
 #
 #   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
 #
-# To restore it on a host that has no authority:
+# The backup has the format of a file store. To restore it on a host, as root:
 #
-#   FILES=$(gpg --batch --decrypt node-wire-authority.gpg) REMOTE="sh -c" \
-#     STATE_DIR=/var/lib/billet/server ../hand-over/hand-over.sh
+#   (umask 077; gpg --batch --decrypt node-wire-authority.gpg >/root/authority.json)
+#   terraform-provider-billet adopt --deployment ... --state-dir /var/lib/billet/server \
+#     --store file=/root/authority.json
+#   rm /root/authority.json
 terraform {
   required_version = ">= 1.10"
 
@@ -51,14 +53,18 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    command = "umask 077; printf '%s' \"$FILES\" | ${var.encrypt}"
+    command = "umask 077; printf '%s' \"$DOCUMENT\" | ${var.encrypt}"
 
     environment = {
-      # One line for each file: its name, and its text in base64.
-      FILES = join("", [
-        for name, text in ephemeral.billet_wire_authority.published.files :
-        "${name} ${base64encode(text)}\n"
-      ])
+      DOCUMENT = jsonencode({
+        deployment   = var.deployment
+        fingerprint  = ephemeral.billet_wire_authority.published.fingerprint
+        published_at = timestamp()
+        files = {
+          for name, text in ephemeral.billet_wire_authority.published.files :
+          name => base64encode(text)
+        }
+      })
     }
   }
 }

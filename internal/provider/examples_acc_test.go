@@ -10,7 +10,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -38,37 +37,6 @@ func TestAccExample_nightly_drift_check_of_Antrea_alarms_on_every_drift_and_cann
 		{"the key was rotated", func() { w.Put(harness.Line("b") + harness.Line("a")) }, "the primary key is not " + harness.Print("a")},
 		{"the Secret is invalid", func() { w.Put("AAAA") }, "index 0"},
 		{"the Secret is gone", w.Remove, "the Secret does not exist"},
-	} {
-		drift.alarms(t, s)
-	}
-}
-
-func TestAccExample_nightly_drift_check_of_the_authority_alarms_on_every_drift(t *testing.T) {
-	t.Parallel()
-	f := harness.NewFleet(t)
-	_, agreed := f.Publisher()
-	s := harness.Example(t, "nightly-drift-check/authority", "", []string{
-		"TF_VAR_deployment=" + wirecerttest.Deployment, "TF_VAR_published=" + f.Store, "TF_VAR_authority=" + agreed,
-	})
-	if said := s.Run(0, "plan", "-json"); alarms(said) {
-		t.Errorf("it alarms without a drift:\n%s", said)
-	}
-	for _, drift := range []drift{
-		{"another authority is published", func() {
-			other := f.Host()
-			f.Mint(other, wirecerttest.Options{})
-			f.Publish(other)
-		}, "published is not " + agreed},
-		{"the authority cannot be read", func() {
-			if err := os.WriteFile(f.Store, []byte("{"), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		}, "The published authority cannot be read"},
-		{"nothing is published", func() {
-			if err := os.Remove(f.Store); err != nil {
-				t.Fatal(err)
-			}
-		}, "none is published"},
 	} {
 		drift.alarms(t, s)
 	}
@@ -110,9 +78,15 @@ func TestAccExample_backup_has_every_file_and_is_taken_anew_when_the_authority_c
 		return string(text)
 	}
 	first := kept()
-	for _, name := range []string{"ca.key", "ca.crt", "ca-previous.key", "ca-previous.crt", "authority-created"} {
-		if !strings.Contains("\n"+first, "\n"+name+" ") {
-			t.Errorf("%s is not in the backup", name)
+	restored := t.TempDir()
+	adoptFromFile(t, restored, s.Path("backup"))
+	for _, name := range []string{
+		"ca/ca.key", "ca/ca.crt", "ca/ca-previous.key", "ca/ca-previous.crt", "authority-created",
+	} {
+		want, wantErr := os.ReadFile(filepath.Join(dir, name))
+		got, err := os.ReadFile(filepath.Join(restored, name))
+		if wantErr != nil || err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s was not restored: %v, %v", name, wantErr, err)
 		}
 	}
 	s.Plan(harness.Empty)
@@ -126,63 +100,6 @@ func TestAccExample_backup_has_every_file_and_is_taken_anew_when_the_authority_c
 		t.Fatal(err)
 	}
 	s.LeaksNothing(harness.KeyOf(t, dir)...)
-}
-
-// The files arrive byte for byte, with their modes, and never over an authority.
-func TestAccExample_hand_over_installs_the_authority_on_a_host_that_has_none(t *testing.T) {
-	t.Parallel()
-	f := harness.NewFleet(t)
-	// billet is not installed yet: nothing is there of /var/lib/billet.
-	dir, above := f.Host(), filepath.Join(f.Host(), "lib", "billet")
-	target := filepath.Join(above, "server")
-	f.Mint(dir, wirecerttest.Options{})
-	_, current := f.Rotate(dir)
-	f.Publish(dir)
-	s := harness.Example(t, "hand-over", "", []string{
-		"TF_VAR_deployment=" + wirecerttest.Deployment, "TF_VAR_published=" + f.Store,
-		"TF_VAR_remote=sh -c", "TF_VAR_state_dir=" + target,
-	})
-	s.Plan(harness.Changes)
-	s.Shown()
-	s.ApplySaved(harness.Empty)
-	if got := f.Local(target); got != current {
-		t.Errorf("the new host holds %q", got)
-	}
-	if info, err := os.Stat(above); err != nil || info.Mode().Perm() != 0o755 {
-		t.Errorf("billet cannot get to its directory: %v, %v", info, err)
-	}
-	same := func(dir string) string {
-		text := ""
-		for _, name := range []string{"ca/ca.key", "ca/ca.crt", "ca/ca-previous.key", "ca/ca-previous.crt", "authority-created"} {
-			data, err := os.ReadFile(filepath.Join(dir, name))
-			info, serr := os.Stat(filepath.Join(dir, name))
-			if err != nil || serr != nil {
-				t.Fatal(err, serr)
-			}
-			text += fmt.Sprintf("%s %s %x\n", name, info.Mode(), data)
-		}
-		return text
-	}
-	if same(target) != same(dir) {
-		t.Error("the files differ")
-	}
-	if v := hostsim.Judge(target); v.Fingerprint != current {
-		t.Errorf("billet would make of it: %+v", v)
-	}
-	s.Plan(harness.Empty)
-	s.LeaksNothing(harness.KeyOf(t, dir)...)
-	untouched := harness.Untouched(t, target)
-	harness.Wants(t, s.Apply(harness.Refused, "-replace=terraform_data.hand_over"), "has an authority: nothing was written")
-	untouched()
-
-	// Cut off before the last step, it goes on.
-	if err := os.RemoveAll(filepath.Join(target, "ca")); err != nil {
-		t.Fatal(err)
-	}
-	s.Apply(harness.Empty, "-replace=terraform_data.hand_over")
-	if same(target) != same(dir) {
-		t.Error("the files differ after a restore")
-	}
 }
 
 // The small examples of the documentation, with the test's places in place of a user's.

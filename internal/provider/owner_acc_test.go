@@ -18,7 +18,7 @@ import (
 
 // W21: as root, with a state directory of another user, that user can read what was written, and
 // billet takes it for its own. So it is on the host that makes the authority, on one that adopts it,
-// and on one that it is handed over to.
+// and on one that runs the adopt command.
 func TestAccWireAuthority_billets_own_user_reads_what_root_has_written(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -36,12 +36,7 @@ func TestAccWireAuthority_billets_own_user_reads_what_root_has_written(t *testin
 	}{
 		{"minted", applied},
 		{"adopted", applied},
-		{"handed over", func(dir string) {
-			harness.Example(t, "hand-over", "", []string{
-				"TF_VAR_deployment=" + wirecerttest.Deployment, "TF_VAR_published=" + f.Store,
-				"TF_VAR_remote=sh -c", "TF_VAR_state_dir=" + dir,
-			}).Apply(0)
-		}},
+		{"adopt command", func(dir string) { adoptFromFile(t, dir, f.Store) }},
 	} {
 		dir := f.Host()
 		way := filepath.Dir(filepath.Dir(dir)) // the test's own directory lets nobody else through

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -24,46 +26,49 @@ const authorityConfiguration = `terraform {
 
 resource "billet_wire_authority" "this" {
   deployment = %q
-  state_dir  = %q
   store      = { file = { path = %q } }
-%s}
+}
 `
 
-// controller is one host of the deployment: its state directory, and Terraform's directory on it.
-type controller struct {
-	name      string
-	stateDir  string
-	terraform *terraform
-	stage     *stage
-}
+// Exit statuses of the host commands.
+const (
+	hostOK      = 0
+	hostRefused = 1
+	hostDiffers = 2
+)
+
+// controller is one host of the deployment.
+type controller struct{ name, stateDir string }
 
 // authorityDemo is the part's memory. keys are all private keys that were ever in use.
 type authorityDemo struct {
 	*stage
+	ci            *terraform
 	store         string
 	first, second *controller
 	old, new      string
 	keys          [][]byte
 }
 
-// authority shows two controllers that share one authority through a file.
+// authority creates an authority from CI and carries it to two controllers with the host commands.
 func authority(s *stage) error {
-	a := &authorityDemo{stage: s, store: s.directory + ".published.json"}
+	// The store and the hosts are outside the runner's directory, which must hold no private key.
+	a := &authorityDemo{stage: s, store: s.directory + ".published.json",
+		first:  &controller{"controller-a", s.directory + ".a"},
+		second: &controller{"controller-b", s.directory + ".b"}}
 	for _, one := range []struct {
 		what string
 		do   func() error
 	}{
-		{"Two controllers without any authority, and a file that both reach.", a.start},
-		{"Apply on the first: a new authority is made, published and installed.", a.mint},
-		{"Apply on the second: it adopts what is published.", a.adopt},
-		{"Plan again on both: nothing to do.", a.clean},
-		{"The first one's authority is rotated, as billet does it: its plan refuses to replace the " +
-			"published one.", a.rotated},
-		{"Consent to that one fingerprint: the rotation is published.", a.published},
-		{"Plan on the second: it is behind, and refuses to replace what it holds.", a.behind},
-		{"Consent there, too: it adopts the new one and moves the old directory aside.", a.converged},
-		{"Plan again on both: the consent left in the configuration does nothing.", a.clean},
-		{"Search all that Terraform wrote for the private keys.", a.searched},
+		{"CI creates the authority in a file store, before any controller exists.", a.mint},
+		{"Two new controllers adopt the authority.", a.adopt},
+		{"Check for drift in CI and on both controllers.", a.checkDrift},
+		{"Controller A rotates, as billet ca rotate does, and publishes.", a.rotate},
+		{"The plan in CI reports the rotation, and apply accepts it.", a.acceptRotation},
+		{"Controller B is behind. Without consent, adopt replaces nothing.", a.refuse},
+		{"With consent, controller B adopts and keeps its old files.", a.catchUp},
+		{"Check for drift again.", a.checkDrift},
+		{"Search the runner's state, plans and TRACE log for the private keys.", a.searched},
 	} {
 		if err := s.step(one.what, one.do); err != nil {
 			return err
@@ -72,61 +77,38 @@ func authority(s *stage) error {
 	return nil
 }
 
-func (a *authorityDemo) start() (err error) {
-	if a.first, err = a.controller("first"); err != nil {
+// run runs a host command, prints its output and checks its exit status.
+func (a *authorityDemo) run(host *controller, want int, arguments ...string) error {
+	command := exec.CommandContext(a.ctx, acctest.ProviderBinary(a.mirror), arguments...)
+	command.Args = append(command.Args, "--deployment", wirecerttest.Deployment,
+		"--state-dir", host.stateDir, "--store", "file="+a.store)
+	output, err := command.CombinedOutput()
+	if command.ProcessState == nil {
 		return err
 	}
-	a.second, err = a.controller("second")
-	return err
+	got := command.ProcessState.ExitCode()
+	a.say("%s$ terraform-provider-billet %s ...    (exit code %d)",
+		host.name, strings.Join(arguments, " "), got)
+	a.quote(strings.TrimSpace(string(output)))
+	return expect(got == want, fmt.Sprintf("%s exited with status %d, not %d", arguments[0], got, want))
 }
 
-func (a *authorityDemo) controller(name string) (*controller, error) {
-	own := *a.stage
-	own.directory = filepath.Join(a.directory, name)
-	if err := os.Mkdir(own.directory, 0o700); err != nil {
-		return nil, err
-	}
-	// Beside Terraform's directories, not in them: private keys are no part of what it writes.
-	host := &controller{name: name, stateDir: a.directory + "." + name + ".state", stage: &own}
-	if err := a.configure(host, ""); err != nil {
-		return nil, err
-	}
-	var err error
-	host.terraform, err = newTerraform(&own, own.directory)
-	a.say("%s controller: state_dir %s", name, host.stateDir)
-	return host, err
-}
-
-func (a *authorityDemo) configure(host *controller, argument string) error {
-	if argument != "" {
-		a.say("%s", argument)
-		argument = "  " + argument + "\n"
-	}
-	return host.stage.write("main.tf", fmt.Sprintf(
-		authorityConfiguration, wirecerttest.Deployment, host.stateDir, a.store, argument))
-}
-
-// change plans a change on the host, applies it, and returns the fingerprint the host holds then.
-func (a *authorityDemo) change(host *controller, outcome string) (string, error) {
-	if _, err := host.terraform.plan(planChanges); err != nil {
-		return "", err
-	}
-	if err := host.terraform.apply(); err != nil {
-		return "", err
-	}
-	state, err := host.terraform.state(authorityAddress)
+// apply expects a plan with the warning, applies it and returns the accepted fingerprint.
+func (a *authorityDemo) apply(warning string) (string, error) {
+	diagnostics, err := a.ci.plan(planChanges)
 	if err != nil {
 		return "", err
 	}
-	holds, err := a.holds(host)
+	if err := a.ci.apply(); err != nil {
+		return "", err
+	}
+	state, err := a.ci.state(authorityAddress)
 	if err != nil {
 		return "", err
 	}
-	a.say("%s controller holds %s, outcome %s", host.name, holds, state["outcome"])
-	return holds, errors.Join(
-		expect(state["fingerprint"] == holds, "the state names another authority than the host holds"),
-		expect(state["published_fingerprint"] == holds, "another authority is published"),
-		expect(state["outcome"] == outcome, "the outcome is not "+outcome))
+	accepted := fmt.Sprint(state["fingerprint"])
+	a.say("accepted authority: %s", accepted)
+	return accepted, expect(mention(diagnostics, "warning", warning), "missing warning: "+warning)
 }
 
 // holds reads the directory itself, and remembers its private key for the search at the end: the
@@ -150,65 +132,63 @@ func (a *authorityDemo) holds(host *controller) (string, error) {
 	return held.Authority.Info().Fingerprint, nil
 }
 
-func (a *authorityDemo) mint() (err error) {
-	a.old, err = a.change(a.first, "minted")
+func (a *authorityDemo) expectAuthority(host *controller, want string) error {
+	got, err := a.holds(host)
+	return errors.Join(err, expect(got == want, host.name+" does not hold "+want))
+}
+
+func (a *authorityDemo) mint() error {
+	err := a.write("main.tf", fmt.Sprintf(authorityConfiguration, wirecerttest.Deployment, a.store))
+	if err != nil {
+		return err
+	}
+	if a.ci, err = newTerraform(a.stage, a.directory); err != nil {
+		return err
+	}
+	a.old, err = a.apply("A new authority will be made")
 	return err
 }
 
 func (a *authorityDemo) adopt() error {
-	got, err := a.change(a.second, "adopted")
-	return errors.Join(err, expect(got == a.old, "the second controller adopted another authority"))
-}
-
-func (a *authorityDemo) clean() error {
 	for _, host := range []*controller{a.first, a.second} {
-		if _, err := host.terraform.plan(planEmpty); err != nil {
+		if err := errors.Join(os.Mkdir(host.stateDir, 0o700),
+			a.run(host, hostOK, "adopt", "--fingerprint", a.old),
+			a.expectAuthority(host, a.old)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (a *authorityDemo) rotated() (err error) {
+func (a *authorityDemo) checkDrift() error {
+	_, err := a.ci.plan(planEmpty)
+	return errors.Join(err, a.run(a.first, hostOK, "status"), a.run(a.second, hostOK, "status"))
+}
+
+func (a *authorityDemo) rotate() (err error) {
 	_, a.new, err = wirecerttest.Rotate(a.ctx, a.first.stateDir, wirecerttest.Deployment)
 	if err != nil {
 		return err
 	}
-	return a.refusal(a.first, "Refusing to replace the published authority")
+	return a.run(a.first, hostOK, "publish")
 }
 
-// refusal plans, and expects an error that names both fingerprints.
-func (a *authorityDemo) refusal(host *controller, summary string) error {
-	said, err := host.terraform.plan(planRefused)
-	return errors.Join(err, expect(mention(said, "error", summary, a.old, a.new),
-		"the refusal does not name both fingerprints"))
+func (a *authorityDemo) acceptRotation() error {
+	got, err := a.apply("Published authority was rotated")
+	return errors.Join(err, expect(got == a.new, "Terraform did not accept the new authority"))
 }
 
-func (a *authorityDemo) published() error {
-	if err := a.configure(a.first, fmt.Sprintf("allow_replacing_published = %q", a.old)); err != nil {
-		return err
-	}
-	got, err := a.change(a.first, "published")
-	return errors.Join(err, expect(got == a.new, "the first controller holds another authority"))
+func (a *authorityDemo) refuse() error {
+	return errors.Join(a.run(a.second, hostDiffers, "status"),
+		a.run(a.second, hostRefused, "adopt"), a.expectAuthority(a.second, a.old))
 }
 
-func (a *authorityDemo) behind() error {
-	return a.refusal(a.second, "Refusing to replace the local authority")
-}
-
-func (a *authorityDemo) converged() error {
-	if err := a.configure(a.second, fmt.Sprintf("allow_replacing_local = %q", a.old)); err != nil {
-		return err
-	}
-	got, err := a.change(a.second, "adopted")
-	if err != nil {
+func (a *authorityDemo) catchUp() error {
+	if err := a.run(a.second, hostOK, "adopt", "--allow-replacing-local", a.old); err != nil {
 		return err
 	}
 	aside, err := filepath.Glob(filepath.Join(a.second.stateDir, "ca.superseded-*"))
-	if err == nil && len(aside) == 1 {
-		a.say("the old directory is kept: %s", filepath.Base(aside[0]))
-	}
-	return errors.Join(err, expect(got == a.new, "the controllers did not converge"),
+	return errors.Join(err, a.expectAuthority(a.second, a.new),
 		expect(len(aside) == 1, "the old directory is gone"))
 }
 

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 )
 
@@ -26,14 +24,6 @@ func Example(t *testing.T, name, more string, variables []string, replacements .
 		s.Write(entry.Name(), strings.NewReplacer(replacements...).Replace(text))
 	}
 	return s
-}
-
-// Applied is a session in an example as it is; only its variables and the environment are the test's.
-func (c *Cloud) Applied(name, dir string, variables ...string) *Session {
-	c.t.Helper()
-	return Example(c.t, name, "", append(variables,
-		"TF_VAR_deployment="+wirecerttest.Deployment, "TF_VAR_state_dir="+dir, "AWS_ENDPOINT_URL="+c.Proxy.URL,
-		"AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x"))
 }
 
 // Here says in the variables of an example where the cluster is.

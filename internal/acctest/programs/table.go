@@ -24,6 +24,11 @@ var table = map[string]program{
 	"terraform-provider-random":     peer("random", "3.9.0"),
 	"terraform-provider-time":       peer("time", "0.14.0"),
 
+	"ansible-core": {
+		version: "2.20.3", path: "bin/ansible-playbook", own: anyOnPath,
+		routes: []route{conda("ansible-core"), pip("ansible-core")},
+		remedy: "put ansible-playbook on PATH",
+	},
 	"moto": {
 		version: "5.1.22", path: "bin/moto_server", own: anyOnPath,
 		routes: []route{conda("moto"), pip("moto[server]")},
