@@ -85,7 +85,7 @@ linters:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile
               desc: the provider reaches a host's files only through wireshare
         provider-below:
-          files: ["**/internal/provider/connection/**", "**/internal/provider/tf/**", "!$test"]
+          files: ["**/internal/provider/connection/**", "**/internal/provider/{attrs,claims,lifecycle,report}/**", "!$test"]
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider/memberlist
               desc: the objects know what they share, not the other way round

@@ -72,12 +72,12 @@ func TestAReplacementByConsentEndsWell(t *testing.T) {
 func TestOneOfTwoIsRefusedBeforeTheFirstIsWritten(t *testing.T) {
 	t.Parallel()
 	for want, second := range map[string]func(f *harness.Fleet, dir string) terraform.Resource{
-		"two authorities in one store": func(f *harness.Fleet, _ string) terraform.Resource {
+		"disagree about the authority in": func(f *harness.Fleet, _ string) terraform.Resource {
 			dir := f.Host()
 			f.Mint(dir, wirecerttest.Options{})
 			return authorityAt("b", dir, f.Store)
 		},
-		"two deployments in one directory": func(f *harness.Fleet, dir string) terraform.Resource {
+		"disagree about the deployment in": func(f *harness.Fleet, dir string) terraform.Resource {
 			r := authorityAt("b", dir, f.Store+".b")
 			r.Values["deployment"] = strings.Repeat("ab", 16)
 			return r
@@ -85,7 +85,7 @@ func TestOneOfTwoIsRefusedBeforeTheFirstIsWritten(t *testing.T) {
 	} {
 		f := harness.NewFleet(t)
 		dir := f.Host()
-		if strings.Contains(want, "store") {
+		if strings.Contains(want, "authority") {
 			f.Mint(dir, wirecerttest.Options{})
 		} else if err := os.RemoveAll(dir); err != nil {
 			t.Fatal(err)

@@ -36,7 +36,7 @@ func TestAReplacementElsewhereDeletesNoPublishedAuthority(t *testing.T) {
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{moved}}), state, options)
 		w.well(said)
 		_, one := os.Stat(first)
-		if _, two := os.Stat(second); errors.Join(one, two) != nil || !strings.Contains(said.String(), "It stays") {
+		if _, two := os.Stat(second); errors.Join(one, two) != nil || !strings.Contains(said.String(), "Deletion skipped") {
 			t.Errorf("%s: %v: %s", name, errors.Join(one, two), said)
 		}
 	}

@@ -58,7 +58,7 @@ func TestANewObjectMakesNoAuthorityBesideOneThatAnotherFinds(t *testing.T) {
 		config := w.with(terraform.Config{Resources: both})
 		_, said := w.core.Run(t.Context(), config, terraform.State{}, terraform.Options{})
 		if said.HasErrors() != c.refused ||
-			c.refused && !strings.Contains(said.String(), "Refusing to make two authorities of one deployment") {
+			c.refused && !strings.Contains(said.String(), "Plan may create two authorities for one deployment") {
 			t.Errorf("%s: %s", name, said)
 		}
 		for _, dir := range []string{dir, makes} {

@@ -39,7 +39,7 @@ func TestARenameWhileTheClusterIsNotKnownMakesNoNewKeyWithoutAWord(t *testing.T)
 		w.core.Pick = pick
 		state, said = w.core.Apply(t.Context(), plan, state)
 		if w.cluster.Secret("kube-system", keys.DefaultName) != nil && (state.Instances[old.Address].Current == nil ||
-			!strings.Contains(said.String(), "Another one was made than was accepted")) {
+			!strings.Contains(said.String(), "Accepted key was replaced during apply")) {
 			t.Errorf("%s: the accepted key is forgotten: %s", order, said)
 		}
 	}

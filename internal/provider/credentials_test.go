@@ -11,7 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/gate"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
@@ -29,7 +29,7 @@ func TestNoErrorPointsAtTheWholeOfWhatHoldsCredentials(t *testing.T) {
 		for _, attribute := range schema.Block.Attributes {
 			if hasSecrets(attribute) {
 				found++
-				if !gate.HoldsCredentials(tftypes.AttributeName(attribute.Name)) {
+				if !redaction.HoldsCredentials(tftypes.AttributeName(attribute.Name)) {
 					t.Errorf("the gate does not know %s", attribute.Name)
 				}
 			}

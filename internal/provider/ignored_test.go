@@ -95,7 +95,7 @@ func TestAReplacementWithAnIgnoredPlaceIsRefused(t *testing.T) {
 	refused := func(config terraform.Config, state terraform.State, address string) {
 		t.Helper()
 		_, said := w.core.Run(t.Context(), config, state, terraform.Options{Replace: []string{address}})
-		if !strings.Contains(said.String(), "ignore_changes hides too much") {
+		if !strings.Contains(said.String(), "ignore_changes hides a required argument") {
 			t.Errorf("%s: %s", address, said)
 		}
 	}

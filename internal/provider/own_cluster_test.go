@@ -46,7 +46,7 @@ func TestALostKeyInAClusterOfItsOwnIsNotMadeAnew(t *testing.T) {
 		state, address := change(state)
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{inOther(address, nil)}}),
 			state, terraform.Options{})
-		if !strings.Contains(said.String(), "anew") || !said.HasErrors() || len(w.other.Writes()) != wrote {
+		if !strings.Contains(said.String(), "would be regenerated") || !said.HasErrors() || len(w.other.Writes()) != wrote {
 			t.Errorf("%s: %d writes: %s", name, len(w.other.Writes())-wrote, said)
 		}
 	}
@@ -242,7 +242,7 @@ func TestAMemberThatShiftsDeletesNoKeyThatItsNewAddressKeeps(t *testing.T) {
 	}})
 	shorter := w.with(terraform.Config{Resources: []terraform.Resource{member(first, other)}})
 	_, said := w.core.Run(t.Context(), shorter, state, terraform.Options{})
-	if !strings.Contains(said.String(), "Refusing a run that deletes what it keeps") ||
+	if !strings.Contains(said.String(), "Plan deletes an object that is still in use") ||
 		!strings.Contains(said.String(), "use for_each") {
 		t.Error(said)
 	}

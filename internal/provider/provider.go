@@ -22,11 +22,11 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/authority"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/memberlist"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 var (
@@ -34,6 +34,9 @@ var (
 	_ provider.ProviderWithEphemeralResources = (*billetProvider)(nil)
 	_ provider.ProviderWithFunctions          = (*billetProvider)(nil)
 	_ provider.ProviderWithListResources      = (*billetProvider)(nil)
+
+	_ memberlist.ProviderData = resourceData{}
+	_ authority.ProviderData  = resourceData{}
 )
 
 const providerTypeName = "billet"
@@ -67,12 +70,12 @@ func (p *billetProvider) Schema(
 			"gossip keys of an Antrea cluster, and the certificate authority of a billet deployment. " +
 			"Every drift of them shows in a plan. No key material is in state, plan, logs or " +
 			"diagnostics; plan never writes; nothing in use is replaced without consent.",
-		Attributes: tf.Build(map[string]tf.Field{
+		Attributes: attrs.Build(map[string]attrs.Field{
 			"kubernetes": connection.KubernetesField("How to reach the cluster. Attributes beat the " +
 				"environment variables named with them, and those beat `KUBECONFIG`. Nothing configured is " +
 				"an error: there is no default cluster. No cluster is dialled unless an object in it is used."),
 			"aws": connection.AWSField(),
-		}, tf.ProviderAttribute),
+		}, attrs.ProviderAttribute),
 	}
 }
 
@@ -81,7 +84,7 @@ func settingsOf(
 	ctx context.Context, config tfsdk.Config,
 ) (kubeconfig.Settings, awsaccount.Settings, diag.Diagnostics) {
 	var model providerModel
-	diags := tf.Get(ctx, config, &model)
+	diags := attrs.Get(ctx, config, &model)
 	if diags.HasError() {
 		return kubeconfig.Settings{}, awsaccount.Settings{}, diags
 	}
@@ -116,13 +119,29 @@ func (p *billetProvider) Configure(
 	process.UserAgent = fmt.Sprintf("%s/%s Terraform/%s", setting.Product, p.version,
 		req.TerraformVersion)
 	connections := &connection.Connections{
-		Run: run.New(), Known: process.Known,
+		Known:      process.Known,
 		Kubernetes: kubernetes, Clusters: cluster.NewPool(process),
 		AWS: awsaccount.NewLazy(aws, process),
 	}
-	resp.ResourceData, resp.DataSourceData, resp.EphemeralResourceData = connections, connections,
-		connections
-	resp.ListResourceData = connections
+	data := resourceData{connections,
+		claims.NewRegistry[memberlist.PriorState](), claims.NewRegistry[authority.PriorState]()}
+	resp.ResourceData, resp.ListResourceData = data, data
+	resp.DataSourceData, resp.EphemeralResourceData = connections, connections
+}
+
+// resourceData is what the resources of one configured provider share.
+type resourceData struct {
+	connections *connection.Connections
+	secrets     *claims.Registry[memberlist.PriorState]
+	authorities *claims.Registry[authority.PriorState]
+}
+
+func (d resourceData) Connections() *connection.Connections { return d.connections }
+
+func (d resourceData) SecretClaims() *claims.Registry[memberlist.PriorState] { return d.secrets }
+
+func (d resourceData) AuthorityClaims() *claims.Registry[authority.PriorState] {
+	return d.authorities
 }
 
 func (p *billetProvider) Resources(context.Context) []func() resource.Resource {

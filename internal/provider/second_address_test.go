@@ -87,7 +87,7 @@ func TestTwoKeysForOneSecretAreRefused(t *testing.T) {
 			w.core.Pick = pick
 			_, said := w.core.Plan(t.Context(), w.twice(kubeconfigOfOther(t), c.first, c.second), terraform.State{},
 				terraform.Options{})
-			if said.HasErrors() != c.refused || c.refused && !strings.Contains(said.String(), "two keys") {
+			if said.HasErrors() != c.refused || c.refused && !strings.Contains(said.String(), "disagree about the key") {
 				t.Errorf("%s, %s first: %s", name, order, said)
 			}
 		}
@@ -130,7 +130,7 @@ func TestASecondAddressThatGoesIsNotReplaced(t *testing.T) {
 		plan, said := w.core.Plan(t.Context(), config, state, terraform.Options{})
 		w.well(said)
 		_, said = w.core.Apply(t.Context(), plan, state)
-		if strings.Contains(said.String(), "what replaces the resource") { // nothing does
+		if strings.Contains(said.String(), "Replacement adopted a different key") { // nothing does
 			t.Errorf("%s: %s", order, said)
 		}
 	}

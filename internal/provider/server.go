@@ -8,8 +8,8 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/apart"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/gate"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/perconn"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
 )
 
 // NewServer makes the servers of the provider, one for each that Terraform configures: with a mask
@@ -47,7 +47,7 @@ func newServer(
 			Env: options.Lookup, Known: known, Transport: options.Transport,
 			PodDirectory: options.PodDirectory, Trace: trace,
 		}}
-		return gate.New(newDefaultingServer(served), known)
+		return redaction.New(newDefaultingServer(served), known)
 	}
-	return func() tfprotov6.ProviderServer { return apart.New(one) }
+	return func() tfprotov6.ProviderServer { return perconn.New(one) }
 }

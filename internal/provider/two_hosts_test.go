@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-const oneStore = "Refusing to publish two authorities in one store"
+const oneStore = "disagree about the authority in"
 
 // One run replaces what is published, and another host of it would adopt what goes.
 func TestNoHostAdoptsWhatThisRunLetsGo(t *testing.T) {

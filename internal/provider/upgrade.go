@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 type frameworkServer = tfprotov6.ProviderServerWithListResource //nolint:staticcheck // for lists
@@ -75,7 +75,7 @@ func withDefaults(
 			}
 			// The lookup fails for what is not an attribute, such as a map element.
 			if attribute, err := s.AttributeAtTerraformPath(ctx, path); err == nil {
-				if fallback := tf.DefaultOf(ctx, attribute); fallback != nil {
+				if fallback := lifecycle.DefaultOf(ctx, attribute); fallback != nil {
 					return fallback.ToTerraformValue(ctx)
 				}
 			}

@@ -7,15 +7,15 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 func TestStateUpgradeSupportsEveryDefault(t *testing.T) {
 	var check func(path string, attribute schema.Attribute)
 	check = func(path string, attribute schema.Attribute) {
 		hasDefault := !reflect.ValueOf(attribute).FieldByName("Default").IsNil()
-		if hasDefault && tf.DefaultOf(t.Context(), attribute) == nil {
-			t.Errorf("%s has a default: add %T to tf.DefaultOf", path, attribute)
+		if hasDefault && lifecycle.DefaultOf(t.Context(), attribute) == nil {
+			t.Errorf("%s has a default: add %T to lifecycle.DefaultOf", path, attribute)
 		}
 		if nested, ok := attribute.(schema.NestedAttribute); ok {
 			for name, child := range nested.GetNestedObject().GetAttributes() {

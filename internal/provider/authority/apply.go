@@ -6,207 +6,132 @@ import (
 	"crypto/rand"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
-	"github.com/hashicorp/terraform-plugin-framework/types"
-
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// Create mints, publishes or adopts. It looks again under the lock, and stops if the authority that
-// the plan showed is no longer what would be accepted.
-func (r *authority) Create(
-	ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse,
-) {
-	var plan model
-	resp.Diagnostics.Append(tf.Get(ctx, req.Plan, &plan)...)
-	timeout, diags := plan.Timeouts.Create(ctx, tf.DefaultTimeout)
-	resp.Diagnostics.Append(diags...)
-	if resp.Diagnostics.HasError() {
-		return
+// create applies a new instance. If this apply has destroyed an instance of the deployment,
+// op.state inherits its fingerprint, and the caller saves the plan even after an error.
+func (op *operation) create(ctx context.Context, timeout time.Duration) error {
+	defer op.claims.Lock(claims.IDs{op.plan.deploymentID()})()
+	prior, planned := op.prior(), attrs.Fingerprint(op.plan.Fingerprint)
+	op.private.Consents.Ledger = prior.Consents
+	if accepted := op.destroyed(); accepted == prior.Accepted || accepted == planned {
+		op.state.Fingerprint = attrs.OrNull(accepted)
 	}
-	var before model
-	switch accepted, was := r.forgotten(plan), r.formerOf(plan).Fingerprint; {
-	case accepted != "" && accepted == tf.Fingerprint(was): // the plan went by that, too
-		before.Fingerprint = was
-	case accepted != "" && accepted == tf.Fingerprint(plan.Fingerprint):
-		before.Fingerprint = plan.Fingerprint
-	}
-	// Also for an object that is kept only because the create failed.
-	resp.Diagnostics.Append(tf.KeepConsents(ctx, resp.Private, r.spent(plan, nil))...)
-	r.apply(ctx, timeout, step{plan: &plan, state: before, known: memory{used: r.spent(plan, nil)},
-		reviewed: plan.reviewed(), private: resp.Private}, &resp.Diagnostics)
-	if resp.Diagnostics.HasError() {
-		if before.Fingerprint.IsNull() {
-			return
-		}
-		// Without it the next run knows of no authority, and makes one.
-		plan.ID, plan.Fingerprint = plan.id(), before.Fingerprint
-		plan.fill(before)
-	}
-	resp.Diagnostics.Append(resp.State.Set(ctx, &plan)...)
-	resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, plan.identity())...)
-}
-
-// Update does what was planned from the observation that the plan kept, or stops.
-func (r *authority) Update(
-	ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse,
-) {
-	var plan, state model
-	resp.Diagnostics.Append(tf.Get(ctx, req.Plan, &plan)...)
-	resp.Diagnostics.Append(tf.Get(ctx, req.State, &state)...)
-	resp.Diagnostics.Append(tf.NotedValue(ctx, req.Private, homeNote, &state.home)...)
-	timeout, diags := plan.Timeouts.Update(ctx, tf.DefaultTimeout)
-	resp.Diagnostics.Append(diags...)
-	seen, diags := kept(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	known, diags := remember(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	if !resp.Diagnostics.HasError() && (replaces(state.Deployment, plan.Deployment) ||
-		replaces(state.StateDir, plan.StateDir)) {
-		resp.Diagnostics.Append(tf.KnownNow("deployment and state_dir", state.subject(), plan.subject()))
-	}
-	if resp.Diagnostics.HasError() {
-		return
-	}
-	a := r.aimOf(ctx, plan, state, known)
-	reviewed, err := a.reviewed(seen, plan)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	err := op.ensure(ctx, op.resolve(ctx, op.plan, op.state), op.plan.reviewed())
 	if err != nil {
-		resp.Diagnostics.Append(diagnostics(plan, err)...)
-		return
+		op.diags.Append(report.TimeIsOver(ctx, timeout)...)
+		op.plan.ID, op.plan.Fingerprint = op.plan.id(), op.state.Fingerprint
+		op.plan.fillUnknown(op.state)
 	}
-	r.apply(ctx, timeout, step{plan: &plan, state: state, known: known, reviewed: reviewed,
-		private: resp.Private}, &resp.Diagnostics)
-	if !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(resp.State.Set(ctx, &plan)...)
-		resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, plan.identity())...)
-	}
+	return err
 }
 
-// reviewed is what the plan of an update showed; nil if it could show nothing.
-func (a aim) reviewed(seen *wireshare.Observation, plan model) (*wireshare.Reviewed, error) {
-	if seen == nil || plan.Fingerprint.IsUnknown() {
-		return nil, nil
-	}
-	decision, err := wireshare.Decide(*seen, a.accepted, a.settings, time.Now())
-	return &wireshare.Reviewed{Action: decision.Action, Observation: seen,
-		Fingerprint: tf.Fingerprint(plan.Fingerprint)}, err
-}
-
-// step is what one apply carries out.
-type step struct {
-	plan     *model
-	state    model
-	known    memory
-	reviewed *wireshare.Reviewed
-	private  tf.PrivateWriter
-}
-
-// reviewed is what the plan of a create showed of the authority; nil if it could show nothing.
+// reviewed returns what the plan of a create showed, or nil. Create receives no private state.
 func (m *model) reviewed() *wireshare.Reviewed {
-	accepted := tf.Fingerprint(m.Fingerprint)
-	if accepted == "" {
+	if attrs.Fingerprint(m.Fingerprint) == "" {
 		return nil
 	}
-	reviewed := &wireshare.Reviewed{Fingerprint: accepted}
-	previous := m.LocalPreviousFingerprint
-	if m.storeOnly() {
-		previous = m.PublishedPreviousFingerprint
-	}
-	if !previous.IsUnknown() && !m.CertificatePEM.IsUnknown() &&
+	reviewed := &wireshare.Reviewed{Fingerprint: attrs.Fingerprint(m.Fingerprint)}
+	if !m.PublishedPreviousFingerprint.IsUnknown() && !m.CertificatePEM.IsUnknown() &&
 		!m.ReplacedFingerprint.IsUnknown() {
 		reviewed.After = &wireshare.After{
-			Previous:       tf.Fingerprint(previous),
+			Previous:       attrs.Fingerprint(m.PublishedPreviousFingerprint),
 			CertificatePEM: m.CertificatePEM.ValueString(),
-			Replaced:       tf.Fingerprint(m.ReplacedFingerprint),
+			Replaced:       attrs.Fingerprint(m.ReplacedFingerprint),
 		}
 	}
 	return reviewed
 }
 
-// apply puts back what this run deleted at the same place, and carries out the step.
-func (r *authority) apply(
-	ctx context.Context, timeout time.Duration, s step, diags *diag.Diagnostics,
-) {
+func (op *operation) update(ctx context.Context, timeout time.Duration) error {
+	if change := op.identityChange(); change != nil {
+		return change
+	}
+	defer op.claims.Lock(claims.IDs{op.plan.deploymentID()})()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	a := r.aimOf(ctx, *s.plan, s.state, s.known)
-	names, run := a.place.names(), r.Connections.ThisRun()
-	defer run.Turn(names)()
-	if diags.Append(checkPlaces(a.dir, a.store)...); diags.HasError() {
-		return
-	}
-	if held := run.HeldAt(names); held != "" && s.reviewed != nil && !a.newStore &&
-		s.reviewed.Action == wireshare.ActionHold && s.reviewed.Fingerprint != held {
-		s.plan.fill(s.state) // another host of this run has published since; the next plan tells of it
-		return
-	}
-	store := open(ctx, r.Connections, a.store, a.dir)
-	if gone, ok := run.Gone(a.place.own()).(wireshare.Body); ok {
-		back, err := putBack(ctx, store, gone)
+	t := op.resolve(ctx, op.plan, op.state)
+	var reviewed *wireshare.Reviewed
+	if seen := op.private.Observation; seen != nil && !op.plan.Fingerprint.IsUnknown() {
+		decision, err := wireshare.Decide(*seen, t.accepted, t.settings, time.Now())
 		if err != nil {
-			diags.Append(notPutBack(*s.plan, err))
-			return
+			return err
 		}
-		if back {
-			diags.Append(wasPutBack(*s.plan))
+		reviewed = &wireshare.Reviewed{
+			Action: decision.Action, Observation: seen, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)}
+		for _, other := range op.claims.Applied(claims.Claim{IDs: t.place.ids()}) {
+			if decision.Action == wireshare.ActionHold && !t.newStore &&
+				other.Planned != reviewed.Fingerprint {
+				op.plan.fillUnknown(op.state) // a different host has just published; the next plan says so
+				return nil
+			}
 		}
 	}
-	result, err := wireshare.NewEngine(store, a.dir, a.deployment).Apply(ctx, wireshare.Request{
-		Prior: a.accepted, Settings: a.settings, Reviewed: s.reviewed,
-	})
-	r.decided(ctx, connection.InApply, a, result.Observation, result.Decision, err)
-	diags.Append(remarksOf(*s.plan, result, err)...)
+	err := op.ensure(ctx, t, reviewed)
 	if err != nil {
-		if sent.Of(err).State() >= sent.Written && result.Decision.Spends != nil {
-			diags.Append(spend(ctx, s.private, a, result.Decision.Spends, wireshare.Side{})...)
+		op.diags.Append(report.TimeIsOver(ctx, timeout)...)
+	}
+	return err
+}
+
+// ensure decides again under the host's lock, writes, and sets the computed attributes.
+func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.Reviewed) error {
+	if err := checkPaths(t.dir, t.store); err != nil {
+		return err
+	}
+	store := open(ctx, op.connections, t.store, t.dir)
+	result, err := wireshare.NewEngine(store, t.dir, t.deployment).Apply(ctx, wireshare.Request{
+		Prior: t.accepted, Settings: t.settings, Reviewed: reviewed,
+	})
+	op.logDecision(ctx, connection.InApply, t, result.Observation, result.Decision, err)
+	op.diags.Append(remarksOf(op.plan, result, err)...)
+	spent := &op.private.Consents
+	if use := result.Decision.Spends; use != nil &&
+		(err == nil || sent.Of(err).State() >= sent.Written) {
+		*spent = spent.Spend(use.Attribute, use.String())
+	}
+	if err != nil {
+		return err
+	}
+
+	claim := op.decisionClaim(t, result.Observation, result.Decision)
+	claim.Planned = result.Fingerprint
+	op.steps().AfterApply(claim)
+	if result.Outcome == wireshare.OutcomeAlreadyHeld && !t.newStore && !op.state.Outcome.IsNull() &&
+		t.accepted == result.Fingerprint { // both attributes describe the last change
+		attrs.SetIfUnknown(&op.plan.Outcome, op.state.Outcome)
+		attrs.SetIfUnknown(&op.plan.ReplacedFingerprint, op.state.ReplacedFingerprint)
+	}
+	op.plan.setAppliedValues(result)
+	inUse := result.Observation.InUse().Info
+	op.spendOutdatedConsents(t, inUse)
+	op.private = privateState{
+		Private: op.private.Private, Observation: &result.Observation,
+		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
+	}
+	op.recordHome(ctx, t.store, store)
+	return nil
+}
+
+// spendOutdatedConsents spends the consents for authorities that a change has left behind. A new
+// instance cannot know whether those consents were used before.
+func (op *operation) spendOutdatedConsents(t target, inUse wirecert.Info) {
+	for _, argument := range t.settings.Standing() {
+		given, _ := consent.Parse(argument[1])
+		inPlace := given.Names(inUse.Fingerprint) ||
+			given.Names(inUse.PreviousFingerprint) && !given.Names(t.accepted)
+		if t.accepted != inUse.Fingerprint && !inPlace {
+			op.private.Consents = op.private.Consents.Spend(argument[0], argument[1])
 		}
-		diags.Append(diagnostics(*s.plan, err)...)
-		diags.Append(tf.TimeIsOver(ctx, timeout)...)
-		return
 	}
-	run.Held(names, result.Fingerprint)
-	run.Held(deploymentOf(a.deployment), result.Fingerprint)
-	if a.first {
-		run.Held(s.plan.itself(), result.Fingerprint) // for the old half of a replacement
-	}
-	if result.Outcome == wireshare.OutcomeAlreadyHeld && !a.newStore && !s.state.Outcome.IsNull() &&
-		a.accepted == result.Fingerprint {
-		s.plan.keepLast(s.state)
-	}
-	s.plan.settle(result)
-	diags.Append(tf.Note(ctx, s.private, tf.UnreadNote, false)...)
-	diags.Append(tf.Note(ctx, s.private, tf.ReplacementNote, false)...)
-	diags.Append(tf.Note(ctx, s.private, takesNote, false)...)
-	diags.Append(tf.NoteValue(ctx, s.private, ownerNote, cmp.Or(s.known.owner, rand.Text()))...)
-	diags.Append(noteHome(ctx, r.Connections, s.private, a.store, store)...)
-	diags.Append(tf.NoteValue(ctx, s.private, previousNote,
-		result.Observation.InUse().Info.PreviousFingerprint)...)
-	diags.Append(spend(ctx, s.private, a, result.Decision.Spends,
-		result.Observation.InUse())...)
-	diags.Append(keep(ctx, s.private, result.Observation)...)
-}
-
-// keepLast is for an apply that changed nothing: these tell of the last one that did.
-func (m *model) keepLast(state model) {
-	if m.Outcome.IsUnknown() {
-		m.Outcome = state.Outcome
-	}
-	if m.ReplacedFingerprint.IsUnknown() {
-		m.ReplacedFingerprint = state.ReplacedFingerprint
-	}
-}
-
-// settle gives every unknown attribute its value. What was known in the plan was reviewed, and is
-// what the engine found.
-func (m *model) settle(result wireshare.Result) {
-	var actual model
-	actual.observe(result.Observation)
-	actual.ID, actual.Fingerprint = m.id(), types.StringValue(result.Fingerprint)
-	actual.Outcome = types.StringValue(string(result.Outcome))
-	actual.ReplacedFingerprint = replaced(result.Decision)
-	m.fill(actual)
 }

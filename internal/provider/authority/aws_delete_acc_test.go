@@ -172,7 +172,7 @@ func TestAccWireAuthority_a_secret_is_one_place_however_it_is_named(t *testing.T
 	s.Apply(0)
 	q.Object = fmt.Sprintf("{ secrets_manager = { secret_id = %q } }", *d.Described().ARN)
 	s.Configure(d.In(q, other, `deletion_policy = "delete_published"`))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing a run that deletes what it keeps")
+	harness.Wants(t, s.Plan(harness.Refused), "Plan deletes an object that is still in use")
 }
 
 // What a destroy leaves alone it need not read, but Terraform makes an ordinary plan before it.

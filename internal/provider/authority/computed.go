@@ -4,7 +4,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // attribute is one that the resource computes, and where the model has it.
@@ -46,20 +47,19 @@ var computed = []attribute{
 func computedAttributes() map[string]schema.Attribute {
 	all := map[string]schema.Attribute{}
 	for _, a := range computed {
-		all[a.name] = tf.ComputedText(a.description)
+		all[a.name] = attrs.ComputedText(a.description)
 	}
 	return all
 }
 
-// carry keeps every computed value; foresee then changes those that the write can change.
-func (m *model) carry(state model) {
+func (m *model) copyComputed(from model) {
 	for _, a := range computed {
-		*a.in(m) = *a.in(&state)
+		*a.in(m) = *a.in(&from)
 	}
 }
 
-// unknown leaves everything to apply but the id, which is made of arguments.
-func (m *model) unknown() {
+// markUnknown leaves every computed attribute to apply, except the id.
+func (m *model) markUnknown() {
 	for _, a := range computed {
 		if value := a.in(m); value != &m.ID {
 			*value = types.StringUnknown()
@@ -67,21 +67,100 @@ func (m *model) unknown() {
 	}
 }
 
-// fill gives every unknown attribute its value. What was known in the plan was reviewed, and is
-// what the engine found.
-func (m *model) fill(actual model) {
+func (m *model) markStoreUnknown() {
+	m.PublishedFingerprint, m.PublishedAt = types.StringUnknown(), types.StringUnknown()
+	m.PublishedPreviousFingerprint = types.StringUnknown()
+}
+
+func (m *model) fillUnknown(from model) {
 	for _, a := range computed {
-		if value := a.in(m); value.IsUnknown() {
-			*value = *a.in(&actual)
-		}
+		attrs.SetIfUnknown(a.in(m), *a.in(&from))
 	}
 }
 
-// blur leaves unknown what two plans do not agree on.
-func (m *model) blur(other model) {
-	for _, a := range computed {
-		if value := a.in(m); !value.Equal(*a.in(&other)) {
-			*value = types.StringUnknown()
+// setPlannedValues sets what all possible decisions agree on, and marks the rest unknown.
+func (m *model) setPlannedValues(
+	t target, seen wireshare.Observation, decisions []wireshare.Decision,
+) {
+	before := *m
+	m.setDecidedValues(t, seen, decisions[0])
+	for _, decision := range decisions[1:] {
+		other := before
+		other.setDecidedValues(t, seen, decision)
+		for _, a := range computed {
+			if !a.in(m).Equal(*a.in(&other)) {
+				*a.in(m) = types.StringUnknown()
+			}
 		}
 	}
+	// The second plan reads these stores again, and a different host may have published by then.
+	if t.newStore {
+		m.markStoreUnknown()
+	} else if t.creates {
+		m.PublishedAt = types.StringUnknown()
+	}
+}
+
+// setDecidedValues sets the computed attributes that one decision determines.
+func (m *model) setDecidedValues(
+	t target, seen wireshare.Observation, decision wireshare.Decision,
+) {
+	if decision.Action == wireshare.ActionMint {
+		m.markUnknown()
+		return
+	}
+	m.observe(seen)
+	accepted := types.StringValue(decision.Fingerprint)
+	changed := t.newStore || !accepted.Equal(m.Fingerprint)
+	m.Fingerprint = accepted
+	switch {
+	case seen.Local.State == wireshare.NoHost:
+		m.present(seen.Published)
+		changed = changed || decision.Action == wireshare.ActionAdopt
+	case decision.Action == wireshare.ActionPublish:
+		m.PublishedFingerprint = m.LocalFingerprint
+		m.PublishedPreviousFingerprint = m.LocalPreviousFingerprint
+		m.PublishedAt = types.StringUnknown()
+		changed = true
+	case decision.Action == wireshare.ActionAdopt:
+		m.LocalFingerprint = m.PublishedFingerprint
+		m.LocalPreviousFingerprint = m.PublishedPreviousFingerprint
+		m.present(seen.Published)
+		changed = true
+	}
+	if changed {
+		m.Outcome = types.StringUnknown()
+		m.ReplacedFingerprint = replaced(decision)
+	}
+}
+
+// replaced is what the decision lets go. A plan to create hands apply nothing but its values: this
+// one keeps a consent from replacing what came after the plan.
+func replaced(d wireshare.Decision) types.String {
+	switch {
+	case d.ReplacesLocal != "":
+		return types.StringValue(d.ReplacesLocal)
+	case d.ReplacesPublished != "":
+		return types.StringValue(d.ReplacesPublished)
+	}
+	return types.StringNull()
+}
+
+// setPriorValues plans a create that will fail. The values repeat the destroyed instance, as the
+// reviewed plan did, so that Terraform accepts the plan and calls Create.
+func (m *model) setPriorValues(prior model, accepted string) {
+	if m.markUnknown(); !prior.Fingerprint.IsNull() {
+		m.copyComputed(prior)
+		m.ID, m.Outcome, m.PublishedAt = m.id(), types.StringUnknown(), types.StringUnknown()
+		m.ReplacedFingerprint = types.StringNull()
+	}
+	m.Fingerprint = types.StringValue(accepted)
+}
+
+// setAppliedValues sets the attributes that the plan left unknown.
+func (m *model) setAppliedValues(result wireshare.Result) {
+	actual := model{ID: m.id(), Fingerprint: types.StringValue(result.Fingerprint),
+		Outcome: types.StringValue(string(result.Outcome)), ReplacedFingerprint: replaced(result.Decision)}
+	actual.observe(result.Observation)
+	m.fillUnknown(actual)
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -18,7 +18,7 @@ func TestAHalfMintedAuthorityIsToBeAppliedBeforeBilletStarts(t *testing.T) {
 	} {
 		err := sent.Whole(&wireshare.HalfMinted{Err: fmt.Errorf("%w: reset", reason)},
 			sent.Record{{What: "publication", State: sent.Unknown}})
-		text := cureOf(err) + tf.Sentence(sent.Of(err), nextShows)
+		text := cureOf(err) + report.Sentence(sent.Of(err), nextShows)
 		if !strings.Contains(text, "pply again before billet is started here") ||
 			strings.Contains(text, "this host holds") {
 			t.Errorf("%v: %s", reason, text)

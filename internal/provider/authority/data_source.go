@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -44,29 +44,29 @@ func (d *dataSource) Metadata(
 func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
-	attributes := tf.With(sourceFields(), map[string]tf.Field{
-		"exists": {Kind: tf.Flag, Computed: true, Description: "Whether there is an authority. It is " +
+	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
+		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether there is an authority. It is " +
 			"`false` only if the place could be read and holds none, and then all the following but " +
 			"`leftovers` are null."},
-		"fingerprint":          tf.Computed(fingerprintOfAuthority),
-		"previous_fingerprint": tf.Computed(fingerprintOfPrevious),
-		"replaces": tf.Computed("Fingerprint of the authority that its certificate claims to have " +
+		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
+		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
+		"replaces": attrs.Computed("Fingerprint of the authority that its certificate claims to have " +
 			"replaced; null if it was the first."),
-		"certificate_pem": tf.Computed("The authority's certificate (public)."),
-		"trust_bundle_pem": tf.Computed("The certificates to trust: this one and, during a rotation, " +
+		"certificate_pem": attrs.Computed("The authority's certificate (public)."),
+		"trust_bundle_pem": attrs.Computed("The certificates to trust: this one and, during a rotation, " +
 			"the previous one (public)."),
-		"not_after": tf.Computed("When the authority expires, RFC 3339 in UTC. It may be in the past: " +
+		"not_after": attrs.Computed("When the authority expires, RFC 3339 in UTC. It may be in the past: " +
 			"compare it with `plantimestamp()`."),
-		"published_at": tf.Computed("When the published copy was written, RFC 3339 in UTC; null with " +
+		"published_at": attrs.Computed("When the published copy was written, RFC 3339 in UTC; null with " +
 			"`local`."),
-		"leftovers": {Kind: tf.Texts, Computed: true, Description: "Other files in the directory of " +
+		"leftovers": {Kind: attrs.Texts, Computed: true, Description: "Other files in the directory of " +
 			"the authority, such as `ca.crt.new`. They are never published. Empty with `published`."},
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "Which certificate authority a billet host or a store holds, without its " +
 			"private keys. It only reads. No authority is `exists = false`, for `check` blocks to " +
 			"judge; one that cannot be read, or of which a part is missing, is an error.",
-		Attributes: tf.Build(attributes, tf.DataSourceAttribute),
+		Attributes: attrs.Build(attributes, attrs.DataSourceAttribute),
 	}
 }
 
@@ -101,10 +101,10 @@ func (d *dataSource) Read(
 func (m *dataModel) show(ctx context.Context, side wireshare.Side) diag.Diagnostics {
 	info := side.Info
 	m.Exists = types.BoolValue(side.State == wireshare.Whole)
-	m.Fingerprint = tf.OrNull(info.Fingerprint)
-	m.PreviousFingerprint = tf.OrNull(info.PreviousFingerprint)
-	m.Replaces = tf.OrNull(info.Replaces)
-	m.CertificatePEM, m.TrustBundlePEM = tf.OrNull(info.CertificatePEM), tf.OrNull(info.TrustBundlePEM)
+	m.Fingerprint = attrs.OrNull(info.Fingerprint)
+	m.PreviousFingerprint = attrs.OrNull(info.PreviousFingerprint)
+	m.Replaces = attrs.OrNull(info.Replaces)
+	m.CertificatePEM, m.TrustBundlePEM = attrs.OrNull(info.CertificatePEM), attrs.OrNull(info.TrustBundlePEM)
 	m.NotAfter, m.PublishedAt = types.StringNull(), types.StringNull()
 	if !info.NotAfter.IsZero() {
 		m.NotAfter = types.StringValue(timestamp(info.NotAfter))

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/ephemeral/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -40,20 +40,20 @@ func (e *files) Metadata(
 func (e *files) Schema(
 	_ context.Context, _ ephemeral.SchemaRequest, resp *ephemeral.SchemaResponse,
 ) {
-	attributes := tf.With(sourceFields(), map[string]tf.Field{
-		"files": {Kind: tf.TextMap, Computed: true, Sensitive: true,
+	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
+		"files": {Kind: attrs.TextMap, Computed: true, Sensitive: true,
 			Description: "The text of the files by name: `ca.key`, `ca.crt` and, during a rotation, " +
 				"`ca-previous.key` and `ca-previous.crt`, which belong in `ca/` of a state directory, and " +
 				"`authority-created`, which belongs beside it."},
-		"fingerprint":          tf.Computed(fingerprintOfAuthority),
-		"previous_fingerprint": tf.Computed(fingerprintOfPrevious),
+		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
+		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "The files of a billet deployment's certificate authority, private keys " +
 			"included, to pass them to a new host or a backup. They are in no state and no plan. It " +
 			"only reads: having no authority, or an expired one, is an error. It needs Terraform 1.10 " +
 			"or OpenTofu 1.11.",
-		Attributes: tf.Build(attributes, tf.EphemeralAttribute),
+		Attributes: attrs.Build(attributes, attrs.EphemeralAttribute),
 	}
 }
 
@@ -103,8 +103,8 @@ func (m *filesModel) reveal(
 		text[name] = string(data)
 	}
 	info := authority.Info()
-	m.Fingerprint = tf.OrNull(info.Fingerprint)
-	m.PreviousFingerprint = tf.OrNull(info.PreviousFingerprint)
+	m.Fingerprint = attrs.OrNull(info.Fingerprint)
+	m.PreviousFingerprint = attrs.OrNull(info.PreviousFingerprint)
 	var diags diag.Diagnostics
 	m.Files, diags = types.MapValueFrom(ctx, types.StringType, text)
 	return diags

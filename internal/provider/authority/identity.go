@@ -13,12 +13,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
-)
-
-var (
-	_ resource.ResourceWithIdentity  = (*authority)(nil)
-	_ resource.ResourceWithMoveState = (*authority)(nil)
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // identity is what an import has to know. The store may change in place, and the identity
@@ -87,7 +83,7 @@ func (r *authority) ImportState(
 		refusal = badImportIdentity
 		resp.Diagnostics.Append(req.Identity.Get(ctx, &identity)...)
 	} else if parts := importID.FindStringSubmatch(req.ID); parts != nil {
-		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), tf.OrNull(parts[2])
+		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), attrs.OrNull(parts[2])
 		place := parts[4]
 		if in := importRegion.FindStringSubmatch(place); in != nil && parts[3] != inFile {
 			place, identity.Region = in[1], types.StringValue(in[2])
@@ -101,8 +97,8 @@ func (r *authority) ImportState(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, identity)...)
-	resp.Diagnostics.Append(tf.TakeOver(ctx, &resp.State, map[string]any{
+	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, identity)...)
+	resp.Diagnostics.Append(lifecycle.TakeOver(ctx, &resp.State, map[string]any{
 		"deployment": identity.Deployment, "state_dir": identity.StateDir,
 		"store": storeAt(kind, identity.stores()[kind].ValueString(), identity.Region),
 	})...)
@@ -133,7 +129,7 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 		value types.String
 		valid validator.String
 	}{
-		{"deployment", i.Deployment, isDeployment()}, {"state_dir", i.StateDir, tf.AbsolutePath()},
+		{"deployment", i.Deployment, isDeployment()}, {"state_dir", i.StateDir, attrs.AbsolutePath()},
 		{kind, *places[kind], isStorePlace(kind)},
 	} {
 		if one.value.IsNull() && one.name != "state_dir" {

@@ -58,7 +58,7 @@ func TestAccWireAuthority_a_place_that_turns_out_to_be_another_one_stops_the_app
 	s.Apply(0)
 	untouched := harness.Untouched(t, dir, filepath.Dir(f.Store), other)
 	s.Configure(replaced("two", other) + config)
-	harness.Wants(t, s.Apply(harness.Refused), "What this resource names is known now: plan again",
+	harness.Wants(t, s.Apply(harness.Refused), "Replacement requires a refreshed plan",
 		"Nothing was written.")
 	untouched()
 	harness.Wants(t, s.Plan(harness.Changes), "must be replaced")
@@ -83,7 +83,7 @@ func TestAccWireAuthority_one_run_does_not_delete_what_it_keeps(t *testing.T) {
 			s, f, dir := harness.Published(t, policy)
 			untouched := harness.Untouched(t, dir, filepath.Dir(f.Store))
 			s.Configure(change(f.Config(dir, policy)))
-			harness.Wants(t, s.Plan(harness.Refused), "Refusing a run that deletes what it keeps", "moved block")
+			harness.Wants(t, s.Plan(harness.Refused), "Plan deletes an object that is still in use", "moved block")
 			untouched()
 		})
 	}
@@ -100,9 +100,9 @@ func TestAccWireAuthority_a_tainted_one_keeps_its_authority(t *testing.T) {
 	s.Apply(0)
 	fingerprint := f.Local(dir)
 	s.Run(0, "taint", harness.Authority)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing a run that deletes what it keeps", "untaint")
+	harness.Wants(t, s.Plan(harness.Refused), "Plan deletes an object that is still in use", "untaint")
 	out := s.Run(0, "apply", "-auto-approve", "-refresh=false")
-	harness.Wants(t, out, "It stays: its replacement holds it")
+	harness.Wants(t, out, "Deletion skipped", "the replacement adopts it")
 	if f.Local(dir) != fingerprint {
 		t.Error("another authority was made")
 	}
@@ -144,7 +144,7 @@ func TestAccWireAuthority_another_spelling_of_the_store_is_the_same_store(t *tes
 	}
 	for _, path := range []string{respelt, filepath.Join(link, filepath.Base(f.Store))} {
 		s.Configure(strings.Replace(strings.Replace(config, f.Store, path, 1), dir, other, 1))
-		harness.Wants(t, s.Plan(harness.Refused), "Refusing a run that deletes what it keeps")
+		harness.Wants(t, s.Plan(harness.Refused), "Plan deletes an object that is still in use")
 	}
 	untouched()
 }

@@ -1,12 +1,14 @@
 package authority
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -44,6 +46,9 @@ func (m *model) in() store {
 }
 
 func (m *model) id() types.String {
+	if m.Deployment.IsUnknown() || m.StateDir.IsUnknown() {
+		return types.StringUnknown()
+	}
 	if m.storeOnly() {
 		return m.Deployment
 	}
@@ -54,7 +59,7 @@ func (m *model) id() types.String {
 func (m *model) storeOnly() bool { return m.StateDir.IsNull() }
 
 // dir is the state directory, as the system knows it.
-func (m *model) dir() string { return tf.ExpandHome(m.StateDir.ValueString()) }
+func (m *model) dir() string { return attrs.ExpandHome(m.StateDir.ValueString()) }
 
 // whole names everything that a failure may be about.
 func (m *model) whole() string {
@@ -83,12 +88,12 @@ func (m *model) published() bool {
 // observe records both sides as last read. A side that could not be read keeps its last values.
 func (m *model) observe(seen wireshare.Observation) {
 	if seen.Local.State != wireshare.Unreadable {
-		m.LocalFingerprint = tf.OrNull(seen.Local.Info.Fingerprint)
-		m.LocalPreviousFingerprint = tf.OrNull(seen.Local.Info.PreviousFingerprint)
+		m.LocalFingerprint = attrs.OrNull(seen.Local.Info.Fingerprint)
+		m.LocalPreviousFingerprint = attrs.OrNull(seen.Local.Info.PreviousFingerprint)
 	}
 	if seen.Published.State != wireshare.Unreadable {
-		m.PublishedFingerprint = tf.OrNull(seen.Published.Info.Fingerprint)
-		m.PublishedPreviousFingerprint = tf.OrNull(seen.Published.Info.PreviousFingerprint)
+		m.PublishedFingerprint = attrs.OrNull(seen.Published.Info.Fingerprint)
+		m.PublishedPreviousFingerprint = attrs.OrNull(seen.Published.Info.PreviousFingerprint)
 		m.PublishedAt = types.StringNull()
 		if !seen.Published.PublishedAt.IsZero() {
 			m.PublishedAt = types.StringValue(timestamp(seen.Published.PublishedAt))
@@ -112,8 +117,8 @@ func (m *model) present(side wireshare.Side) {
 	m.NotAfter = types.StringValue(timestamp(side.Info.NotAfter))
 }
 
-// withdraws says whether destroy deletes the published copy. What was adopted is never deleted.
-func (m *model) withdraws() bool {
+// deletesPublished says if destroy deletes the published copy. What was adopted is never deleted.
+func (m *model) deletesPublished() bool {
 	return m.DeletionPolicy.ValueString() == policyDeletePublished && m.published()
 }
 
@@ -123,3 +128,22 @@ func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // moved says that this is the state as a move made it, before any apply.
 func (m *model) moved() bool { return m.ID.IsNull() && !m.Outcome.IsNull() }
+
+// publishedDiffers says that what is published is not the accepted authority.
+func (m *model) publishedDiffers() bool {
+	published := attrs.Fingerprint(m.PublishedFingerprint)
+	return published != "" && published != attrs.Fingerprint(m.Fingerprint)
+}
+
+// resolvedDir is state_dir with symbolic links followed, or "" if state_dir is null or unknown.
+func (m *model) resolvedDir() string {
+	if m.dir() == "" {
+		return ""
+	}
+	return wireshare.ResolvePath(m.dir())
+}
+
+// location is the text of the arguments that select the host and the store.
+func (m *model) location() string {
+	return fmt.Sprint([]attr.Value{m.Deployment, m.StateDir, m.Store})
+}

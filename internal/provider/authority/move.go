@@ -11,15 +11,17 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 )
 
 var (
-	awsSecretVersion = tf.MoveSource{Provider: "hashicorp/aws",
+	awsSecretVersion = lifecycle.MoveSource{Provider: "hashicorp/aws",
 		Types: []string{"aws_secretsmanager_secret_version"}}
-	awsParameter = tf.MoveSource{Provider: "hashicorp/aws", Types: []string{"aws_ssm_parameter"}}
+	awsParameter = lifecycle.MoveSource{Provider: "hashicorp/aws", Types: []string{"aws_ssm_parameter"}}
 )
 
 // movedAuthority is what the state of a source tells about what is published.
@@ -40,13 +42,13 @@ type movedAuthority struct {
 // state directory, and without the document no deployment: they stay null, and the first plan takes
 // them from the configuration, compares both sides and changes nothing but the state.
 func (r *authority) MoveState(context.Context) []resource.StateMover {
-	return tf.Movers(
-		tf.Movable[movedAuthority]{MoveSource: awsSecretVersion, Read: authorityOfSecret},
-		tf.Movable[movedAuthority]{MoveSource: awsParameter, Read: authorityOfParameter},
+	return lifecycle.Movers(
+		lifecycle.Movable[movedAuthority]{MoveSource: awsSecretVersion, Read: authorityOfSecret},
+		lifecycle.Movable[movedAuthority]{MoveSource: awsParameter, Read: authorityOfParameter},
 	)
 }
 
-func authorityOfSecret(state tf.RawObject) movedAuthority {
+func authorityOfSecret(state lifecycle.RawObject) movedAuthority {
 	place, region := state.Text("secret_id"), regionOf(state)
 	if arn.IsARN(place) {
 		region = types.StringNull()
@@ -55,7 +57,7 @@ func authorityOfSecret(state tf.RawObject) movedAuthority {
 		account: sourceOf(state).AccountID, document: state.Text("secret_string")}
 }
 
-func authorityOfParameter(state tf.RawObject) movedAuthority {
+func authorityOfParameter(state lifecycle.RawObject) movedAuthority {
 	prefix, ok := strings.CutSuffix(state.Text("name"), parameterstore.Leaf)
 	if !ok {
 		prefix = ""
@@ -65,10 +67,10 @@ func authorityOfParameter(state tf.RawObject) movedAuthority {
 		kmsKeyID: strings.TrimPrefix(state.Text("key_id"), "alias/aws/ssm")}
 }
 
-func regionOf(state tf.RawObject) types.String { return tf.OrNull(sourceOf(state).Region) }
+func regionOf(state lifecycle.RawObject) types.String { return attrs.OrNull(sourceOf(state).Region) }
 
 // sourceOf is the ARN of the source; what is none names nothing.
-func sourceOf(state tf.RawObject) arn.ARN {
+func sourceOf(state lifecycle.RawObject) arn.ARN {
 	parsed, _ := arn.Parse(state.Text("arn"))
 	return parsed
 }
@@ -81,28 +83,27 @@ func (m movedAuthority) Into(
 		ConfigValue: types.StringValue(m.place),
 	}, &found)
 	if found.Diagnostics.HasError() {
-		return tf.One(storeNotMovable(source))
+		return report.One(storeNotMovable(source))
 	}
 	side, deployment, err := m.published()
 	if err != nil {
-		return tf.One(documentNotMovable(source, err))
+		return report.One(documentNotMovable(source, err))
 	}
-	diags := tf.TakeOver(ctx, &resp.TargetState, map[string]any{
+	diags := lifecycle.TakeOver(ctx, &resp.TargetState, map[string]any{
 		"store": storeWith(storeAt(m.kind, m.place, m.region), m.kind, m.kmsKeyID)})
-	diags.Append(tf.NoteValue(ctx, resp.TargetPrivate, homeNote, home{Account: m.account})...)
+	private := privateState{Home: home{Account: m.account}}
 	var state model
 	diags.Append(resp.TargetState.Get(ctx, &state)...)
 	state.Outcome = types.StringValue(string(wireshare.OutcomeAlreadyHeld))
 	if side.State == wireshare.Whole {
 		state.Deployment = types.StringValue(deployment)
 		state.Fingerprint = types.StringValue(side.Info.Fingerprint)
-		diags.Append(tf.NoteValue(ctx, resp.TargetPrivate, previousNote,
-			side.Info.PreviousFingerprint)...)
+		private.AppliedPrevious = &side.Info.PreviousFingerprint
 		state.observe(wireshare.Observation{Published: side})
 	}
 	diags.Append(resp.TargetState.Set(ctx, &state)...)
-	diags.Append(tf.Identify(ctx, resp.TargetIdentity, state.identity())...)
-	return diags
+	diags.Append(lifecycle.Identify(ctx, resp.TargetIdentity, state.identity())...)
+	return append(diags, private.Save(ctx, resp.TargetPrivate)...)
 }
 
 // published reads the document, if there is one in the state.

@@ -3,7 +3,7 @@ package authority
 import (
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // The provider of the source may have another region than this one. Without it no plan would say that
@@ -14,11 +14,11 @@ func TestAMoveKeepsTheRegion(t *testing.T) {
 		moved movedAuthority
 		want  string
 	}{
-		"parameter": {authorityOfParameter(tf.ObjectIn([]byte(
+		"parameter": {authorityOfParameter(lifecycle.ObjectIn([]byte(
 			`{"name":"/fleet/node-wire-authority","arn":"arn:aws:ssm:us-east-1:123456789012:parameter/fleet"}`))), "us-east-1"},
-		"secret by name":  {authorityOfSecret(tf.ObjectIn([]byte(`{"secret_id":"fleet","arn":"` + secret + `"}`))), "us-east-1"},
-		"secret by ARN":   {authorityOfSecret(tf.ObjectIn([]byte(`{"secret_id":"` + secret + `","arn":"` + secret + `"}`))), ""},
-		"without any ARN": {authorityOfSecret(tf.ObjectIn([]byte(`{"secret_id":"fleet"}`))), ""},
+		"secret by name":  {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"fleet","arn":"` + secret + `"}`))), "us-east-1"},
+		"secret by ARN":   {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"` + secret + `","arn":"` + secret + `"}`))), ""},
+		"without any ARN": {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"fleet"}`))), ""},
 	} {
 		if got := c.moved.region.ValueString(); got != c.want || c.moved.region.IsNull() != (c.want == "") {
 			t.Errorf("%s: %q", name, got)
@@ -28,7 +28,7 @@ func TestAMoveKeepsTheRegion(t *testing.T) {
 
 // With the credentials of another account nothing is found there, and the keys would go to it.
 func TestAMoveKeepsTheAccount(t *testing.T) {
-	got := authorityOfParameter(tf.ObjectIn([]byte(
+	got := authorityOfParameter(lifecycle.ObjectIn([]byte(
 		`{"name":"/fleet/node-wire-authority","arn":"arn:aws:ssm:us-east-1:123456789012:parameter/fleet"}`)))
 	if got.account != "123456789012" {
 		t.Errorf("account %q", got.account)

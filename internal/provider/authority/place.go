@@ -3,17 +3,13 @@ package authority
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/planmodifier"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/stringplanmodifier"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -84,23 +80,6 @@ func (p place) String() string {
 	return text
 }
 
-// names are what the run knows the place by. The account is left out: two places too few are better
-// than one that is deleted while it is kept.
-func (p place) names() run.Names {
-	if p.kind == "" {
-		return nil
-	}
-	return run.Of(p.kind + " " + p.name)
-}
-
-// own are the names of the place with its account: what is gone in one account is there in another.
-func (p place) own() run.Names {
-	if p.kind == "" {
-		return nil
-	}
-	return run.Of(p.kind + " " + p.name + " of account " + p.account)
-}
-
 // sameDir says that both name one directory, also through links. It is false while one of them is
 // not known.
 func sameDir(a, b types.String) bool { return bothAre(a, b, wireshare.ResolvePath) }
@@ -110,7 +89,7 @@ func bothAre(a, b types.String, form func(string) string) bool {
 	if a.IsNull() || a.IsUnknown() || b.IsNull() || b.IsUnknown() {
 		return false
 	}
-	return form(tf.ExpandHome(a.ValueString())) == form(tf.ExpandHome(b.ValueString()))
+	return form(attrs.ExpandHome(a.ValueString())) == form(attrs.ExpandHome(b.ValueString()))
 }
 
 // replaces says whether the change is a replacement. Adding or removing a value is none, what is
@@ -122,56 +101,22 @@ func replaces(state, plan types.String) bool {
 	return state.ValueString() != plan.ValueString() && !sameDir(state, plan)
 }
 
-func replacesIfOther(
-	_ context.Context, req planmodifier.StringRequest,
-	resp *stringplanmodifier.RequiresReplaceIfFuncResponse,
-) {
-	resp.RequiresReplace = replaces(req.StateValue, req.PlanValue)
-}
-
-// hostOf is the directory of the host, as a place where an authority may be.
-func hostOf(m model) run.Names {
-	if m.storeOnly() {
+// ids omit the account, which may be unknown: a false conflict is safer than a missed conflict.
+func (p place) ids() claims.IDs {
+	if p.kind == "" {
 		return nil
 	}
-	return run.Of("host " + wireshare.ResolvePath(m.dir()))
+	return claims.IDs{p.kind + " " + p.name}
 }
 
-// deploymentOf is what all authorities of a deployment are known by: there may be one, wherever it
-// is held and published.
-func deploymentOf(deployment string) run.Names { return run.Of("deployment " + deployment) }
-
-// itself is one object of this resource, wherever it publishes; nil while that is not known.
-func (m *model) itself() run.Names {
-	if m.Deployment.ValueString() == "" || m.StateDir.IsUnknown() {
-		return nil
+// recordHome records the AWS account and region that the store has inherited from the provider.
+func (op *operation) recordHome(ctx context.Context, s store, opened wireshare.Withdrawer) {
+	if s.kind == inFile {
+		return
 	}
-	if m.storeOnly() {
-		return run.Of("deployment " + m.Deployment.ValueString() + " in a store")
+	op.private.Home = inherited(ctx, op.connections, s)
+	if secret, ok := opened.(interface{ Account() string }); ok && op.private.Home.Account == "" &&
+		secretsmanagerstore.AccountOf(s.place) == "" {
+		op.private.Home.Account = secret.Account() // STS was skipped
 	}
-	return run.Of("deployment " + m.Deployment.ValueString() + " in " + wireshare.ResolvePath(m.dir()))
-}
-
-// isOther says that the new object is for another deployment, whose first day may be today.
-func (m *model) isOther(replacement run.Replacement) bool {
-	of := "deployment " + m.Deployment.ValueString() + " in "
-	return len(replacement.Object) > 0 && !slices.ContainsFunc(replacement.Object,
-		func(name string) bool { return strings.HasPrefix(name, of) })
-}
-
-// unnamed is an object of this resource whatever its deployment is.
-func (m *model) unnamed() run.Names {
-	if m.dir() == "" {
-		return nil
-	}
-	return run.Of("an authority in " + wireshare.ResolvePath(m.dir()))
-}
-
-func ofDeployment(state model) string {
-	return "An authority of deployment " + state.Deployment.ValueString()
-}
-
-func madeAnew(state model) diag.Diagnostic {
-	return run.MakesAnew(ofDeployment(state), "authority",
-		" If it is another host of the deployment, name the store of the first one in it.")
 }

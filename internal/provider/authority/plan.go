@@ -1,255 +1,311 @@
 package authority
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"errors"
+	"reflect"
 	"slices"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/attr"
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
-// ModifyPlan shows what apply would do, or refuses it with both fingerprints. It reads and never
-// writes, takes no lock and creates nothing. A new resource, and one whose store changes, is
-// planned from what is there now; any other from what the refresh saw.
-func (r *authority) ModifyPlan(
-	ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
-) {
-	var plan, state, config model
-	existing := !req.State.Raw.IsNull()
-	if existing {
-		resp.Diagnostics.Append(tf.Get(ctx, req.State, &state)...)
-		resp.Diagnostics.Append(tf.NotedValue(ctx, req.Private, homeNote, &state.home)...)
+// planCreate plans a new instance from what the host and the store hold now.
+func (op *operation) planCreate(ctx context.Context) error {
+	if unknown := op.normalize(ctx); len(unknown) > 0 {
+		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
 	}
-	times := state.Timeouts
-	if !req.Plan.Raw.IsNull() {
-		resp.Diagnostics.Append(tf.Get(ctx, req.Plan, &plan)...)
-		times = plan.Timeouts
+	t := op.resolve(ctx, op.assumed, model{})
+	claim := claimOn(op.assumed, t.place, claims.Create)
+	claim.Unknown = t.unknown
+	if op.private.PlannedLocation != "" && op.plan.StateDir.IsUnknown() && !op.claims.Refreshed() {
+		return lifecycle.ErrReplacementUnread
 	}
-	ctx, cancel := tf.Looking(ctx, times)
-	defer cancel()
-	if req.Plan.Raw.IsNull() {
-		resp.Diagnostics.Append(r.planDestroy(ctx, state, true)...)
-		resp.Diagnostics.Append(resp.Private.SetKey(ctx, tf.ReplacementNote, nil)...)
-		return
+	if err := op.steps().PlanCreate(claim, op.config.location(), op.plan.DeletionPolicy); err != nil {
+		return err
 	}
-	resp.Diagnostics.Append(tf.Get(ctx, req.Config, &config)...)
-	resp.Diagnostics.Append(config.isWhole()...)
-	resp.Diagnostics.Append(tf.ComparePlaces(ctx, req.Private, resp.Private, existing,
-		config.Deployment, config.StateDir, config.Store)...)
-	before := plan
-	known, diags := remember(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	if resp.Diagnostics.HasError() {
-		return
+
+	prior := op.prior()
+	t.accepted, t.settings.Used = prior.Accepted, prior.Consents
+	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
+	old := prior.State.model
+	switch was := placeOf(ctx, op.connections, old.in()); {
+	case t.isInOtherAccount(was, old.in()):
+		return &accountChangedError{was, t.place}
+	case old.deletesPublished() && old.publishedDiffers() &&
+		!op.private.Replacement.MayManage(was.ids()):
+		return &notAcceptedError{old}
+	case t.unknown && t.settings.UsedUp() != "":
+		return &spentConsentError{t.settings.UsedUp()}
+	case t.unknown:
+		op.deferDecision(t)
+		return op.planUnknownCreate(ctx, t, claim, prior)
 	}
-	if existing {
-		r.note(state, known.used)
-	} else {
-		// Terraform hands the memory of what is replaced to this plan and not to the one at apply.
-		known = memory{used: r.spent(plan, nil)}
+
+	op.plan.ID = op.plan.id()
+	err := op.decide(ctx, t, nil)
+	if accepted := op.destroyed(); err != nil && accepted != "" {
+		// Only Create can keep the accepted authority in state, so the refusal is left to Create.
+		op.plan.setPriorValues(op.prior().State.model, accepted)
+		return nil
 	}
-	plan.respell(ctx, r.Connections, config, state)
-	if existing && (replaces(state.Deployment, plan.Deployment) ||
-		replaces(state.StateDir, plan.StateDir)) {
-		resp.Diagnostics.Append(r.planReplacement(ctx, plan, state)...)
-		r.Connections.ThisRun().Was(plan.unnamed(), func(any) any { return state })
-		if !resp.Diagnostics.HasError() {
-			resp.Diagnostics.Append(r.foretell(ctx, plan, state)...)
-		}
-		return // Terraform asks for the create of a replacement with a null state
-	}
-	resp.Diagnostics.Append(
-		r.planOne(ctx, req.Private, resp.Private, known, state, existing, &plan)...)
-	if !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(tf.Set(ctx, &resp.Plan, before, plan)...)
-	}
-	if existing && !resp.Plan.Raw.Equal(req.State.Raw) && !resp.Diagnostics.HasError() {
-		resp.Diagnostics.Append(lockable(ctx, resp.Private, plan)...)
-	}
+	return err
 }
 
-// isWhole refuses a configuration that was valid, until ignore_changes took something out of it.
-func (m *model) isWhole() diag.Diagnostics {
-	missing := tf.Missing(map[string]attr.Value{"deployment": m.Deployment, "store": m.Store})
-	if missing != "" {
-		return tf.One(tf.IgnoresTooMuch(
-			"The state has no " + missing + ", and the plan is not given any"))
+// planUnknownCreate shows the replaced instance's fingerprint where possible. Terraform holds apply
+// to that value, so that apply adopts no authority that appeared since the plan.
+func (op *operation) planUnknownCreate(
+	ctx context.Context, t target, claim claims.Claim, prior priorRecord,
+) error {
+	claim.Name = cmp.Or(claim.Name, prior.State.model.Deployment.ValueString())
+	accepted, held := prior.Accepted, wireshare.Side{State: wireshare.NoHost}
+	for _, other := range op.claims.Planned(claim) {
+		if other.Ends() {
+			accepted = cmp.Or(other.Accepted, accepted)
+		}
 	}
-	if set, unknown := storesIn(m.Store); set > 1 || set+unknown == 0 {
-		return tf.One(tf.IgnoresTooMuch(fmt.Sprintf("The plan is given %d stores, and not one", set)))
+	if claim.Name != "" {
+		var err error
+		if held, err = wireshare.ObserveLocal(ctx, t.dir, claim.Name); err != nil {
+			return err
+		}
+	}
+	mayReplace := op.plan.AllowReplacingLocal.IsUnknown() || t.settings.AllowReplacingLocal != ""
+	switch {
+	case held.State == wireshare.Unreadable, cmp.Or(held.Info.Fingerprint, accepted) != accepted:
+	case accepted != "" && !op.plan.StateDir.IsUnknown() && !mayReplace:
+		op.plan.Fingerprint = types.StringValue(accepted)
+	case accepted == "" && (t.settings.MintIfAbsent || op.plan.MintIfAbsent.IsUnknown()):
+		claim.Source = claims.MayGenerate
+		return op.claims.Register(claim)
 	}
 	return nil
 }
 
-// lockable refuses an update where the lock of the host cannot be taken. Every apply takes it, also
-// one that changes nothing but an argument.
-func lockable(ctx context.Context, private tf.PrivateReader, plan model) diag.Diagnostics {
-	seen, diags := kept(ctx, private)
-	if seen == nil || seen.Local.Unlockable == "" {
-		return diags
+// planUpdate plans an instance that stays, normally from what the refresh observed.
+func (op *operation) planUpdate(ctx context.Context) error {
+	op.private.PlannedLocation = op.config.location()
+	op.claims.RecordPrior(op.state.priorIDs(), op.asPrior())
+	op.plan.copyComputed(op.state)
+	unknown := op.normalize(ctx)
+	t := op.resolve(ctx, op.assumed, op.state)
+	op.warnOfUnknown(t, unknown)
+	if err := op.checkStore(ctx, t); err != nil {
+		return err
 	}
-	return append(diags, diagnostics(plan, &wireshare.Refusal{
-		Err: wirecert.ErrLock, Detail: seen.Local.Unlockable,
-		Local: seen.Local.Info.Fingerprint, Published: seen.Published.Info.Fingerprint,
-	})...)
-}
-
-// foretell warns of what the create of a replacement is going to do, such as to make an authority.
-// Terraform asks for two plans then, and shows the warnings of the first one alone. Only that one
-// knows the state: it refuses another authority of what may be the same deployment, for a create
-// that comes before its destroy would make one as if there had never been any.
-func (r *authority) foretell(ctx context.Context, plan, state model) diag.Diagnostics {
-	terms, unknown := plan.under(state)
-	a := r.aimOf(ctx, terms, model{}, memory{used: r.spent(terms, nil)})
-	sameDeployment := slices.Equal(unknown, []string{"deployment"})
-	if len(unknown) > 0 && !sameDeployment || len(unknownFor(r.Connections, a.store)) > 0 {
+	if op.private.DeletionScheduled && !t.newStore && op.plan.deletesPublished() {
+		// A destroy begins with this plan, so the plan must pass. An update fails instead.
+		op.plan.PublishedAt = types.StringUnknown()
+		op.diags.Append(deletionGoesOn(op.state))
 		return nil
 	}
-	seen, err := wireshare.Observe(ctx, open(ctx, r.Connections, a.store, a.dir), a.dir, a.deployment)
-	if err != nil {
-		return nil // the second plan tells, for errors are shown
+	claim := op.stateClaim(ctx, claims.Keep)
+	if claim.IDs = t.place.ids(); t.newStore {
+		claim.Owner = ""
 	}
-	decision, err := wireshare.Decide(seen, "", a.settings, time.Now())
+	if err := op.claims.Register(claim); err != nil {
+		return err
+	}
+
+	if t.newMode || op.state.ID.IsNull() {
+		op.plan.ID = op.assumed.id()
+	}
 	switch {
-	case err != nil:
-		return nil
-	case sameDeployment && decision.Action == wireshare.ActionMint && !state.Fingerprint.IsNull():
-		return tf.One(madeAnew(state))
-	case sameDeployment:
-		return nil // the second plan warns of that
+	case t.unknown, op.private.Unread && !t.newStore:
+		op.deferDecision(t)
+	case op.private.Observation == nil && !op.state.moved():
+		return errNeverRefreshed
+	default:
+		if err := op.decide(ctx, t, op.private.Observation); err != nil {
+			return err
+		}
 	}
-	return warnings(terms, a.place, decision.Warnings)
+	if slices.Contains(unknown, "store") {
+		op.plan.markStoreUnknown() // apply may find a new store and publish there
+		op.plan.Outcome, op.plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
+		op.warnOfStandingConsents(t)
+	}
+	return op.checkLockable()
 }
 
-// planOne plans an object that is new, or that stays.
-func (r *authority) planOne(
-	ctx context.Context, before tf.PrivateReader, after tf.PrivateWriter, known memory, state model,
-	existing bool, plan *model,
-) diag.Diagnostics {
-	terms, unknown := plan.under(state)
-	a := r.aimOf(ctx, terms, state, known)
-	if existing && a.newStore && !a.store.placed {
-		unknown = slices.DeleteFunc(unknown, isStore) // it is planned like a first one
-	}
-	diags := notKnownYet(state, terms, unknown)
-	unread, _ := tf.IsNoted(ctx, before, tf.UnreadNote)
-	settings := unknownFor(r.Connections, state.in())
-	if existing && !unread && !a.moved && len(settings) > 0 {
-		return append(diags, unguarded(terms, settings))
-	}
-	if existing {
-		plan.carry(state)
-		if a.newMode {
-			plan.ID = types.StringNull()
-		}
-		if a.newStore {
-			was := placeOf(ctx, r.Connections, state.in())
-			now := storeOf(plan.Store)
-			if unread && now.named(state.in()) {
-				return append(diags, tf.KnownNow("the store", was.String(), a.place.String()))
-			}
-			if a.isInOtherAccount(was, state.in()) {
-				return append(diags, otherAccount(was, a.place))
-			}
-			diags.Append(otherStore(was, a.place))
-			if terms.storeOnly() && !a.store.placed {
-				diags.Append(onlyCopyAtStake(state))
-			}
-		}
-		if scheduled, _ := tf.IsNoted(ctx, before, scheduledNote); scheduled && !a.newStore &&
-			plan.withdraws() {
-			plan.PublishedAt = types.StringUnknown() // an apply stops, and a destroy goes through
-			return append(diags, deletionGoesOn(state))
-		}
-		diags.Append(r.planKeep(a, state)...)
-	} else {
-		// What an apply takes out of the state at the same moment is known whole, or not at all.
-		defer r.Connections.ThisRun().Plans(deploymentOf(terms.Deployment.ValueString()))()
-		// Also where Terraform plans a tainted object as if there had never been one.
-		former := r.formerOf(terms)
-		a.accepted = tf.Fingerprint(former.Fingerprint)
-		if was := placeOf(ctx, r.Connections, former.in()); a.isInOtherAccount(was, former.in()) {
-			return append(diags, otherAccount(was, a.place))
-		}
-		diags.Append(r.planCreate(ctx, after, a, terms)...)
-	}
-	diags.Append(checkPlaces(a.dir, a.store)...)
-	if diags.HasError() {
-		return diags
-	}
-	diags.Append(r.decide(ctx, before, after, existing, a, terms, plan)...)
-	if existing && slices.ContainsFunc(unknown, isStore) {
-		// The store may turn out to be a new store, to which apply then publishes.
-		plan.PublishedFingerprint, plan.PublishedAt = types.StringUnknown(), types.StringUnknown()
-		plan.PublishedPreviousFingerprint = types.StringUnknown()
-		plan.Outcome, plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
-		for _, argument := range a.settings.Standing() {
-			diags.Append(replacesPerhaps(terms, argument[0], argument[1]))
-		}
-	}
-	return diags
+// normalize sets the optional computed arguments and op.assumed, and names the unknown arguments.
+func (op *operation) normalize(ctx context.Context) (unknown []string) {
+	op.plan.respell(ctx, op.connections, op.config, op.state)
+	op.assumed, unknown = op.plan.withKnownLocation(op.state)
+	return unknown
 }
 
-// under is the plan under the terms of the prior state: what of the identity is not known yet is
-// not another one. unknown names it.
-func (m *model) under(state model) (terms model, unknown []string) {
-	terms = *m
-	// A destroy goes by both, and is refused like an apply.
-	terms.Outcome = state.Outcome
-	if !state.DeletionPolicy.IsNull() {
-		terms.DeletionPolicy = state.DeletionPolicy
+// checkStore refuses a change of store that the configuration does not show.
+func (op *operation) checkStore(ctx context.Context, t target) error {
+	applied := op.state.in()
+	switch was := placeOf(ctx, op.connections, applied); {
+	case !op.private.Unread && !op.state.moved() && len(unknownFor(op.connections, applied)) > 0:
+		return errStoreUnguarded
+	case !t.newStore:
+	case op.private.Unread && op.plan.in().named(applied):
+		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.place.String()}
+	case t.isInOtherAccount(was, applied):
+		return &accountChangedError{was, t.place}
+	default:
+		op.diags.Append(otherStore(was, t.place))
 	}
-	for _, one := range []struct {
-		name      string
-		now, then *types.String
-	}{{"deployment", &terms.Deployment, &state.Deployment}, {"state_dir", &terms.StateDir,
-		&state.StateDir}} {
-		if one.now.IsUnknown() {
-			unknown = append(unknown, one.name)
-			if !one.then.IsNull() {
-				*one.now = *one.then
-			}
-		}
-	}
-	if !storeOf(m.Store).placed {
-		unknown = append(unknown, "store")
-		kind := storeOf(m.Store).kind // another one is another store, wherever it is
-		if !state.Store.IsNull() && (kind == "" || kind == state.in().kind) {
-			terms.Store, terms.home = state.Store, state.home
-		}
-	}
-	return terms, unknown
+	return nil
 }
 
-// ValidateConfig refuses a file store inside state_dir, where it would take the place of billet's
-// own files, as soon as both paths are known.
-func (r *authority) ValidateConfig(
-	ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse,
-) {
-	var config model
-	resp.Diagnostics.Append(tf.Get(ctx, req.Config, &config)...)
-	if !resp.Diagnostics.HasError() && !config.StateDir.IsNull() && !config.StateDir.IsUnknown() {
-		resp.Diagnostics.Append(
-			checkPlaces(tf.ExpandHome(config.StateDir.ValueString()), storeOf(config.Store))...)
-	}
-}
-
-// checkPlaces holds the two paths apart.
-func checkPlaces(dir string, s store) diag.Diagnostics {
-	if s.kind != inFile || !s.placed || s.place == "" || dir == "" {
+// checkLockable refuses an update of a host that cannot be locked. Every update takes the lock.
+func (op *operation) checkLockable() error {
+	seen, state := op.private.Observation, op.state
+	state.home = op.plan.home
+	if seen == nil || seen.Local.Unlockable == "" || reflect.DeepEqual(op.plan, state) {
 		return nil
 	}
-	if err := filestore.CheckPlaces(dir, s.place); err != nil {
-		return tf.One(storeInside(err))
+	return &wireshare.Refusal{Err: wirecert.ErrLock, Detail: seen.Local.Unlockable,
+		Local: seen.Local.Info.Fingerprint, Published: seen.Published.Info.Fingerprint}
+}
+
+// deferDecision leaves every check to apply.
+func (op *operation) deferDecision(t target) {
+	op.plan.markUnknown()
+	if t.creates || !op.private.Unread {
+		op.diags.Append(storeNotKnown(unknownFor(op.connections, t.store))...)
 	}
+	op.warnOfStandingConsents(t)
+}
+
+// decide observes, consults the decision table, checks for conflicts and sets the planned values.
+func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.Observation) error {
+	if err := checkPaths(t.dir, t.store); err != nil {
+		return err
+	}
+	store := open(ctx, op.connections, t.store, t.dir)
+	seen, err := t.observe(ctx, store, refreshed)
+	if err != nil {
+		return err
+	}
+	choices, undecided := t.choose(&op.plan, seen, func(d wireshare.Decision) error {
+		if checker, ok := store.(publishChecker); ok && publishes(d) {
+			return checker.CheckPublish(ctx, seen.Local.DocumentSize)
+		}
+		return nil
+	})
+	op.logDecision(ctx, connection.InPlan, t, seen, choices[0].decision, choices[0].err)
+	decisions := allowed(choices)
+	if source, found := op.findSource(t, choices); found {
+		if op.plan.markUnknown(); len(decisions) > 0 {
+			op.plan.Fingerprint = types.StringValue(source.Planned)
+		}
+		op.diags.Append(comesAfter(op.assumed, source.Planned))
+		return nil
+	}
+	op.warnOfDecision(ctx, t, store, seen, choices)
+	if len(decisions) == 0 {
+		return choices[0].err
+	}
+	claim := op.decisionClaim(t, seen, decisions[0])
+	if err := op.claims.Register(claim); err != nil {
+		return err
+	}
+
+	op.plan.setPlannedValues(t, seen, decisions)
+	if len(undecided) > 0 {
+		op.plan.Outcome = types.StringUnknown()
+		op.diags.Append(decidedAtApply(op.assumed, undecided, choices))
+	}
+	if op.private.Observation = &seen; t.creates {
+		op.private.Successor = successor{Deployment: t.deployment, Fingerprint: claim.Planned,
+			Succeeds: claim.Succeeds, FromHost: claim.Source == claims.Host, Spends: decisions[0].Spends}
+	}
+	return nil
+}
+
+// findSource returns a resource that will bring an authority to a new instance that found none.
+// The instance needs depends_on, so that Terraform plans and applies that resource first.
+func (op *operation) findSource(t target, choices []choice) (source claims.Claim, found bool) {
+	mayMint := mints(choices)
+	if !t.creates || !mayMint && !errors.Is(choices[0].err, wireshare.ErrNothingToAdopt) {
+		return source, false
+	}
+	claim := claimOn(op.assumed, t.place, claims.Create)
+	for _, other := range op.claims.Planned(claim) {
+		if other.Source != 0 && other.Planned != "" && other.Reaches(&claim) ||
+			other.Source == claims.Generate && !mayMint && other.IDs.Overlap(claim.IDs) {
+			return other, true
+		}
+	}
+	return source, false
+}
+
+// identityChange returns the known change of deployment or state directory, or nil.
+func (op *operation) identityChange() *lifecycle.ChangedError {
+	argument, from, to := "deployment", op.state.Deployment, op.plan.Deployment
+	if !replaces(from, to) {
+		argument, from, to = "state_dir", op.state.StateDir, op.plan.StateDir
+	}
+	if !replaces(from, to) {
+		return nil
+	}
+	return &lifecycle.ChangedError{Argument: argument, From: from.ValueString(), To: to.ValueString()}
+}
+
+// planReplacement plans the destroy half. Terraform then plans the create with a null state.
+func (op *operation) planReplacement(ctx context.Context) error {
+	op.private.PlannedLocation = op.config.location()
+	op.normalize(ctx)
+	op.claims.RecordPrior(claims.IDs{op.plan.hostID()}, op.asPrior())
+	claim := op.stateClaim(ctx, claims.Forget)
+	claim.Replacement = true
+	err := op.steps().PlanReplacement(claim, op.identityChange(), op.plan.DeletionPolicy)
+	if err == nil {
+		err = op.planDestroy(ctx, claim)
+	}
+	if err != nil {
+		return err
+	}
+	// Terraform drops the warnings of the create's plan, and that plan cannot assume the deployment.
+	switch decision, at := op.previewCreate(ctx); {
+	case !op.plan.Deployment.IsUnknown():
+		op.diags.Append(warnings(op.assumed, at, decision.Warnings)...)
+	case decision.Action == wireshare.ActionMint && claim.Accepted != "":
+		return lifecycle.MissingKey(claim)
+	}
+	return nil
+}
+
+// previewCreate returns the decision of a replacement's create. The create reports its own errors.
+func (op *operation) previewCreate(ctx context.Context) (decision wireshare.Decision, at place) {
+	t := op.resolve(ctx, op.assumed, model{})
+	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.in().placed {
+		return decision, t.place
+	}
+	t.settings.Used = op.prior().Consents
+	if seen, err := t.observe(ctx, open(ctx, op.connections, t.store, t.dir), nil); err == nil {
+		decision, _ = wireshare.Decide(seen, "", t.settings, time.Now())
+	}
+	return decision, t.place
+}
+
+// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
+func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error {
+	switch err := op.steps().PlanDestroy(claim); {
+	case err != nil, len(op.claims.Applied(claim)) > 0:
+		return err
+	case op.state.deletesPublished() && op.state.publishedDiffers():
+		return &notAcceptedError{op.state}
+	}
+	if op.state.deletesPublished() {
+		if store, ok := op.openApplied(ctx).(replicatedStore); ok {
+			if err := store.CheckReplication(ctx); err != nil {
+				return &deleteError{error: err}
+			}
+		}
+	}
+	op.diags.Append(destroyed(op.state))
 	return nil
 }

@@ -2,163 +2,108 @@ package authority
 
 import (
 	"context"
-	"fmt"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// Read looks at both sides, takes no lock and creates nothing. A side that cannot be read is a
-// warning here and an error in the plan. That of a destroy is none, but Terraform makes an ordinary
-// one before it, unless it is told not to refresh.
-func (r *authority) Read(
-	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
-) {
-	var state model
-	resp.Diagnostics.Append(tf.Get(ctx, req.State, &state)...)
-	ctx, cancel := tf.Looking(ctx, state.Timeouts)
-	defer cancel()
-	resp.Diagnostics.Append(tf.NotedValue(ctx, req.Private, homeNote, &state.home)...)
-	before, store := state, state.in()
-	resp.Diagnostics.Append(tf.NotedValue(ctx, req.Private, ownerNote, &store.owner)...)
-	names := placeOf(ctx, r.Connections, store).names()
-	r.Connections.ThisRun().Read(names, state.withdraws())
-	r.inState(state)
-	used, diags := tf.ConsentsIn(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	defer func() { r.note(state, used.Ledger) }()
-	if resp.Diagnostics.HasError() {
-		return
+// read refreshes the state and registers the instance. It returns errNotFound if an import finds
+// no authority.
+func (op *operation) read(ctx context.Context) error {
+	switch unknown := unknownFor(op.connections, op.state.in()); {
+	case op.state.moved(): // only the configuration names the host, so the plan reads
+	case len(unknown) > 0:
+		op.diags.Append(stateKept(unknown))
+		op.private.Unread = true
+	default:
+		if err := op.refresh(ctx); err != nil {
+			return err
+		}
 	}
-	resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, state.identity())...)
-	if state.moved() {
-		return // the plan looks: only the configuration says on which host
+	claim := op.stateClaim(ctx, claims.Refresh)
+	op.claims.RecordPrior(op.state.priorIDs(), op.asPrior())
+	// Terraform 1.9 to 1.11 plan a delete before the refresh. An error would stop -refresh-only too.
+	if end, _ := op.steps().PlannedEnd(claim); end.Intent == claims.Delete &&
+		op.state.publishedDiffers() {
+		op.diags.Append(report.AsWarning(notTheAccepted(op.state)))
 	}
-	if unknown := unknownFor(r.Connections, store); len(unknown) > 0 {
-		resp.Diagnostics.Append(stateKept(unknown))
-		resp.Diagnostics.Append(tf.Note(ctx, resp.Private, tf.UnreadNote, true)...)
-		return
-	}
-	opened := open(ctx, r.Connections, store, state.dir())
-	seen, err := wireshare.Observe(ctx, opened, state.dir(),
-		state.Deployment.ValueString())
-	if err != nil {
-		resp.Diagnostics.Append(diagnostics(state, err)...)
-		return
-	}
-	// Where an apply could look, and refused to make one for it, the object stays.
-	unread, diags := tf.IsNoted(ctx, req.Private, tf.UnreadNote)
-	resp.Diagnostics.Append(diags...)
-	unreadable := seen.Local.State == wireshare.Unreadable ||
-		seen.Published.State == wireshare.Unreadable
-	switch imported := state.ID.IsNull(); {
-	case imported && unreadable:
-		_, err := wireshare.Decide(seen, "", wireshare.Settings{}, time.Now())
-		resp.Diagnostics.Append(diagnostics(state, err)...)
-		return
-	case imported && !unread && seen.Empty():
-		resp.State.RemoveResource(ctx)
-		return
-	case imported:
-		state.accept(ctx, r.Connections, seen)
-	case unreadable:
-		resp.Diagnostics.Append(notRefreshed(state, seen)...)
-	}
-	if !r.inState(state) { // also of an object that Terraform only forgets
-		resp.Diagnostics.Append(madeAnew(state))
-		return
-	}
-	resp.Diagnostics.Append(r.checkLost(state, seen)...)
-	resp.Diagnostics.Append(r.noteRead(ctx, req.Private, resp.Private, state, seen, opened)...)
-	state.observe(seen)
-	if state.withdraws() && state.publishesAnother() && r.Connections.ThisRun().PlansDelete(names) {
-		resp.Diagnostics.Append(tf.Foretold(notTheAccepted(state)))
-	}
-	resp.Diagnostics.Append(tf.Set(ctx, &resp.State, before, state)...)
+	return op.steps().Refresh(claim)
 }
 
-// accept fills in an imported state, which has accepted what the host holds. Of a rotation that
-// was not published yet that is the old one.
-func (m *model) accept(
-	ctx context.Context, c *connection.Connections, seen wireshare.Observation,
-) {
+// openApplied opens the store that the state names.
+func (op *operation) openApplied(ctx context.Context) wireshare.Withdrawer {
+	applied := op.state.in()
+	applied.owner = op.private.Owner
+	return open(ctx, op.connections, applied, op.state.dir())
+}
+
+// observe reads the host and the store of the instance in state.
+func (op *operation) observe(
+	ctx context.Context, store wireshare.Withdrawer,
+) (wireshare.Observation, error) {
+	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
+	defer cancel()
+	return wireshare.Observe(ctx, store, op.state.dir(), op.state.Deployment.ValueString())
+}
+
+// refresh records both sides in state and private state.
+func (op *operation) refresh(ctx context.Context) error {
+	state, private, store := &op.state, &op.private, op.openApplied(ctx)
+	seen, err := op.observe(ctx, store)
+	switch imported := state.ID.IsNull(); {
+	case err != nil:
+		return err
+	case !imported:
+		op.diags.Append(notRefreshed(*state, seen)...)
+	case seen.Local.Err() != nil, seen.Published.Err() != nil:
+		_, err := wireshare.Decide(seen, "", wireshare.Settings{}, time.Now())
+		return err
+	case seen.Empty() && !private.Unread:
+		return errNotFound
+	default:
+		state.spelt(ctx, op.connections)
+		state.acceptImported(seen)
+	}
+
+	// An import and the first release's state lack AppliedPrevious and Home.
+	wasRotating := !state.LocalPreviousFingerprint.IsNull() ||
+		!state.PublishedPreviousFingerprint.IsNull()
+	switch {
+	case wasRotating && seen.Settled():
+		private.AppliedPrevious = new("")
+	case private.AppliedPrevious != nil:
+	case state.LocalFingerprint.IsNull():
+		private.AppliedPrevious = new(seen.InUse().Info.PreviousFingerprint)
+	default:
+		private.AppliedPrevious = new(attrs.Fingerprint(state.LocalPreviousFingerprint))
+	}
+	if private.Home == (home{}) && seen.Published.State == wireshare.Whole &&
+		seen.Published.Info.Fingerprint == attrs.Fingerprint(state.Fingerprint) {
+		op.recordHome(ctx, state.in(), store)
+	}
+	if private.Observation != nil {
+		seen = seen.Since(*private.Observation, false)
+	}
+	private.Observation, private.Unread = &seen, false
+	private.DeletionScheduled = state.deletesPublished() && wireshare.IsWithdrawn(seen.Published.Err())
+	state.observe(seen)
+	return nil
+}
+
+// acceptImported accepts the authority in use. For a rotation that is not published yet, the
+// previous authority is accepted, so that the plan shows the rotation.
+func (m *model) acceptImported(seen wireshare.Observation) {
 	m.ID = m.id()
-	m.spelt(ctx, c)
-	local, published := seen.InUse(), seen.Published
-	if local.State == wireshare.Whole {
-		m.Fingerprint = types.StringValue(local.Info.Fingerprint)
-		if published.State == wireshare.Whole &&
-			published.Info.Fingerprint == local.Info.PreviousFingerprint {
-			m.Fingerprint = types.StringValue(published.Info.Fingerprint)
+	if inUse := seen.InUse(); inUse.State == wireshare.Whole {
+		m.Fingerprint = types.StringValue(inUse.Info.Fingerprint)
+		if old := inUse.Info.PreviousFingerprint; old != "" && old == seen.Published.Info.Fingerprint {
+			m.Fingerprint = types.StringValue(old)
 		}
 		m.Outcome = types.StringValue(string(wireshare.OutcomeAlreadyHeld))
 	}
-}
-
-// noteRead keeps what a plan, and the refresh after this one, have to know of it.
-func (r *authority) noteRead(
-	ctx context.Context, before tf.PrivateReader, after tf.PrivateWriter, state model,
-	seen wireshare.Observation, opened wireshare.ConditionalStore,
-) diag.Diagnostics {
-	// For a host that only adopted it is somebody else's deletion, and an error.
-	diags := tf.Note(ctx, after, scheduledNote,
-		state.withdraws() && wireshare.IsWithdrawn(seen.Published.Err()))
-	diags.Append(r.notePrevious(ctx, before, after, state, seen)...)
-	// A state of an earlier version has none, nor has an import.
-	home, more := before.GetKey(ctx, homeNote)
-	diags.Append(more...)
-	if len(home) == 0 && seen.Published.State == wireshare.Whole &&
-		seen.Published.Info.Fingerprint == tf.Fingerprint(state.Fingerprint) {
-		diags.Append(noteHome(ctx, r.Connections, after, state.in(), opened)...)
-	}
-	diags.Append(tf.Note(ctx, after, tf.UnreadNote, false)...)
-	earlier, more := kept(ctx, before)
-	diags.Append(more...)
-	if earlier != nil {
-		seen = seen.Since(*earlier, false)
-	}
-	return append(diags, keep(ctx, after, seen)...)
-}
-
-// notePrevious keeps what this host presented when the state was applied, where no apply has noted
-// it: in a state of an earlier version, and in an import.
-func (r *authority) notePrevious(
-	ctx context.Context, before tf.PrivateReader, after tf.PrivateWriter, state model,
-	seen wireshare.Observation,
-) diag.Diagnostics {
-	raw, diags := before.GetKey(ctx, previousNote)
-	if seen.Settled() && !(state.LocalPreviousFingerprint.IsNull() &&
-		state.PublishedPreviousFingerprint.IsNull()) {
-		return append(diags, tf.NoteValue(ctx, after, previousNote, "")...) // retired on both sides
-	}
-	if len(raw) > 0 || diags.HasError() {
-		return diags
-	}
-	previous := tf.Fingerprint(state.LocalPreviousFingerprint)
-	if state.LocalFingerprint.IsNull() {
-		previous = seen.InUse().Info.PreviousFingerprint
-	}
-	return append(diags, tf.NoteValue(ctx, after, previousNote, previous)...)
-}
-
-// unread explains why the copy could not be read, or may not be handed on.
-func unread(source source, err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
-		"Deployment %s, %s.%s A failure to read is not an absence, and nothing was written.\n\n"+
-			"Original error: %s", source.Deployment.ValueString(), source.place(),
-		cause.Why(err, theStore), err))
-}
-
-func noAuthority(source source) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("There is no authority to read", fmt.Sprintf(
-		"Deployment %s, %s holds none, and none is made here. %s",
-		source.Deployment.ValueString(), source.place(), tf.InTheSameRun("outcome of the "+
-			"billet_wire_authority")))
 }

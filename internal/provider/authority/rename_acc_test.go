@@ -29,7 +29,7 @@ func TestAccWireAuthority_a_renamed_one_that_is_gone_is_not_forgotten(t *testing
 	}
 	s.ApplySaved(harness.Refused)
 	// Which of the two the state has depends on which Terraform took first, and so does the refusal.
-	refusal := regexp.MustCompile(`Refusing to (make anew what the state holds|mint: the accepted authority is gone)`)
+	refusal := regexp.MustCompile(`Key in state would be regenerated|Refusing to mint: the accepted authority is gone`)
 	for range 2 {
 		said := s.Apply(harness.Refused)
 		harness.Wants(t, said, "Nothing was written")

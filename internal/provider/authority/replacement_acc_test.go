@@ -20,10 +20,10 @@ func TestAccWireAuthority_a_replacement_never_deletes_what_is_published(t *testi
 	s, f, dir := harness.Published(t, `deletion_policy = "delete_published"`)
 	want := f.Local(dir)
 	untouched := harness.Untouched(t, dir, filepath.Dir(f.Store))
-	harness.Wants(t, s.Run(harness.Refused, "apply", "-auto-approve", "-replace="+harness.Authority), "Refusing a run that deletes what it keeps",
+	harness.Wants(t, s.Run(harness.Refused, "apply", "-auto-approve", "-replace="+harness.Authority), "Plan deletes an object that is still in use",
 		"Nothing was written")
 	s.Configure(f.Config(f.Host(), `deletion_policy = "delete_published"`))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing a run that deletes what it keeps",
+	harness.Wants(t, s.Plan(harness.Refused), "Plan deletes an object that is still in use",
 		filepath.Base(f.Store)) // the digits above it may be in a key as well
 	untouched()
 	// Another spelling of the directory is no other host.
@@ -96,7 +96,7 @@ func TestAccWireAuthority_a_replacement_says_that_it_has_made_another(t *testing
 		t.Fatal(err)
 	}
 	out := s.Apply(harness.Refused, "-refresh=false")
-	harness.Wants(t, out, "Another one was made than was accepted", accepted, f.Local(dir))
+	harness.Wants(t, out, "Accepted key was replaced during apply", accepted, f.Local(dir))
 	harness.WantsNot(t, out, "Nothing was written")
 	s.Apply(0)
 	s.Plan(harness.Empty)
@@ -109,7 +109,7 @@ func TestAccWireAuthority_two_new_ones_with_two_stores_make_none(t *testing.T) {
 	two := strings.Replace(other.Config(other.Host(), ""), `"test"`, `"other"`, 1)
 	harness.Run(t, resource.TestStep{
 		Config: f.Config(f.Host(), "") + two,
-		ExpectError: harness.PlanFails("Refusing to make two authorities of one deployment",
+		ExpectError: harness.PlanFails("Plan may create two authorities for one deployment",
 			"Nothing was written"),
 	})
 }

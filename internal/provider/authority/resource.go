@@ -1,103 +1,205 @@
-// Package authority is all of billet_wire_authority: resource, data source and ephemeral resource,
-// and what they tell the user. Which authority may go where is decided in package wireshare.
+// Package authority implements billet_wire_authority (resource, data source and ephemeral
+// resource). Package wireshare decides which authority may be written where.
 package authority
 
 import (
 	"context"
+	"errors"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/booldefault"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/planmodifier"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/stringdefault"
-	"github.com/hashicorp/terraform-plugin-framework/resource/schema/stringplanmodifier"
-	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 var (
-	_ resource.ResourceWithConfigure   = (*authority)(nil)
-	_ resource.ResourceWithModifyPlan  = (*authority)(nil)
-	_ resource.ResourceWithImportState = (*authority)(nil)
-
+	_ resource.ResourceWithConfigure      = (*authority)(nil)
 	_ resource.ResourceWithValidateConfig = (*authority)(nil)
+	_ resource.ResourceWithModifyPlan     = (*authority)(nil)
+	_ resource.ResourceWithImportState    = (*authority)(nil)
+	_ resource.ResourceWithIdentity       = (*authority)(nil)
+	_ resource.ResourceWithMoveState      = (*authority)(nil)
 )
 
+// NewResource returns billet_wire_authority.
 func NewResource() resource.Resource { return &authority{} }
 
-type authority struct{ connection.Resource }
+// ProviderData is what the resource needs from the configured provider.
+type ProviderData interface {
+	Connections() *connection.Connections
+	AuthorityClaims() *claims.Registry[PriorState]
+}
+
+type authority struct {
+	connections *connection.Connections
+	claims      *claims.Registry[PriorState]
+}
+
+// operation is one framework call on one resource instance. Its methods return errors, which
+// finish turns into diagnostics, and add warnings to diags.
+type operation struct {
+	*authority
+	config, plan, state model
+	private             privateState
+	// assumed is the plan, with the values in state standing in for an unknown location.
+	assumed model
+	diags   *diag.Diagnostics
+}
 
 func (r *authority) Metadata(
 	_ context.Context, req resource.MetadataRequest, resp *resource.MetadataResponse,
 ) {
 	resp.TypeName = req.ProviderTypeName + "_wire_authority"
-	resp.ResourceBehavior.MutableIdentity = true // its store may change in place
+	resp.ResourceBehavior.MutableIdentity = true // the store may change in place
 }
 
 func (r *authority) Schema(
 	ctx context.Context, _ resource.SchemaRequest, resp *resource.SchemaResponse,
 ) {
-	attributes := computedAttributes()
-	replace := []planmodifier.String{stringplanmodifier.RequiresReplaceIf(replacesIfOther,
-		"Changing it replaces the resource.", "Changing it replaces the resource.")}
-	consents := []validator.String{tf.IsConsent()}
-	for name, attribute := range map[string]schema.Attribute{
-		"deployment": schema.StringAttribute{
-			Required: true, PlanModifiers: replace, Validators: []validator.String{isDeployment()},
-			MarkdownDescription: "Id of the billet deployment: 32 lower-case hex characters.",
-		},
-		"state_dir": schema.StringAttribute{
-			Optional: true, PlanModifiers: replace, Validators: []validator.String{tf.AbsolutePath()},
-			MarkdownDescription: "billet's `server.state_dir` or `server.identity_dir`, if Terraform runs " +
-				"on a controller: an absolute path, or a path that begins with `~/`. Omit it to manage " +
-				"only the published authority, for example from CI. Adding or removing it keeps the " +
-				"accepted authority; changing it replaces the resource.",
-		},
-		"store": ownStore(storeField("Where the authority is published: exactly one of the " +
-			"three. Changing it publishes to the new store and leaves the old one as it is.")),
-		"mint_if_absent": schema.BoolAttribute{
-			Optional: true, Computed: true, Default: booldefault.StaticBool(true),
-			MarkdownDescription: "Whether to make a new authority if this host has none, none is " +
-				"published, and none was ever accepted here. Default `true`.",
-		},
-		"allow_replacing_published": schema.StringAttribute{
-			Optional: true, Validators: consents,
-			MarkdownDescription: "Consent to publish over the authority with this fingerprint. It " +
-				"allows one step: for another time, `#2` follows the fingerprint, then `#3`.",
-		},
-		"allow_replacing_local": schema.StringAttribute{
-			Optional: true, Validators: consents,
-			MarkdownDescription: "Consent to adopt the published authority in place of the authority with " +
-				"this fingerprint: the host's authority, which is moved aside and never deleted, or " +
-				"without `state_dir` the accepted authority. A consent allows one step.",
-		},
-		"publish_rotations": schema.BoolAttribute{
-			Optional: true, Computed: true, Default: booldefault.StaticBool(false),
-			MarkdownDescription: "Whether to publish, without further consent, an authority of this " +
-				"host that provably replaced the published one. Default `false`.",
-		},
-		"deletion_policy": schema.StringAttribute{
-			Optional: true, Computed: true, Default: stringdefault.StaticString(tf.PolicyRetain),
-			Validators: []validator.String{tf.OneOf(tf.PolicyRetain, policyDeletePublished)},
-			MarkdownDescription: "What destroy does: `retain` (the default) forgets the authority and " +
-				"deletes nothing; `delete_published` deletes the published copy, but only if this " +
-				"resource published it (`outcome` is `minted` or `published`) and it still is the " +
-				"accepted one. A secret gets a recovery window of 30 days, and goes as a whole, also if " +
-				"another resource made it; a parameter or a file is gone at once. Nothing on the host " +
-				"is ever deleted.",
-		},
-		"timeouts": tf.Timeouts(ctx),
-	} {
-		attributes[name] = attribute
+	resp.Schema = resourceSchema(ctx)
+}
+
+func (r *authority) Configure(
+	_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse,
+) {
+	if data, ok := req.ProviderData.(ProviderData); ok {
+		r.connections, r.claims = data.Connections(), data.AuthorityClaims()
+	} else {
+		r.claims = claims.NewRegistry[PriorState]()
 	}
-	resp.Schema = schema.Schema{
-		MarkdownDescription: "The certificate authority by which a fleet of billet nodes recognises " +
-			"its control plane. A host that has it publishes it; a host that has none adopts it. If the " +
-			"two disagree, the plan refuses and names both fingerprints, since a wrong overwrite cuts " +
-			"off every node. Private keys travel between the host and the store, and never reach " +
-			"Terraform's state, plan or logs.",
-		Attributes: attributes,
+}
+
+// ValidateConfig refuses a file store inside state_dir.
+func (r *authority) ValidateConfig(
+	ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse,
+) {
+	var config model
+	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
+	if err := checkPaths(config.dir(), config.in()); err != nil {
+		resp.Diagnostics.Append(storeInside(err))
 	}
+}
+
+// ModifyPlan shows what apply would do, or refuses. It never writes. Terraform calls ModifyPlan
+// again during apply, without the result of the first call.
+func (r *authority) ModifyPlan(
+	ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
+) {
+	op := r.load(ctx, lifecycle.Request{
+		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
+	if resp.Diagnostics.HasError() {
+		return
+	}
+	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
+	defer cancel()
+	proposed := op.plan
+	var err error
+	switch {
+	case req.Plan.Raw.IsNull():
+		err = op.planDestroy(ctx, op.stateClaim(ctx, claims.Forget))
+	case op.config.checkComplete() != nil:
+		err = op.config.checkComplete()
+	case req.State.Raw.IsNull():
+		err = op.planCreate(ctx)
+	case op.identityChange() != nil:
+		err = op.planReplacement(ctx)
+	default:
+		err = op.planUpdate(ctx)
+	}
+	op.finish(ctx, err, resp.Private)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)
+}
+
+// Create mints, publishes or adopts, and repeats every check of the plan.
+func (r *authority) Create(
+	ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse,
+) {
+	op := r.load(ctx, lifecycle.Request{
+		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
+	timeout, diags := op.plan.Timeouts.Create(ctx, attrs.DefaultTimeout)
+	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+		return
+	}
+	err := op.create(ctx, timeout)
+	if err == nil || !op.state.Fingerprint.IsNull() {
+		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
+		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+	}
+	op.finish(ctx, err, resp.Private)
+}
+
+// Read records both sides, without a lock. An unreadable side is a warning here and an error in the
+// plan. A missing authority stays in state, so that no plan mints a new authority.
+func (r *authority) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
+	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+	if resp.Diagnostics.HasError() {
+		return
+	}
+	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
+	defer cancel()
+	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
+	stored := op.state
+	err := op.read(ctx)
+	if errors.Is(err, errNotFound) {
+		resp.State.RemoveResource(ctx)
+		return
+	}
+	op.finish(ctx, err, resp.Private)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state)...)
+}
+
+// Update does what the plan showed, or stops if either side has changed since.
+func (r *authority) Update(
+	ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse,
+) {
+	op := r.load(ctx, lifecycle.Request{
+		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
+	timeout, diags := op.plan.Timeouts.Update(ctx, attrs.DefaultTimeout)
+	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+		return
+	}
+	op.finish(ctx, op.update(ctx, timeout), resp.Private)
+	if !resp.Diagnostics.HasError() {
+		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
+		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+	}
+}
+
+// Delete removes the resource from state. Under deletion_policy = "delete_published" it also
+// deletes the accepted copy that this resource published. Delete never touches the host.
+func (r *authority) Delete(
+	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
+) {
+	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+	timeout, diags := op.state.Timeouts.Delete(ctx, attrs.DefaultTimeout)
+	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+		return
+	}
+	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
+}
+
+func (r *authority) load(
+	ctx context.Context, req lifecycle.Request, diags *diag.Diagnostics,
+) *operation {
+	op := &operation{authority: r, diags: diags}
+	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
+	diags.Append(op.private.Load(ctx, req.Private)...)
+	op.state.home = op.private.Home
+	op.assumed = op.plan
+	r.connections.Show(op.state.Deployment.ValueString(), op.plan.Deployment.ValueString())
+	return op
+}
+
+// finish reports the error and saves private state. A failed call may have spent a consent.
+func (op *operation) finish(ctx context.Context, err error, private lifecycle.PrivateData) {
+	op.diags.Append(op.explain(err)...)
+	op.diags.Append(op.private.Save(ctx, private)...)
+}
+
+func (op *operation) steps() lifecycle.Steps[PriorState] {
+	return lifecycle.Steps[PriorState]{
+		Claims: op.claims, Private: &op.private.Private, Diags: op.diags}
 }

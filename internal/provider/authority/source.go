@@ -5,15 +5,16 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/hashicorp/terraform-plugin-framework/path"
-
 	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -40,18 +41,18 @@ const (
 )
 
 // sourceFields are the arguments of both.
-func sourceFields() map[string]tf.Field {
+func sourceFields() map[string]attrs.Field {
 	store := storeField("Where the authority is published: exactly one of the three. It is required " +
 		"with `published` and refused with `local`. It takes all that the resource's `store` takes; " +
 		"what is about publishing has no effect here.")
 	store.Required = false
-	return map[string]tf.Field{
+	return map[string]attrs.Field{
 		"deployment": {Required: true, Checks: []validator.String{isDeployment()},
 			Description: "Id of the billet deployment: 32 lower-case hex characters."},
 		"source": {Required: true, Checks: []validator.String{
-			tf.OneOf(sourceLocal, sourcePublished)},
+			attrs.OneOf(sourceLocal, sourcePublished)},
 			Description: "`local` reads the state directory of this host, `published` the store."},
-		"state_dir": {Checks: []validator.String{tf.AbsolutePath()},
+		"state_dir": {Checks: []validator.String{attrs.AbsolutePath()},
 			Description: "State directory of billet on this host: an absolute path, or one that begins " +
 				"with `~/`. It is required with `local` and refused with `published`."},
 		"store": store,
@@ -101,12 +102,12 @@ func unknownSource(c *connection.Connections, s source) []string {
 func sideOf(
 	ctx context.Context, c *connection.Connections, s source,
 ) (wireshare.Side, error) {
-	ctx, cancel := context.WithTimeout(ctx, tf.DefaultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
 	defer cancel()
 	var side wireshare.Side
 	var err error
 	if s.Source.ValueString() == sourceLocal {
-		side, err = wireshare.ObserveLocal(ctx, tf.ExpandHome(s.StateDir.ValueString()),
+		side, err = wireshare.ObserveLocal(ctx, attrs.ExpandHome(s.StateDir.ValueString()),
 			s.Deployment.ValueString())
 	} else {
 		side, err = wireshare.ObservePublished(ctx, open(ctx, c, storeOf(s.Store), ""),
@@ -122,11 +123,11 @@ func sideOf(
 func readAuthority(
 	ctx context.Context, c *connection.Connections, s source,
 ) (*wirecert.Authority, error) {
-	ctx, cancel := context.WithTimeout(ctx, tf.DefaultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
 	defer cancel()
 	deployment := s.Deployment.ValueString()
 	if s.Source.ValueString() == sourceLocal {
-		held, err := wireshare.ReadLocal(ctx, tf.ExpandHome(s.StateDir.ValueString()), deployment)
+		held, err := wireshare.ReadLocal(ctx, attrs.ExpandHome(s.StateDir.ValueString()), deployment)
 		return held, s.unreadable(err)
 	}
 	body, err := open(ctx, c, storeOf(s.Store), "").GetAuthority(ctx)
@@ -161,4 +162,19 @@ func placeMissing(attribute, source string) diag.Diagnostic {
 func placeUnused(attribute, source string) diag.Diagnostic {
 	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Two places to read are set",
 		fmt.Sprintf("source = %q does not read %s: remove it.", source, attribute))
+}
+
+// unread explains why the copy could not be read, or may not be handed on.
+func unread(source source, err error) diag.Diagnostic {
+	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
+		"Deployment %s, %s.%s A failure to read is not an absence, and nothing was written.\n\n"+
+			"Original error: %s", source.Deployment.ValueString(), source.place(),
+		cause.Why(err, theStore), err))
+}
+
+func noAuthority(source source) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("There is no authority to read", fmt.Sprintf(
+		"Deployment %s, %s holds none, and none is made here. %s",
+		source.Deployment.ValueString(), source.place(), report.InTheSameRun("outcome of the "+
+			"billet_wire_authority")))
 }

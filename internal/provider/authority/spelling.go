@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 // An import cannot know how the configuration spells what it leaves to a default: an empty map or
@@ -20,8 +20,8 @@ import (
 // well, though nothing is ever computed for them, and an import fills them in.
 
 // ownStore is the store of the resource, where tags and region may be kept as the state has them.
-func ownStore(field tf.Field) schema.Attribute {
-	whole := tf.ResourceAttribute(field).(schema.SingleNestedAttribute)
+func ownStore(field attrs.Field) schema.Attribute {
+	whole := attrs.ResourceAttribute(field).(schema.SingleNestedAttribute)
 	for kind, attribute := range whole.Attributes {
 		one := attribute.(schema.SingleNestedAttribute)
 		if tags, ok := one.Attributes["tags"].(schema.MapAttribute); ok {
@@ -119,7 +119,7 @@ func (m *model) spelt(ctx context.Context, c *connection.Connections) {
 	}
 	values := maps.Clone(one.Attributes())
 	if region, ok := values["region"].(types.String); ok && region.IsNull() {
-		values["region"] = tf.OrNull(placeOf(ctx, c, s).region)
+		values["region"] = attrs.OrNull(placeOf(ctx, c, s).region)
 	}
 	if tags, ok := values["tags"].(types.Map); ok && tags.IsNull() {
 		values["tags"] = types.MapValueMust(types.StringType, map[string]attr.Value{})

@@ -6,11 +6,12 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -61,16 +62,16 @@ func storeOf(value types.Object) store {
 		}
 		s := store{
 			kind: kind, place: text(place), region: text("region"), kmsKeyID: text("kms_key_id"),
-			description: text("description"), known: tf.Known(value),
+			description: text("description"), known: attrs.Known(value),
 		}
 		where, _ := one.Attributes()[place].(types.String)
 		region, _ := one.Attributes()["region"].(types.String)
 		s.placed = !where.IsUnknown() && !region.IsUnknown()
 		if tags, ok := one.Attributes()["tags"].(types.Map); ok {
-			s.tags = tf.TextsOf(tags)
+			s.tags = attrs.TextsOf(tags)
 		}
 		if kind == inFile {
-			s.place = tf.ExpandHome(s.place)
+			s.place = attrs.ExpandHome(s.place)
 		}
 		return s
 	}
@@ -166,4 +167,49 @@ func (u unreachable) SwapAuthority(
 
 func (u unreachable) Delete(context.Context, wireshare.Version) (wireshare.Deleted, error) {
 	return wireshare.Deleted{}, u.err
+}
+
+// replicatedStore is a store whose replication can prevent a deletion.
+type replicatedStore interface {
+	CheckReplication(ctx context.Context) error
+}
+
+var storeTypes = attrs.AttrTypes(storeField("").Fields)
+
+// storeAt is the store of the kind with nothing but its place set, and the region if there is one.
+func storeAt(kind, place string, region types.String) types.Object {
+	values := map[string]attr.Value{}
+	for name, attrType := range storeTypes {
+		one := attrType.(types.ObjectType)
+		if name != kind {
+			values[name] = types.ObjectNull(one.AttrTypes)
+			continue
+		}
+		inner := map[string]attr.Value{}
+		for attribute, textType := range one.AttrTypes {
+			inner[attribute] = types.StringNull()
+			if m, ok := textType.(types.MapType); ok {
+				inner[attribute] = types.MapNull(m.ElemType)
+			}
+		}
+		if _, ok := inner["region"]; ok {
+			inner["region"] = region
+		}
+		inner[storePlaces[kind]] = types.StringValue(place)
+		values[name] = types.ObjectValueMust(one.AttrTypes, inner)
+	}
+	return types.ObjectValueMust(storeTypes, values)
+}
+
+// storeWith is the store with a KMS key, if there is one.
+func storeWith(store types.Object, kind, kmsKeyID string) types.Object {
+	if kmsKeyID == "" {
+		return store
+	}
+	values := store.Attributes() // a copy
+	one, _ := values[kind].(types.Object)
+	inner := one.Attributes()
+	inner["kms_key_id"] = types.StringValue(kmsKeyID)
+	values[kind] = types.ObjectValueMust(one.AttributeTypes(context.Background()), inner)
+	return types.ObjectValueMust(storeTypes, values)
 }

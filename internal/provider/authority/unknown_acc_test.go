@@ -142,7 +142,7 @@ func TestAccWireAuthority_an_unknown_deployment_is_no_first_day_at_another_place
 	harness.Run(t, resource.TestStep{Config: f.Config(f.Host(), lifecycle)}, resource.TestStep{
 		Config: replaced("one", wirecerttest.Deployment) +
 			withPlace(other.Config(other.Host(), lifecycle), wirecerttest.Deployment),
-		ExpectError: harness.PlanFails("Refusing to make anew what the state holds"),
+		ExpectError: harness.PlanFails("Key in state would be regenerated"),
 	})
 }
 
@@ -195,7 +195,7 @@ func TestAccWireAuthority_a_new_host_beside_one_of_the_state_is_planned_alike_in
 		steps = append(steps, resource.TestStep{
 			Config: both("mint_if_absent = true"),
 			ExpectError: harness.PlanFails(
-				"Refusing to make two authorities", "mint_if_absent = false"),
+				"Plan may create two authorities for one deployment", "mint_if_absent = false"),
 		}, resource.TestStep{
 			Config: both("mint_if_absent = false"), PlanOnly: true, ExpectNonEmptyPlan: true,
 		})

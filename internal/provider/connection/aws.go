@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
 type awsModel struct {
@@ -68,30 +68,30 @@ type endpointsModel struct {
 }
 
 // AWSField is the provider's aws object, with the names of the hashicorp/aws provider.
-func AWSField() tf.Field {
-	session := map[string]tf.Field{
+func AWSField() attrs.Field {
+	session := map[string]attrs.Field{
 		"role_arn":     {Required: true, Description: "ARN of the role."},
 		"session_name": text("Name of the session."),
 		"duration":     text("How long the credentials are valid, such as `1h`: 15 minutes to 12 hours."),
 		"policy":       text("Policy, JSON, that narrows what the session may do."),
-		"policy_arns":  {Kind: tf.TextSet, Description: "ARNs of policies that narrow it."},
+		"policy_arns":  {Kind: attrs.TextSet, Description: "ARNs of policies that narrow it."},
 	}
-	role := tf.With(session, map[string]tf.Field{
+	role := attrs.With(session, map[string]attrs.Field{
 		"external_id":     hidden("External id that the role asks for."),
 		"source_identity": text("Source identity of the session."),
-		"tags": {Kind: tf.TextMap, MapChecks: tf.NoNulls(),
+		"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 			Description: "Tags of the session."},
-		"transitive_tag_keys": {Kind: tf.TextSet, Description: "Keys of tags that later roles inherit."},
+		"transitive_tag_keys": {Kind: attrs.TextSet, Description: "Keys of tags that later roles inherit."},
 	})
-	web := tf.With(session, map[string]tf.Field{
+	web := attrs.With(session, map[string]attrs.Field{
 		"web_identity_token": hidden("Token of the identity provider."),
 		"web_identity_token_file": text("File with the token, read again whenever the credentials are " +
 			"renewed."),
 	})
-	return tf.Field{Kind: tf.Object, Description: "How to reach AWS. The names are those of the " +
+	return attrs.Field{Kind: attrs.Object, Description: "How to reach AWS. The names are those of the " +
 		"hashicorp/aws provider. These settings take precedence over the environment, and that over " +
 		"the shared files. No credentials are looked for unless an authority is in a store on " +
-		"AWS.", Fields: map[string]tf.Field{
+		"AWS.", Fields: map[string]attrs.Field{
 		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile). Without one, a " +
 			"store uses its own `region` or ARN, or else the region of the EC2 instance."),
 		"profile": text("Profile in the shared files (`AWS_PROFILE`, `AWS_DEFAULT_PROFILE`). If it is " +
@@ -99,23 +99,23 @@ func AWSField() tf.Field {
 		"access_key": text("Access key id (`AWS_ACCESS_KEY_ID`)."),
 		"secret_key": hidden("Secret access key (`AWS_SECRET_ACCESS_KEY`)."),
 		"token":      hidden("Session token (`AWS_SESSION_TOKEN`)."),
-		"shared_config_files": {Kind: tf.Texts,
+		"shared_config_files": {Kind: attrs.Texts,
 			Description: "Paths of config files, instead of `~/.aws/config`."},
-		"shared_credentials_files": {Kind: tf.Texts,
+		"shared_credentials_files": {Kind: attrs.Texts,
 			Description: "Paths of credentials files, instead of `~/.aws/credentials`."},
-		"assume_role": {Kind: tf.Objects, Fields: role,
+		"assume_role": {Kind: attrs.Objects, Fields: role,
 			Description: "Roles to assume one after another, each with the credentials of the one " +
 				"before."},
-		"assume_role_with_web_identity": {Kind: tf.Object, Fields: web,
+		"assume_role_with_web_identity": {Kind: attrs.Object, Fields: web,
 			Description: "Role to assume with a token of an identity provider. Set exactly one of " +
 				"`web_identity_token` and `web_identity_token_file`."},
-		"allowed_account_ids": {Kind: tf.TextSet,
+		"allowed_account_ids": {Kind: attrs.TextSet,
 			Description: "Accounts that may be used, as a guard against a wrong profile."},
-		"forbidden_account_ids": {Kind: tf.TextSet, Description: "Accounts that may not be used."},
-		"endpoints": {Kind: tf.Object, Description: "Addresses of the services, also from " +
+		"forbidden_account_ids": {Kind: attrs.TextSet, Description: "Accounts that may not be used."},
+		"endpoints": {Kind: attrs.Object, Description: "Addresses of the services, also from " +
 			"`AWS_ENDPOINT_URL_SECRETS_MANAGER`, `AWS_ENDPOINT_URL_SSM`, `AWS_ENDPOINT_URL_STS`, " +
 			"`AWS_ENDPOINT_URL` or the profile. As soon as one is set, no other address is contacted.",
-			Fields: map[string]tf.Field{
+			Fields: map[string]attrs.Field{
 				"secretsmanager": text("Address of Secrets Manager."),
 				"ssm":            text("Address of Systems Manager."),
 				"sts":            text("Address of STS."),
@@ -126,7 +126,7 @@ func AWSField() tf.Field {
 		"https_proxy": hidden("Proxy for https addresses (`HTTPS_PROXY`)."),
 		"no_proxy":    text("Hosts to reach without a proxy (`NO_PROXY`)."),
 		"insecure":    flag("Do not verify the services' certificates."),
-		"max_retries": {Kind: tf.Number,
+		"max_retries": {Kind: attrs.Number,
 			Description: "How many times a failed request is repeated (`AWS_MAX_ATTEMPTS` minus one). " +
 				"Default 5."},
 		"retry_mode":                  text("`standard` or `adaptive` (`AWS_RETRY_MODE`)."),
@@ -137,10 +137,10 @@ func AWSField() tf.Field {
 			"(`AWS_EC2_METADATA_DISABLED`)."),
 		"skip_requesting_account_id": flag("Do not keep the account. STS is still asked, unless " +
 			"`skip_credentials_validation` is set. It excludes the guards on the account."),
-		"default_tags": {Kind: tf.TextMap, MapChecks: tf.NoNulls(),
+		"default_tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 			Description: "Tags for every secret that is created. Those of the secret itself take " +
 				"precedence."},
-		"user_agent": {Kind: tf.Texts, Description: "Products to append to the user agent."},
+		"user_agent": {Kind: attrs.Texts, Description: "Products to append to the user agent."},
 	}}
 }
 
@@ -155,7 +155,7 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 	}
 	var model awsModel
 	var found Faults
-	tf.Fill(&model, value)
+	attrs.Fill(&model, value)
 	settings := awsaccount.Settings{
 		Region: model.Region.ValueString(), Profile: model.Profile.ValueString(),
 		AccessKey: model.AccessKey.ValueString(), SecretKey: secretOf(model.SecretKey),
@@ -173,11 +173,11 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 		SkipCredentialsValidation: model.SkipCredentialsValidation.ValueBool(),
 		SkipMetadataAPICheck:      model.SkipMetadataAPICheck.ValueBoolPointer(),
 		SkipRequestingAccountID:   model.SkipRequestingAccountID.ValueBool(),
-		DefaultTags:               tf.TextsOf(model.DefaultTags),
+		DefaultTags:               attrs.TextsOf(model.DefaultTags),
 		UserAgent:                 found.Texts("user_agent", model.UserAgent.Elements()),
 		// Tags are sent with a new secret alone, and nothing else hangs on them. One with the time of the
 		// run is never known in a plan.
-		Unknown: slices.DeleteFunc(tf.UnknownLeaves("", value), func(name string) bool {
+		Unknown: slices.DeleteFunc(attrs.UnknownLeaves("", value), func(name string) bool {
 			return name == "default_tags"
 		}),
 	}
@@ -188,7 +188,7 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 	found.roles(model, &settings)
 	if !model.Endpoints.IsNull() && !model.Endpoints.IsUnknown() {
 		var endpoints endpointsModel
-		tf.Fill(&endpoints, model.Endpoints)
+		attrs.Fill(&endpoints, model.Endpoints)
 		settings.Endpoints = awsaccount.Endpoints{
 			SecretsManager: endpoints.SecretsManager.ValueString(), SSM: endpoints.SSM.ValueString(),
 			STS: endpoints.STS.ValueString(),
@@ -206,13 +206,13 @@ func (f *Faults) roles(model awsModel, settings *awsaccount.Settings) {
 			continue // among the unknown leaves, or a role without an ARN
 		}
 		at := fmt.Sprintf("assume_role[%d]", i)
-		tf.Fill(&role, value)
+		attrs.Fill(&role, value)
 		settings.AssumeRole = append(settings.AssumeRole, awsaccount.AssumeRole{
 			RoleARN: role.RoleARN.ValueString(), SessionName: role.SessionName.ValueString(),
 			ExternalID: secretOf(role.ExternalID), Policy: role.Policy.ValueString(),
 			Duration:       f.Duration(at+".duration", role.Duration),
 			PolicyARNs:     f.Texts(at+".policy_arns", role.PolicyARNs.Elements()),
-			SourceIdentity: role.SourceIdentity.ValueString(), Tags: tf.TextsOf(role.Tags),
+			SourceIdentity: role.SourceIdentity.ValueString(), Tags: attrs.TextsOf(role.Tags),
 			TransitiveTagKeys: f.Texts(at+".transitive_tag_keys", role.TransitiveTagKeys.Elements()),
 		})
 	}
@@ -220,7 +220,7 @@ func (f *Faults) roles(model awsModel, settings *awsaccount.Settings) {
 		return
 	}
 	var web webIdentityModel
-	tf.Fill(&web, model.AssumeRoleWithWebIdentity)
+	attrs.Fill(&web, model.AssumeRoleWithWebIdentity)
 	settings.AssumeRoleWithWebIdentity = &awsaccount.WebIdentity{
 		RoleARN: web.RoleARN.ValueString(), SessionName: web.SessionName.ValueString(),
 		Token: secretOf(web.Token), TokenFile: web.TokenFile.ValueString(),

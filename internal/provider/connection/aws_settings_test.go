@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
 // nothing is a value of the object type in which every attribute is null, but those given.
@@ -174,7 +174,7 @@ func TestTags_a_null_is_an_error_and_an_unknown_one_waits(t *testing.T) {
 		"empty": {types.StringValue(""), false},
 	} {
 		tags := types.MapValueMust(types.StringType, map[string]attr.Value{"a": c.value})
-		for owner, f := range map[string]tf.Field{
+		for owner, f := range map[string]attrs.Field{
 			"default_tags": AWSField().Fields["default_tags"],
 			"assume_role":  AWSField().Fields["assume_role"].Fields["tags"],
 		} {

@@ -5,20 +5,11 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/ephemeral"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
 )
 
 // What every kind of object gets from the provider. The framework has a Configure of its own for
 // each kind, and calls it also before the provider was configured, during validation: connections
 // stay nil then.
-
-type Resource struct{ Connections *Connections }
-
-func (c *Resource) Configure(
-	_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse,
-) {
-	c.Connections, _ = req.ProviderData.(*Connections)
-}
 
 type DataSource struct{ Connections *Connections }
 

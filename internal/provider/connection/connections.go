@@ -14,7 +14,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
 )
 
 // settingsFor are the settings of one object: its own, or the provider's. Its own replace the
@@ -86,8 +85,6 @@ var ErrNotConfigured = errors.New("the provider is not configured")
 // Connections is what every object gets from the provider: settings, and clients made on first use,
 // so that nothing is looked for that no object needs.
 type Connections struct {
-	// Run is what this run keeps and deletes.
-	Run *run.Run
 	// Known is what no text may show.
 	Known *mask.Mask
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
 type kubernetesModel struct {
@@ -38,8 +38,8 @@ type execModel struct {
 }
 
 // KubernetesField is the object that says how to reach a cluster.
-func KubernetesField(description string) tf.Field {
-	return tf.Field{Kind: tf.Object, Description: description, Fields: map[string]tf.Field{
+func KubernetesField(description string) attrs.Field {
+	return attrs.Field{Kind: attrs.Object, Description: description, Fields: map[string]attrs.Field{
 		"host": text("URL of the API server (`KUBE_HOST`). With it, the paths and contexts in the " +
 			"environment are ignored."),
 		"username": text("User name for basic authentication (`KUBE_USER`)."),
@@ -53,7 +53,7 @@ func KubernetesField(description string) tf.Field {
 		"cluster_ca_certificate": text("CA of the API server, PEM (`KUBE_CLUSTER_CA_CERT_DATA`)."),
 		"config_path": text("Path of a kubeconfig file; `~` is expanded (`KUBE_CONFIG_PATH`). A file " +
 			"that cannot be read is an error."),
-		"config_paths": {Kind: tf.Texts,
+		"config_paths": {Kind: attrs.Texts,
 			Description: "Paths of kubeconfig files, merged as kubectl does (`KUBE_CONFIG_PATHS`)."},
 		"config_context":           text("Context of the kubeconfig to use (`KUBE_CTX`)."),
 		"config_context_auth_info": text("User of the kubeconfig to use (`KUBE_CTX_AUTH_INFO`)."),
@@ -62,18 +62,18 @@ func KubernetesField(description string) tf.Field {
 			"usual proxy variables."),
 		"in_cluster": flag("Use the service account of the pod that Terraform runs in. It is never " +
 			"used without this."),
-		"allowed_cluster_uids": {Kind: tf.TextSet,
+		"allowed_cluster_uids": {Kind: attrs.TextSet,
 			Description: "UIDs of the `kube-system` namespaces of the clusters that may be used, as a " +
 				"guard against a wrong context. Any other cluster is refused before the first write. It " +
 				"needs permission to get that namespace."},
 		"request_timeout": text("How long one request may take, such as `10s`. Default `30s`."),
-		"exec": {Kind: tf.Object, Description: "A program that prints a credential. It runs again " +
-			"when the credential expires, and gets no terminal.", Fields: map[string]tf.Field{
+		"exec": {Kind: attrs.Object, Description: "A program that prints a credential. It runs again " +
+			"when the credential expires, and gets no terminal.", Fields: map[string]attrs.Field{
 			"api_version": {Required: true, Description: "`client.authentication.k8s.io/v1` or " +
 				"`client.authentication.k8s.io/v1beta1`."},
 			"command": {Required: true, Description: "The program."},
-			"args":    {Kind: tf.Texts, Description: "Its arguments. A credential belongs in `env`."},
-			"env": {Kind: tf.TextMap, Sensitive: true,
+			"args":    {Kind: attrs.Texts, Description: "Its arguments. A credential belongs in `env`."},
+			"env": {Kind: attrs.TextMap, Sensitive: true,
 				Description: "Environment variables for it, in addition to Terraform's own."},
 		}},
 	}}
@@ -93,7 +93,7 @@ func KubernetesSettings(object types.Object) (kubeconfig.Settings, Faults) {
 	if object.IsNull() {
 		return settings, nil
 	}
-	tf.Fill(&model, object)
+	attrs.Fill(&model, object)
 	settings = kubeconfig.Settings{
 		Host: model.Host.ValueString(), Username: model.Username.ValueString(),
 		Password: secretOf(model.Password), Token: secretOf(model.Token),
@@ -106,13 +106,13 @@ func KubernetesSettings(object types.Object) (kubeconfig.Settings, Faults) {
 		ConfigContextAuthInfo: model.ConfigContextAuthInfo.ValueString(),
 		ConfigContextCluster:  model.ConfigContextCluster.ValueString(),
 		ProxyURL:              model.ProxyURL.ValueString(), InCluster: model.InCluster.ValueBool(),
-		Unknown: tf.UnknownLeaves("", object),
+		Unknown: attrs.UnknownLeaves("", object),
 	}
 	settings.AllowedClusterUIDs = guardOf(model.AllowedClusterUIDs)
 	settings.RequestTimeout = found.Duration("request_timeout", model.RequestTimeout)
 	if !model.Exec.IsNull() && !model.Exec.IsUnknown() {
 		var exec execModel
-		tf.Fill(&exec, model.Exec)
+		attrs.Fill(&exec, model.Exec)
 		settings.Exec = &kubeconfig.Exec{
 			APIVersion: exec.APIVersion.ValueString(), Command: exec.Command.ValueString(),
 			Args: found.Texts("exec.args", exec.Args.Elements()), Env: map[string]setting.Secret{},

@@ -11,7 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
@@ -27,12 +27,12 @@ func Diagnostics(own types.Object, err error) diag.Diagnostics {
 	var fault *setting.Error
 	switch {
 	case errors.As(err, &refused):
-		return tf.One(refusedCluster(own, refused))
+		return report.One(refusedCluster(own, refused))
 	case errors.Is(err, kubeconfig.ErrNotConfigured), errors.Is(err, ErrNotConfigured):
 		if own.IsNull() {
-			return tf.One(diag.NewErrorDiagnostic(notConfigured, err.Error()))
+			return report.One(diag.NewErrorDiagnostic(notConfigured, err.Error()))
 		}
-		return tf.One(diag.NewAttributeErrorDiagnostic(path.Root("kubernetes"), notConfigured,
+		return report.One(diag.NewAttributeErrorDiagnostic(path.Root("kubernetes"), notConfigured,
 			err.Error()))
 	case errors.As(err, &all):
 	case errors.As(err, &fault):

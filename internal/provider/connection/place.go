@@ -9,17 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
 )
-
-// ThisRun is what this run keeps and deletes. Before the provider is configured it is one that
-// knows nothing.
-func (c *Connections) ThisRun() *run.Run {
-	if c == nil || c.Run == nil {
-		return run.New()
-	}
-	return c.Run
-}
 
 // Target says how the object's cluster is reached, for messages; "" when that is not known.
 func (c *Connections) Target(own types.Object) string {
@@ -44,21 +34,9 @@ func (c *Connections) told(own types.Object, what func(*cluster.Cluster) string)
 	return what(one)
 }
 
-// SecretPlace is what a Secret is known by in one run: its name in its cluster, and the UIDs that
-// were seen of it. While the cluster is not known the UIDs are all there is.
-func (c *Connections) SecretPlace(
-	own types.Object, namespace, name string, uids ...string,
-) run.Names {
-	var names []string
-	if address := c.told(own, (*cluster.Cluster).Address); address != "" {
-		names = append(names, address+" Secret "+namespace+"/"+name)
-	}
-	for _, uid := range uids {
-		if uid != "" {
-			names = append(names, "uid:"+uid)
-		}
-	}
-	return run.Of(names...)
+// Address identifies the object's cluster within one run; "" while the cluster is unknown.
+func (c *Connections) Address(own types.Object) string {
+	return c.told(own, (*cluster.Cluster).Address)
 }
 
 // Hide adds gossip keys to what no text may show.

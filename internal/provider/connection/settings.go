@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
 const invalidSetting = "Invalid connection setting"
@@ -47,14 +47,16 @@ func SettingDiagnostics(object string, faults []*setting.Error) diag.Diagnostics
 }
 
 // text is an argument that may be left out.
-func text(description string) tf.Field { return tf.Field{Description: description} }
+func text(description string) attrs.Field { return attrs.Field{Description: description} }
 
 // hidden is text that is kept out of the state.
-func hidden(description string) tf.Field {
-	return tf.Field{Sensitive: true, Description: description}
+func hidden(description string) attrs.Field {
+	return attrs.Field{Sensitive: true, Description: description}
 }
 
-func flag(description string) tf.Field { return tf.Field{Kind: tf.Flag, Description: description} }
+func flag(description string) attrs.Field {
+	return attrs.Field{Kind: attrs.Flag, Description: description}
+}
 
 func secretOf(value types.String) setting.Secret { return setting.NewSecret(value.ValueString()) }
 
@@ -82,7 +84,7 @@ func (f *Faults) Texts(attribute string, elements []attr.Value) []string {
 		*f = append(*f, &setting.Error{Attribute: attribute, Problem: "has an element that is null",
 			Cure: "Leave it out"})
 	}
-	return tf.KnownTexts(elements)
+	return attrs.KnownTexts(elements)
 }
 
 // guardOf are the elements of a guard that are known: nil if it is not set, or not known as a

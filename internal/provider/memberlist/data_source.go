@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 var (
@@ -45,32 +45,32 @@ func (d *dataSource) Metadata(
 func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
-	attributes := tf.With(sourceFields(
+	attributes := attrs.With(sourceFields(
 		"When the time is over the Secret is shown as it is, with a warning.",
 		"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are null in the state. A saved "+
 			"plan may hold them, because Terraform keeps variables, and what it reads only during apply. "+
 			"`config_path`, or `exec` without `env`, avoids that.",
-	), map[string]tf.Field{
-		"id": tf.Computed("`namespace/name`."),
-		"exists": {Kind: tf.Flag, Computed: true, Description: "Whether the Secret exists. It is " +
+	), map[string]attrs.Field{
+		"id": attrs.Computed("`namespace/name`."),
+		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether the Secret exists. It is " +
 			"`false` only when the API server says so; a failure to read is an error."},
-		"valid": {Kind: tf.Flag, Computed: true,
+		"valid": {Kind: attrs.Flag, Computed: true,
 			Description: "Whether it holds keys that Antrea's agents read, and is not being deleted."},
-		"problem": tf.Computed("Why it is not valid, without any content; null when it is."),
-		"uid":     tf.Computed("UID of the Secret; null when it does not exist."),
-		"fingerprints": {Kind: tf.Texts, Computed: true, Description: "Fingerprints of the keys in " +
+		"problem": attrs.Computed("Why it is not valid, without any content; null when it is."),
+		"uid":     attrs.Computed("UID of the Secret; null when it does not exist."),
+		"fingerprints": {Kind: attrs.Texts, Computed: true, Description: "Fingerprints of the keys in " +
 			"file order: the first is the primary key. Empty when it holds no valid keys."},
-		"primary_key_fingerprint": tf.Computed(fingerprintOfPrimary + "; null when there is none."),
-		"key_count": {Kind: tf.Number, Computed: true,
+		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "; null when there is none."),
+		"key_count": {Kind: attrs.Number, Computed: true,
 			Description: "Number of keys; 0 when there is no valid one."},
-		"primary_key_bits": {Kind: tf.Number, Computed: true, Description: "Length of the primary key " +
+		"primary_key_bits": {Kind: attrs.Number, Computed: true, Description: "Length of the primary key " +
 			"in bits: 128, 192 or 256; null when there is none."},
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "Which gossip keys an Antrea cluster uses, by fingerprint and without " +
 			"the keys. It only reads, and `get` on this one Secret is all it needs. A Secret that is " +
 			"absent or invalid is an answer, for `check` blocks to judge.",
-		Attributes: tf.Build(attributes, tf.DataSourceAttribute),
+		Attributes: attrs.Build(attributes, attrs.DataSourceAttribute),
 	}
 }
 
@@ -96,13 +96,13 @@ func (d *dataSource) Read(
 	}
 	model.fill()
 	live, _, err := reveal(ctx, d.Connections, model.source)
-	about := model.about(d.Connections)
+	subject := model.subject(d.Connections)
 	if err != nil && !errors.Is(err, keys.ErrInvalidSecret) {
-		resp.Diagnostics.Append(diagnostics(about, err)...)
+		resp.Diagnostics.Append(diagnostics(subject, err)...)
 		return
 	}
 	if !live.Deleting.IsZero() {
-		resp.Diagnostics.Append(beingDeleted(about, live.Seen))
+		resp.Diagnostics.Append(beingDeleted(subject, live.Seen))
 	}
 	resp.Diagnostics.Append(model.show(ctx, live, err)...)
 	if live.Primary() == "" && model.wait() > 0 {
@@ -118,15 +118,15 @@ func (m *dataModel) show(ctx context.Context, live keys.Live, invalid error) dia
 	m.ID = types.StringValue(namespace + "/" + name)
 	m.Exists = types.BoolValue(live.Exists)
 	m.Valid = types.BoolValue(live.Primary() != "" && live.Deleting.IsZero())
-	m.Problem = tf.OrNull(problemOf(live, invalid))
-	m.UID = tf.OrNull(string(live.UID))
-	m.PrimaryKeyFingerprint = tf.OrNull(live.Primary())
+	m.Problem = attrs.OrNull(problemOf(live, invalid))
+	m.UID = attrs.OrNull(string(live.UID))
+	m.PrimaryKeyFingerprint = attrs.OrNull(live.Primary())
 	m.KeyCount = types.Int64Value(int64(len(live.Fingerprints)))
 	m.PrimaryKeyBits = types.Int64Null()
 	if live.PrimaryBits > 0 {
 		m.PrimaryKeyBits = types.Int64Value(int64(live.PrimaryBits))
 	}
-	m.Kubernetes = tf.WithoutSecrets(connection.KubernetesField(""), m.Kubernetes).(types.Object)
+	m.Kubernetes = attrs.WithoutSecrets(connection.KubernetesField(""), m.Kubernetes).(types.Object)
 	var diags diag.Diagnostics
 	m.Fingerprints, diags = types.ListValueFrom(ctx, types.StringType,
 		append([]string{}, live.Fingerprints...))

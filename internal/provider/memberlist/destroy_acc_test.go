@@ -179,7 +179,7 @@ func TestAccMemberlistSecret_a_policy_that_comes_with_the_replacement_is_too_lat
 	s.Apply(0)
 	before := w.Secret()
 	s.Configure(moved)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to delete what the configuration retains",
+	harness.Wants(t, s.Plan(harness.Refused), "New deletion_policy is not applied yet",
 		"Nothing was written", "first apply the new deletion_policy alone")
 	s.Configure(w.Config(retain))
 	s.Apply(0)

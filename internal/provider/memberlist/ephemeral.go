@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 var (
@@ -42,23 +42,23 @@ func (e *keysOpened) Metadata(
 func (e *keysOpened) Schema(
 	_ context.Context, _ ephemeral.SchemaRequest, resp *ephemeral.SchemaResponse,
 ) {
-	attributes := tf.With(sourceFields("No keys by then is an error.", ""), map[string]tf.Field{
-		"keys": {Kind: tf.Texts, Computed: true, Sensitive: true,
+	attributes := attrs.With(sourceFields("No keys by then is an error.", ""), map[string]attrs.Field{
+		"keys": {Kind: attrs.Texts, Computed: true, Sensitive: true,
 			Description: "The keys in file order, each in base64 with padding."},
 		"primary_key": {Computed: true, Sensitive: true,
 			Description: "The first of them, with which agents encrypt."},
 		"text": {Computed: true, Sensitive: true,
 			Description: "The keys as Antrea writes them: each on a line of its own."},
-		"fingerprints": {Kind: tf.Texts, Computed: true,
+		"fingerprints": {Kind: attrs.Texts, Computed: true,
 			Description: "Fingerprints of the keys in file order."},
-		"primary_key_fingerprint": tf.Computed(fingerprintOfPrimary + "."),
+		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "."),
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "The gossip keys of an Antrea cluster, to pass them to a write-only " +
 			"argument, a provider or a program. They are in no state and no plan. It only reads: having " +
 			"no valid key is an error. It needs Terraform 1.10 or OpenTofu 1.11, and `get` on this one " +
 			"Secret.",
-		Attributes: tf.Build(attributes, tf.EphemeralAttribute),
+		Attributes: attrs.Build(attributes, attrs.EphemeralAttribute),
 	}
 }
 
@@ -89,15 +89,15 @@ func (e *keysOpened) Open(
 		return
 	}
 	live, found, err := reveal(ctx, e.Connections, model.source)
-	about := model.about(e.Connections)
+	subject := model.subject(e.Connections)
 	if !live.Deleting.IsZero() {
-		resp.Diagnostics.Append(beingDeleted(about, live.Seen))
+		resp.Diagnostics.Append(beingDeleted(subject, live.Seen))
 	}
 	switch {
 	case errors.Is(err, keys.ErrInvalidSecret):
-		resp.Diagnostics.Append(unreadableKeys(about, err))
+		resp.Diagnostics.Append(unreadableKeys(subject, err))
 	case err != nil:
-		resp.Diagnostics.Append(diagnostics(about, err)...)
+		resp.Diagnostics.Append(diagnostics(subject, err)...)
 	case len(found) == 0:
 		resp.Diagnostics.Append(noKeys(model.source, live))
 	default:

@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -59,7 +60,7 @@ func hold(
 	return reports.uid
 }
 
-func (r *holdReports) warnings(a about) diag.Diagnostics {
+func (r *holdReports) warnings(a subject) diag.Diagnostics {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	var diags diag.Diagnostics
@@ -71,7 +72,7 @@ func (r *holdReports) warnings(a about) diag.Diagnostics {
 
 // heldWarning is for what happened while apply held the Secret. The keys are in place, or were when
 // apply ensured them, so that it is never an error.
-func heldWarning(a about, err error) diag.Diagnostic {
+func heldWarning(a subject, err error) diag.Diagnostic {
 	where := a.where()
 	at := path.Root("hold_for")
 	var restored *keys.RestoredError

@@ -13,13 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
-)
-
-var (
-	_ resource.ResourceWithIdentity  = (*secret)(nil)
-	_ resource.ResourceWithMoveState = (*secret)(nil)
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // identity tells one Secret from the others of a cluster.
@@ -58,9 +52,9 @@ func (r *secret) ImportState(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	resp.Diagnostics.Append(tf.Note(ctx, resp.Private, importedNote, true)...)
-	resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, secretIdentity(namespace, name))...)
-	resp.Diagnostics.Append(tf.TakeOver(ctx, &resp.State, map[string]any{
+	resp.Diagnostics.Append((&privateState{Imported: true}).Save(ctx, resp.Private)...)
+	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, secretIdentity(namespace, name))...)
+	resp.Diagnostics.Append(lifecycle.TakeOver(ctx, &resp.State, map[string]any{
 		"namespace": namespace, "name": name, "origin": originImported,
 	})...)
 }
@@ -105,37 +99,9 @@ func badImportIdentity(problems []string) diag.Diagnostic {
 		keys.DefaultName, strings.Join(problems, "; ")))
 }
 
-// importedElsewhere is for an import, or a move without keys, that read the provider's cluster, or
-// none, where the object has a cluster of its own: what that one holds is what was meant.
-func importedElsewhere(a about, state model, live keys.Live) diag.Diagnostics {
-	switch accepted := tf.Fingerprint(state.PrimaryKeyFingerprint); {
-	case live.Primary() == "" && accepted != "":
-		return tf.One(diag.NewErrorDiagnostic("Refusing to replace a key that agents may be using",
-			fmt.Sprintf("The cluster of this resource holds no key in the Secret %s.%s Before, only the "+
-				"provider's cluster was read, and the key %s accepted there. %s\n\nIf both are one cluster, "+
-				"agents may use that key: wait until antrea-controller has put the Secret back, or restore "+
-				"it from a backup. If this is another cluster, remove the import or moved block, or after "+
-				"terraform import take the resource out of the state with terraform state rm ADDRESS: then a "+
-				"new key is planned.", a.where(), a.through(), accepted, sent.Unwritten)))
-	case live.Primary() == "" && state.Origin.ValueString() != originImported:
-		return nil // a move, which is refused like any other Secret whose key nobody has seen
-	case live.Primary() == "":
-		return tf.One(diag.NewErrorDiagnostic("There is nothing to import", fmt.Sprintf(
-			"The cluster of this resource holds no key in the Secret %s.%s %s Take the resource out of the "+
-				"state with terraform state rm, or remove the import block: then a key is planned.",
-			a.where(), a.through(), sent.Unwritten)))
-	case state.UID.IsNull():
-		return nil
-	}
-	return tf.One(diag.NewWarningDiagnostic("Imported from the cluster of the resource", fmt.Sprintf(
-		"An import or a move knows no configuration, and reads the provider's cluster. The Secret %s is "+
-			"taken from the cluster of this resource instead, with the primary key %s.%s", a.where(),
-		live.Primary(), a.through())))
-}
-
 // notToImport is for an import that finds nothing where it looks. Terraform adds that there is no
 // such object, and does not say where.
-func notToImport(a about) diag.Diagnostic {
+func notToImport(a subject) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("The provider's cluster has no such Secret", fmt.Sprintf(
 		"There is no Secret %s to import.%s An import reads the provider's cluster, and not that of the "+
 			"resource. If the resource has a kubernetes object of its own, leave the import out: the "+

@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 // Terraform before 1.12 imports by id alone, so this speaks the protocol.
@@ -83,7 +82,7 @@ func TestMemberlistSecret_a_state_without_identity_gets_one(t *testing.T) {
 	_, of := p.IdentityType(harness.SecretResource)
 	state := p.Value(p.StateType(harness.SecretResource), fmt.Sprintf(
 		`{"id":"%s/s","namespace":%q,"name":"s","origin":"created"}`, w.Namespace, w.Namespace))
-	writeOnly, err := json.Marshal(map[string][]byte{tf.CredentialsNote: []byte("true")})
+	writeOnly, err := json.Marshal(map[string][]byte{"credentials_write_only": []byte("true")})
 	if err != nil {
 		t.Fatal(err)
 	}

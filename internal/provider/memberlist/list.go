@@ -17,7 +17,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 var (
@@ -87,9 +89,9 @@ func (l *secrets) List(ctx context.Context, req list.ListRequest, stream *list.L
 func (l *secrets) find(
 	ctx context.Context, config listModel, limit int64,
 ) ([]cluster.SecretName, error) {
-	ctx, cancel := context.WithTimeout(ctx, tf.DefaultTimeout)
+	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
 	defer cancel()
-	cluster, err := l.Connections.Cluster(types.ObjectNull(nil))
+	cluster, err := l.connections.Cluster(types.ObjectNull(nil))
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +103,7 @@ func (l *secrets) find(
 func listed(ctx context.Context, req list.ListRequest, secret cluster.SecretName) list.ListResult {
 	result := req.NewListResult(ctx)
 	result.DisplayName = secret.Namespace + "/" + secret.Name
-	result.Diagnostics.Append(tf.Identify(ctx, result.Identity, secretIdentity(secret.Namespace,
+	result.Diagnostics.Append(lifecycle.Identify(ctx, result.Identity, secretIdentity(secret.Namespace,
 		secret.Name))...)
 	if req.IncludeResource {
 		result.Diagnostics.Append(includeSecret(ctx, result.Resource, secret)...)
@@ -113,7 +115,7 @@ func includeSecret(
 	ctx context.Context, into *tfsdk.Resource, secret cluster.SecretName,
 ) diag.Diagnostics {
 	state := tfsdk.State{Raw: into.Raw, Schema: into.Schema}
-	diags := tf.TakeOver(ctx, &state, map[string]any{
+	diags := lifecycle.TakeOver(ctx, &state, map[string]any{
 		"namespace": secret.Namespace, "name": secret.Name, "uid": secret.UID,
 		"id": secret.Namespace + "/" + secret.Name, "origin": originImported,
 	})
@@ -125,7 +127,7 @@ func includeSecret(
 func listDiagnostics(model model, err error) diag.Diagnostics {
 	var request *cluster.RequestError
 	if !errors.As(err, &request) {
-		return diagnostics(about{
+		return diagnostics(subject{
 			namespace: model.Namespace.ValueString(), name: model.Name.ValueString(), own: model.Kubernetes,
 		}, err)
 	}
@@ -140,7 +142,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 		}
 		cure = fmt.Sprintf("%s This grants it:\n\n%s", cure, request.Role())
 	}
-	return tf.One(diag.NewErrorDiagnostic("The Secrets could not be listed", fmt.Sprintf(
+	return report.One(diag.NewErrorDiagnostic("The Secrets could not be listed", fmt.Sprintf(
 		"Secrets named %s in %s, as %s.%s\n\nOriginal error: %s",
 		model.Name.ValueString(), where, request.Identity, cure, request)))
 }

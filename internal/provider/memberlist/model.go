@@ -1,13 +1,17 @@
 package memberlist
 
 import (
+	"fmt"
+	"time"
+
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 )
 
 type model struct {
@@ -31,10 +35,6 @@ type model struct {
 	Origin                types.String   `tfsdk:"origin"`
 	LiveKeyFingerprints   types.List     `tfsdk:"live_key_fingerprints"`
 	PrimaryKeyBits        types.Int64    `tfsdk:"primary_key_bits"`
-
-	// known is what the Secret was known by when this was applied, where the state lacks the
-	// credentials to find that out again.
-	known run.Names
 }
 
 func (m model) where() (namespace, name string) {
@@ -45,32 +45,15 @@ func (m *model) id() types.String {
 	return types.StringValue(m.Namespace.ValueString() + "/" + m.Name.ValueString())
 }
 
-// hides says that the configuration has credentials which no state keeps.
-func hides(config model) bool {
-	return tf.SecretsIn(connection.KubernetesField("").Fields, config.Kubernetes)
-}
-
-// kindOfPlace is the kind of place that this resource holds.
-const kindOfPlace = "Secret"
-
-// kindNamed are the Secrets of one name, in any cluster: two ways to one cluster look like two.
-func kindNamed(m model) string { return kindOfPlace + " " + m.id().ValueString() }
-
 // deletes says whether destroy deletes the Secret. What was adopted is never deleted.
 func deletes(state model) bool {
 	return state.DeletionPolicy.ValueString() == policyDelete &&
 		state.Origin.ValueString() == originCreated && state.UID.ValueString() != ""
 }
 
-// other says that the plan positively names another Secret than the state.
-func (m model) other(state model) bool {
-	return !m.Namespace.IsUnknown() && !m.Namespace.Equal(state.Namespace) ||
-		!m.Name.IsUnknown() && !m.Name.Equal(state.Name)
-}
-
-// named is the plan with the identity of the state where its own is not known, and the attributes
-// for which that is so.
-func (m model) named(state model) (model, []string) {
+// withKnownName replaces an unknown namespace or name by the value in state, and names those
+// arguments.
+func (m model) withKnownName(state model) (model, []string) {
 	var unknown []string
 	if m.Namespace.IsUnknown() {
 		unknown = append(unknown, "namespace")
@@ -85,7 +68,7 @@ func (m model) named(state model) (model, []string) {
 
 // livePrimary is the primary key as last read, "" when there was none.
 func (m *model) livePrimary() string {
-	if elements := tf.KnownTexts(m.LiveKeyFingerprints.Elements()); len(elements) > 0 {
+	if elements := attrs.KnownTexts(m.LiveKeyFingerprints.Elements()); len(elements) > 0 {
 		return elements[0]
 	}
 	return ""
@@ -123,3 +106,31 @@ const (
 
 // noHold is the default of hold_for.
 const noHold = "0s"
+
+// seen is the Secret as the state tells of it.
+func (m *model) seen(o obstacles) keys.Seen {
+	namespace, name := m.where()
+	return keys.Seen{
+		Namespace: namespace, Name: name, UID: ktypes.UID(m.UID.ValueString()),
+		Fingerprints: attrs.KnownTexts(m.LiveKeyFingerprints.Elements()),
+		Immutable:    o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
+	}
+}
+
+// holds is for how long; 0 for what is not a duration, which validation refuses.
+func holds(duration types.String) time.Duration {
+	length, err := time.ParseDuration(duration.ValueString())
+	if err != nil {
+		return 0
+	}
+	return max(length, 0)
+}
+
+func (m *model) hasWriteOnlyCredentials() bool {
+	return !m.Kubernetes.IsNull() && attrs.SecretsIn(connection.KubernetesField("").Fields, m.Kubernetes)
+}
+
+// location is the text of the arguments that select the Secret. A plan holds no credentials.
+func (m *model) location() string {
+	return fmt.Sprint([]attr.Value{m.Namespace, m.Name, m.Kubernetes})
+}

@@ -11,14 +11,15 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 var (
-	kubernetesSecret = tf.MoveSource{
+	kubernetesSecret = lifecycle.MoveSource{
 		Provider: "hashicorp/kubernetes", Types: []string{"kubernetes_secret_v1", "kubernetes_secret"},
 	}
-	terraformData = tf.MoveSource{Provider: "builtin/terraform", Types: []string{"terraform_data"}}
+	terraformData = lifecycle.MoveSource{Provider: "builtin/terraform", Types: []string{"terraform_data"}}
 )
 
 // movedSecret is what the state of a source tells about its Secret, without the keys.
@@ -27,9 +28,9 @@ type movedSecret struct{ namespace, name, uid, primary string }
 // MoveState takes over a Secret from the resource that made it. Nothing is asked of the cluster
 // here: the fingerprint is that of the source's state, so that the plan shows what differs from it.
 func (r *secret) MoveState(context.Context) []resource.StateMover {
-	return tf.Movers(
-		tf.Movable[movedSecret]{MoveSource: kubernetesSecret, Read: secretOfKubernetes},
-		tf.Movable[movedSecret]{MoveSource: terraformData, Read: secretOfData},
+	return lifecycle.Movers(
+		lifecycle.Movable[movedSecret]{MoveSource: kubernetesSecret, Read: secretOfKubernetes},
+		lifecycle.Movable[movedSecret]{MoveSource: terraformData, Read: secretOfData},
 	)
 }
 
@@ -39,7 +40,7 @@ func (m movedSecret) Into(
 	ctx context.Context, source string, resp *resource.MoveStateResponse,
 ) diag.Diagnostics {
 	if problems := secretProblems(m.namespace, m.name); len(problems) > 0 {
-		return tf.One(notMovable(source, problems))
+		return report.One(notMovable(source, problems))
 	}
 	values := map[string]any{"namespace": m.namespace, "name": m.name, "origin": originAdopted}
 	if m.uid != "" {
@@ -50,17 +51,17 @@ func (m movedSecret) Into(
 		values["id"] = m.namespace + "/" + m.name
 		values["live_key_fingerprints"] = []string{m.primary}
 	}
-	diags := tf.TakeOver(ctx, &resp.TargetState, values)
+	diags := lifecycle.TakeOver(ctx, &resp.TargetState, values)
 	if m.primary == "" { // the first key that is seen has to be that of its own cluster
-		diags.Append(tf.Note(ctx, resp.TargetPrivate, importedNote, true)...)
+		diags.Append((&privateState{Imported: true}).Save(ctx, resp.TargetPrivate)...)
 	}
-	diags.Append(tf.Identify(ctx, resp.TargetIdentity, secretIdentity(m.namespace, m.name))...)
+	diags.Append(lifecycle.Identify(ctx, resp.TargetIdentity, secretIdentity(m.namespace, m.name))...)
 	return diags
 }
 
 // secretOfKubernetes reads the state of the kubernetes provider: data is decoded in it, binary_data
 // is in base64, and write-only data is in neither.
-func secretOfKubernetes(state tf.RawObject) movedSecret {
+func secretOfKubernetes(state lifecycle.RawObject) movedSecret {
 	metadata := state.Block("metadata")
 	moved := movedSecret{
 		namespace: metadata.Text("namespace"), name: metadata.Text("name"), uid: metadata.Text("uid"),
@@ -87,10 +88,10 @@ func primaryIn(data []byte) string {
 }
 
 // secretOfData takes namespace and name, or namespace/name, from what a terraform_data was given.
-func secretOfData(state tf.RawObject) movedSecret {
+func secretOfData(state lifecycle.RawObject) movedSecret {
 	for _, attribute := range []string{"input", "triggers_replace"} {
 		// A value of any type is stored beside its type.
-		value := tf.ObjectIn(state[attribute])["value"]
+		value := lifecycle.ObjectIn(state[attribute])["value"]
 		if moved := secretOfValue(value); moved.name != "" {
 			return moved
 		}
@@ -99,10 +100,10 @@ func secretOfData(state tf.RawObject) movedSecret {
 }
 
 func secretOfValue(value json.RawMessage) movedSecret {
-	if object := tf.ObjectIn(value); object != nil {
+	if object := lifecycle.ObjectIn(value); object != nil {
 		return movedSecret{namespace: object.Text("namespace"), name: object.Text("name")}
 	}
-	namespace, name, _ := strings.Cut(tf.TextIn(value), "/")
+	namespace, name, _ := strings.Cut(lifecycle.TextIn(value), "/")
 	return movedSecret{namespace: namespace, name: name}
 }
 
@@ -117,7 +118,7 @@ func notMovable(source string, problems []string) diag.Diagnostic {
 			"; ")))
 }
 
-func unseenDiagnostic(a about, err error) diag.Diagnostic {
+func unseenDiagnostic(a subject, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Refusing to make a key for a Secret that was taken over",
 		fmt.Sprintf(
 			"The Secret %s was moved or imported here, and no key of it was ever seen. It is gone, or its "+

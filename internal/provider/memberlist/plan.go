@@ -1,293 +1,276 @@
 package memberlist
 
 import (
+	"cmp"
 	"context"
+	"reflect"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/run"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// ModifyPlan shows what apply would do, or refuses it. A new resource is planned from the Secret as
-// it is now; an existing one from the refreshed state alone, so that a saved plan applies as it was
-// reviewed. Terraform calls it again at apply.
-func (r *secret) ModifyPlan(
-	ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
-) {
-	var config, plan, state model
-	n, diags := notesIn(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	if !req.State.Raw.IsNull() {
-		resp.Diagnostics.Append(tf.Get(ctx, req.State, &state)...)
-		state = r.known(n, state)
-		r.spent(r.placeOf(state), n.consents)
+// planCreate plans a new instance from the live Secret.
+func (op *operation) planCreate(ctx context.Context) error {
+	// The delete of a replaced instance receives this private state in place of its own.
+	inherited := op.private.PlannedLocation != ""
+	op.private.AcceptedUID, op.private.DeletedUID, op.private.UsedKey = "", "", ""
+	if !inherited {
+		op.private.WriteOnlyCredentials = op.config.hasWriteOnlyCredentials()
 	}
-	if req.Plan.Raw.IsNull() {
-		resp.Diagnostics.Append(r.planDestroy(n, state)...)
-		resp.Diagnostics.Append(resp.Private.SetKey(ctx, tf.ReplacementNote, nil)...)
-		return
+	register := func(claim claims.Claim) error {
+		return op.steps().PlanCreate(claim, op.plan.location(), op.plan.DeletionPolicy)
 	}
-	resp.Diagnostics.Append(tf.Get(ctx, req.Config, &config)...)
-	resp.Diagnostics.Append(tf.Get(ctx, req.Plan, &plan)...)
-	before := plan
-	resp.Diagnostics.Append(noteGiven(ctx, resp.Private, config)...)
-	resp.Diagnostics.Append(tf.ComparePlaces(ctx, req.Private, resp.Private,
-		!req.State.Raw.IsNull(), plan.Namespace, plan.Name, plan.Kubernetes)...)
-	if offered, _, err := supplied(config.KeysWO); err == nil {
-		r.Connections.Hide(offered) // before anybody is asked who may quote them
-		resp.Diagnostics.Append(plan.storesNone(offered)...)
+	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
+	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
+		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
+		return register(claim)
 	}
-	ctx, cancel := tf.Looking(ctx, plan.Timeouts)
-	defer cancel()
-	switch {
-	case resp.Diagnostics.HasError():
-		return
-	case req.State.Raw.IsNull():
-		resp.Diagnostics.Append(forget(ctx, resp.Private)...)
-		if n.acceptedUID == "" {
-			// For the destroy of a tainted object, which sees these notes and not its own. It has none of
-			// the credentials either.
-			resp.Diagnostics.Append(tf.Note(ctx, resp.Private, tf.CredentialsNote, hides(config))...)
+	op.plan.ID, claim.Name = op.plan.id(), op.subject.where()
+	if unknown := op.connections.UnknownCluster(op.config.Kubernetes); len(unknown) > 0 {
+		op.diags.Append(checksMoveToApply(unknown))
+		return register(claim)
+	}
+
+	live, err := op.observe(ctx)
+	claim = op.configClaim(claims.Create, live)
+	if conflict := register(claim); conflict != nil {
+		return conflict
+	}
+	prior := op.claims.Prior(claim.IDs...)
+	if op.inherit(prior); prior.Accepted != "" {
+		op.claims.RecordPrior(claim.IDs, prior) // Create looks the record up without the UID
+		if !inherited {
+			op.private.WriteOnlyCredentials = prior.State.private.WriteOnlyCredentials
 		}
-		resp.Diagnostics.Append(r.planCreate(ctx, config, &plan, resp.Private,
-			n.acceptedUID != "" || len(n.place) > 0)...)
-	case plan.other(state):
-		resp.Diagnostics.Append(r.planOther(n, plan, state)...)
-		return // a replacement: Terraform asks for its create with a null state
-	default:
-		plan.respell(state)
-		resp.Diagnostics.Append(r.planKeep(state)...)
-		resp.Diagnostics.Append(r.planNamed(ctx, n, config, state, &plan)...)
 	}
-	if resp.Diagnostics.HasError() {
-		return
+	if err == nil {
+		err = op.decideCreate(ctx, claim, prior, live)
 	}
-	resp.Diagnostics.Append(tf.Set(ctx, &resp.Plan, before, plan)...)
+	if prior = op.prior(); err != nil && prior.Destroyed {
+		// Only Create can keep the accepted key in state, so the refusal is left to Create.
+		op.setPlannedPrimary(prior.Accepted)
+		return nil
+	}
+	return err
 }
 
-func (r *secret) planCreate(
-	ctx context.Context, config model, plan *model, private tf.PrivateWriter, replaces bool,
-) diag.Diagnostics {
-	if _, unknown := plan.named(model{}); len(unknown) > 0 {
-		if replaces && !r.Connections.ThisRun().Refreshes() {
-			return tf.One(run.ReplacesUnseen("A Secret", "key"))
-		}
-		return append(r.planSomewhere(ctx, private), tf.PlaceUnknown(unknown...))
-	}
-	plan.ID = plan.id()
-	if unknown := r.Connections.UnknownCluster(config.Kubernetes); len(unknown) > 0 {
-		return append(r.planSomewhere(ctx, private), checksMoveToApply(unknown))
-	}
-	// Terraform hands the notes on what is replaced to this plan, and not to the one at apply.
-	n := notes{consents: r.spent(r.place(config.Kubernetes, *plan), tf.Consents{})}
-	about := r.about(*plan, model{}, config.Kubernetes, n.consents)
-	live, err := r.look(ctx, *plan, config.Kubernetes)
-	place := r.place(config.Kubernetes, *plan, string(live.UID))
-	diags := r.planHere(ctx, private, about.where(), run.Replacement{Holds: place,
-		Found: live.Primary(), Retains: plan.DeletionPolicy.ValueString() != policyDelete}, replaces)
-	if was := r.forgottenAt(place).Accepted; err != nil && !diags.HasError() && was != "" {
-		return append(diags, plan.planCreated(ctx, config, []string{was})...) // the create keeps it
-	} else if err != nil && !diags.HasError() {
-		diags.Append(diagnostics(about, err)...)
-	}
-	if diags.HasError() {
-		return diags
-	}
-	if gone, ok := r.Connections.ThisRun().Gone(place).(*keys.Keyring); ok && live.Primary() == "" {
-		// This is an apply, and this run has deleted them just now. A refusal here would lose them.
-		return plan.planCreated(ctx, config, gone.Fingerprints())
-	}
-	offered, more := r.supplyOf(config)
-	diags.Append(more...)
-	terms := termsOf(config, *plan, model{}, n)
-	action, err := keys.Decide(live.Seen, offered.orTrusted(terms), terms)
-	r.decided(ctx, connection.InPlan, about, live.Seen, terms, action, err)
-	if was := r.forgottenAt(place).Accepted; err != nil && was != "" {
-		return append(diags, plan.planCreated(ctx, config, []string{was})...) // as above
-	} else if err != nil {
-		return append(diags, diagnostics(about, err)...)
-	}
-	if action.Writes() {
-		if r.Connections.ThisRun().PlanMake(place) {
-			if !r.Connections.ThisRun().PlanMakeOf(kindNamed(*plan)) {
-				return append(diags, mayMakeAnew(kindNamed(*plan), *plan))
-			}
-			if other := r.Connections.ThisRun().PlanFor(place, offered.primary()); other != "" {
-				return append(diags, twoKeys(about, other, offered.primary()))
-			}
-			diags.Append(nothingToPromote(about, config, n, offered)...)
-			return append(diags, plan.planCreated(ctx, config, offered.fingerprints)...)
-		}
-		if was := r.forgottenAt(place); was.Accepted != "" {
-			// The object is out of the state: the create refuses, and keeps what was accepted there.
-			return append(diags, plan.planCreated(ctx, config, []string{was.Accepted})...)
-		}
-		return append(diags, madeAnew(about.where()))
-	}
-	diags.Append(r.planTake(about, place, live, *plan)...)
-	diags.Append(notTaken(about, config, n, live, offered)...)
-	return append(diags, plan.planCreated(ctx, config, live.Fingerprints)...)
-}
-
-// planNamed plans an object of the state. An identity that is not known is that of the state until
-// it turns out to be another one, which apply refuses.
-func (r *secret) planNamed(
-	ctx context.Context, n notes, config, state model, plan *model,
-) diag.Diagnostics {
-	named, unknown := plan.named(state)
-	var diags diag.Diagnostics
-	if len(unknown) > 0 {
-		diags.Append(tf.IdentityUnknown("the Secret "+state.id().ValueString(), unknown...))
-	}
-	diags.Append(r.planExisting(ctx, n, config, state, &named)...)
-	named.Namespace, named.Name = plan.Namespace, plan.Name
-	*plan = named
-	return diags
-}
-
-// planExisting plans from the refreshed state, or from another look where Read could not see the
-// Secret: it knows neither write-only credentials nor a connection that the configuration has just
-// changed.
-func (r *secret) planExisting(
-	ctx context.Context, n notes, config, state model, plan *model,
-) diag.Diagnostics {
-	unknown := r.Connections.UnknownCluster(config.Kubernetes)
-	switch {
-	case n.unread:
-		return planUnseen(config, state, n, plan)
-	case len(unknown) > 0 && config.Kubernetes.IsNull() && state.Kubernetes.IsNull():
-		// A refresh would have noted it as unread.
-		return append(tf.One(nobodyLooks(unknown)), planUnseen(config, state, n, plan)...)
-	case len(unknown) > 0:
-		return append(tf.One(checksMoveToApply(unknown)), planUnseen(config, state, n, plan)...)
-	}
-	about := r.about(*plan, state, config.Kubernetes, n.consents)
-	if n.unasked || n.hidden || hides(config) || !plan.Kubernetes.Equal(state.Kubernetes) {
-		live, err := r.look(ctx, *plan, config.Kubernetes)
-		if err != nil && n.hidden && !hides(config) {
-			return append(diagnostics(about, err), ignoredCredentials())
-		} else if err != nil {
-			return diagnostics(about, err)
-		}
-		var diags diag.Diagnostics
-		if !plan.Kubernetes.Equal(state.Kubernetes) { // as where count or for_each shifts its members
-			diags = r.keeps(state, r.place(config.Kubernetes, *plan, string(live.UID)), false)
-		}
-		return append(diags, r.planLooked(ctx, about, n, config, state, live, plan)...)
-	}
-	planned := *plan
-	diags := r.planUpdate(ctx, about, n, config, state, &planned)
-	if r.wasUnknown(config, state, planned, diags) {
-		live, err := r.look(ctx, *plan, config.Kubernetes)
-		switch {
-		case err != nil && !diags.HasError(): // apply says it again, as an error
-			return append(foretold(diagnostics(about, err)), planUnseen(config, state, n, plan)...)
-		case err == nil && (diags.HasError() || !state.isIn(live)):
-			return r.planLooked(ctx, about, n, config, state, live, plan)
-		}
-	}
-	*plan = planned
-	return diags
-}
-
-// planLooked plans from another look than that of the refresh.
-func (r *secret) planLooked(
-	ctx context.Context, about about, n notes, config, state model, live keys.Live, plan *model,
-) diag.Diagnostics {
-	var diags diag.Diagnostics
-	was := state
-	if !live.Deleting.IsZero() {
-		diags.Append(beingDeleted(about, live.Seen))
-	}
-	n.obstacles = obstaclesOf(live.Seen)
-	outdated := n.used != "" && live.Primary() != ""
-	elsewhere := n.imported && (state.PrimaryKeyFingerprint.IsNull() ||
-		state.UID.ValueString() != string(live.UID))
-	if elsewhere {
-		if diags.Append(importedElsewhere(about, state, live)...); diags.HasError() {
-			return diags
-		}
-	}
-	diags.Append(state.refresh(ctx, live, elsewhere, r.Connections.Withholds)...)
-	if n.ofPlan(*plan, was) {
-		n.used = lastUsed(n, was, tf.Fingerprint(state.PrimaryKeyFingerprint), live)
-	}
-	diags.Append(r.planUpdate(ctx, about, n, config, state, plan)...)
-	if !diags.HasError() {
-		plan.steady(was, state)
-	}
-	if hides(config) != n.hidden || outdated {
-		// Nothing that the state shows has changed. Without an update the notes would stay as they are:
-		// where the credentials used to be, and which key agents used.
-		plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
-	}
-	return diags
-}
-
-// planUpdate marks unknown exactly what the write can change. The framework has marked every
-// computed attribute; all of them keep their values unless keys are written.
-func (r *secret) planUpdate(
-	ctx context.Context, about about, n notes, config, state model, plan *model,
-) diag.Diagnostics {
-	plan.ID, plan.UID, plan.Origin = state.ID, state.UID, state.Origin
-	plan.LiveKeyFingerprints, plan.PrimaryKeyBits = state.LiveKeyFingerprints, state.PrimaryKeyBits
-	if config.PrimaryKeyFingerprint.IsNull() {
-		plan.PrimaryKeyFingerprint = state.PrimaryKeyFingerprint
-	}
-	terms := termsOf(config, *plan, state, n)
-	if config.AllowReplacingKey.IsUnknown() {
-		terms.AllowReplacing = terms.Accepted // whether it consents shows at apply
-	}
-	offered, diags := r.supplyOf(config)
-	live := state.seen(n.obstacles)
-	action, err := keys.Decide(live, offered.orTrusted(terms), terms)
-	r.decided(ctx, connection.InPlan, about, live, terms, action, err)
-	next, more, err := plan.foresee(about, state, change{action, live, terms, offered}, err)
-	diags.Append(more...)
+func (op *operation) decideCreate(
+	ctx context.Context, claim claims.Claim, prior priorRecord, live keys.Live,
+) error {
+	c, err := op.decide(ctx, live.Seen, op.terms())
 	if err != nil {
-		return append(diags, diagnostics(about, err)...)
+		return err
 	}
-	if action.Writes() {
-		change := change{action, live, terms, offered}
-		if action == keys.Provide && !r.Connections.ThisRun().PlanMake(r.placeOf(state)) {
-			return append(diags, madeAnew(about.where())) // of an import that renames another object
+	if !c.action.Writes() {
+		op.warnOfAdoption(prior, claim, live)
+		op.diags.Append(notTaken(op.subject, op.config, op.private, live, c.supply)...)
+		op.setPlannedPrimary(live.Primary())
+		return nil
+	}
+	claim.Source = claims.Generate
+	if key := c.supply.primary(); key != "" {
+		claim.Contents = []claims.Content{{Location: "the key of " + claim.IDs[0], Value: key}}
+	}
+	op.diags.Append(nothingToPromote(op.subject, op.config, op.private, c.supply)...)
+	op.setPlannedPrimary(first(c.supply.fingerprints))
+	return op.claims.Register(claim)
+}
+
+// decide consults the decision table and logs the result.
+func (op *operation) decide(ctx context.Context, live keys.Seen, terms keys.Terms) (change, error) {
+	offered := supplyOf(op.config)
+	action, err := keys.Decide(live, offered.orTrusted(terms), terms)
+	op.logDecision(ctx, connection.InPlan, live, terms, action, err)
+	return change{action, live, terms, offered}, err
+}
+
+// planUpdate plans an instance that stays, normally from the refreshed state alone, so that a
+// saved plan applies as it was reviewed.
+func (op *operation) planUpdate(ctx context.Context) error {
+	op.private.PlannedLocation = op.plan.location()
+	op.private.PlannedKeys = !op.config.KeysWO.IsNull()
+	op.private.PlannedCredentials = op.config.hasWriteOnlyCredentials()
+	claim := op.stateClaim(claims.Keep)
+	op.claims.RecordPrior(claim.IDs, op.asPrior())
+	if err := op.claims.Register(claim); err != nil {
+		return err
+	}
+	// An unknown name counts as the name in state. Update refuses if the name turns out different.
+	if named, unknown := op.plan.withKnownName(op.state); len(unknown) > 0 {
+		op.diags.Append(lifecycle.IdentityUnknown(claim.Label, unknown...))
+		proposed := op.plan
+		defer func() { op.plan.Namespace, op.plan.Name = proposed.Namespace, proposed.Name }()
+		op.plan = named
+	}
+	if !op.plan.HoldFor.IsUnknown() && holds(op.plan.HoldFor) == holds(op.state.HoldFor) {
+		op.plan.HoldFor = op.state.HoldFor
+	}
+
+	switch unknown := op.connections.UnknownCluster(op.config.Kubernetes); {
+	case op.private.Unread:
+	case len(unknown) > 0 && op.config.Kubernetes.IsNull() && op.state.Kubernetes.IsNull():
+		op.diags.Append(nobodyLooks(unknown))
+	case len(unknown) > 0:
+		op.diags.Append(checksMoveToApply(unknown))
+	case !op.stateIsLive() || op.private.PlannedCredentials:
+		return op.planFromRead(ctx)
+	case !op.config.Kubernetes.IsNull() && !op.claims.Refreshed():
+		return op.planWithoutRefresh(ctx)
+	default:
+		return op.planFromState(ctx)
+	}
+	op.setUnreadValues()
+	return nil
+}
+
+// planFromRead reads the Secret because the refresh could not use the configured connection.
+func (op *operation) planFromRead(ctx context.Context) error {
+	live, err := op.observe(ctx)
+	if err != nil {
+		if op.private.WriteOnlyCredentials && !op.private.PlannedCredentials {
+			op.diags.Append(ignoredCredentials())
 		}
-		if action == keys.Rotate && terms.KeepPrevious && offered.primary() != terms.Accepted {
-			diags.Append(leftPromotion(about, config, n, terms.Accepted))
+		return err
+	}
+	// When count indexes shift, the new connection leads to a Secret that another instance deletes.
+	if err := op.claims.Register(op.configClaim(claims.Keep, live)); err != nil {
+		return err
+	}
+	return op.planFromLive(ctx, live)
+}
+
+// planWithoutRefresh handles a resource's own connection during apply. The connection may have
+// been unknown in the first plan and now lead to a new cluster at the old address. Terraform skips
+// Update after an empty second plan, so an empty or refused plan is confirmed by a read.
+func (op *operation) planWithoutRefresh(ctx context.Context) error {
+	trial := *op
+	trial.diags = new(diag.Diagnostics)
+	refusal := trial.planFromState(ctx)
+	if refusal != nil || reflect.DeepEqual(trial.plan, op.state) {
+		switch live, err := op.observe(ctx); {
+		case err != nil && refusal == nil:
+			op.diags.Append(asWarnings(op.explain(err))...) // Update reports the error
+			op.setUnreadValues()
+			return nil
+		case err == nil && (refusal != nil || !op.state.isIn(live)):
+			return op.planFromLive(ctx, live)
 		}
-		diags.Append(plan.planKeys(ctx, about, config, state, change)...)
-		return append(diags, plan.planPerhaps(ctx, about, config, state, next)...)
 	}
-	if action == keys.Accept {
-		if config.PrimaryKeyFingerprint.IsNull() {
-			plan.PrimaryKeyFingerprint = types.StringValue(live.Primary())
+	op.plan = trial.plan
+	op.diags.Append(*trial.diags...)
+	return refusal
+}
+
+// planFromLive refreshes a copy of the state, which a plan cannot change, and plans from the copy.
+func (op *operation) planFromLive(ctx context.Context, live keys.Live) error {
+	refreshed := *op
+	if op.private.Imported && (op.state.PrimaryKeyFingerprint.IsNull() ||
+		op.state.UID.ValueString() != string(live.UID)) {
+		// The import read the provider's cluster, but the resource's own cluster was meant.
+		switch accepted := !op.state.PrimaryKeyFingerprint.IsNull(); {
+		case live.Primary() == "" && accepted:
+			return errImportedKeyMissing
+		case live.Primary() == "" && op.state.Origin.ValueString() == originImported:
+			return errNothingToImport
+		case live.Primary() != "" && !op.state.UID.IsNull():
+			op.diags.Append(importedFromOwnCluster(op.subject, live))
 		}
-		diags.Append(changedOutside(about, live, terms))
-		diags.Append(notPromoted(about, config, n, live)...)
+		refreshed.state.PrimaryKeyFingerprint = types.StringNull()
 	}
-	if len(setIn(state.RotateWhenChanged)) == 0 && len(setIn(plan.RotateWhenChanged)) > 0 {
-		diags.Append(firstTrigger(live.Primary()))
+	if refreshed.record(live); op.refreshReadOtherConnection() {
+		refreshed.private.UsedKey = op.private.UsedKey
 	}
-	if action == keys.Keep && consents(config, terms.Accepted, n) {
-		diags.Append(standingConsent(state))
+	if err := refreshed.planFromState(ctx); err != nil {
+		return err
 	}
-	if promoted, asks := promotion(config, n); action == keys.Keep && !asks && promoted != "" &&
-		promoted != live.Primary() {
-		diags.Append(spentPromotion(about, config, promoted, live.Fingerprints))
+	op.plan = refreshed.plan
+	op.hideLiveValues(refreshed.state)
+	if op.private.PlannedCredentials != op.private.WriteOnlyCredentials ||
+		op.private.UsedKey != "" && live.Primary() != "" {
+		// Only private state is out of date, and Terraform saves private state only with an update.
+		op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 	}
-	if !plan.KeysWOVersion.Equal(state.KeysWOVersion) && offered.unlike(live.Fingerprints) {
-		diags.Append(keysNotUsed(about, live.Fingerprints, offered.fingerprints))
+	return nil
+}
+
+// planFromState decides from the state, and marks unknown exactly what the write can change.
+func (op *operation) planFromState(ctx context.Context) error {
+	terms := op.terms()
+	if op.config.AllowReplacingKey.IsUnknown() {
+		terms.AllowReplacing = terms.Accepted // apply checks the consent
 	}
-	if action == keys.Keep && plan.KeepPreviousKey.IsUnknown() && len(n.kept) > 0 {
-		diags.Append(mayDrop(about, n.kept))
+	c, err := op.decide(ctx, op.state.seen(op.private.Obstacles), terms)
+	ifRotated := c
+	if _, perhaps := rotation(op.plan, op.state); perhaps {
+		// With an unknown trigger, the plan refuses only what apply would refuse either way.
+		if terms.Rotate = true; op.plan.appends(op.state, terms.Accepted) {
+			terms.Promote = terms.Accepted
+		}
+		var refusal error
+		if ifRotated, refusal = op.decide(ctx, c.live, terms); err == nil || refusal == nil {
+			op.diags.Append(asWarnings(op.explain(cmp.Or(err, refusal)))...)
+			err = nil
+		}
 	}
-	if action == keys.Keep || config.PromoteKey.IsUnknown() {
-		diags.Append(plan.planPerhaps(ctx, about, config, state, next)...)
+	if err != nil {
+		return err
 	}
-	return diags
+	op.setPlannedValues(c)
+	op.warnOfChange(c)
+	if c.action != keys.Accept && c.action != keys.Adopt || op.config.PromoteKey.IsUnknown() {
+		op.markUndecidedUnknown(ifRotated)
+	}
+	if c.action != keys.Provide {
+		return nil
+	}
+	claim := op.stateClaim(claims.Keep) // an import of an empty Secret may rename another instance
+	claim.Source = claims.Generate
+	return op.claims.Register(claim)
+}
+
+// identityChange returns the known change of namespace or name, or nil.
+func (op *operation) identityChange() *lifecycle.ChangedError {
+	switch namespace, name := op.state.where(); {
+	case op.subject.namespace != namespace:
+		return &lifecycle.ChangedError{Argument: "namespace", From: namespace, To: op.subject.namespace}
+	case op.subject.name != name:
+		return &lifecycle.ChangedError{Argument: "name", From: name, To: op.subject.name}
+	}
+	return nil
+}
+
+// planReplacement plans the destroy half. Terraform then plans the create with a null state.
+func (op *operation) planReplacement() error {
+	op.private.PlannedLocation = op.plan.location()
+	err := op.steps().PlanReplacement(op.stateClaim(claims.Forget), op.identityChange(),
+		op.plan.DeletionPolicy)
+	if err == nil {
+		err = op.planDestroy()
+		op.diags.Append(anotherSecret(op.plan, op.state))
+	}
+	return err
+}
+
+// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
+func (op *operation) planDestroy() error {
+	claim := op.stateClaim(claims.Forget)
+	op.claims.RecordPrior(claim.IDs, op.asPrior())
+	switch err := op.steps().PlanDestroy(claim); {
+	case err != nil, len(op.claims.Applied(claim)) > 0:
+		return err
+	case !deletes(op.state):
+	case op.private.WriteOnlyCredentials:
+		return errNoCredentialsToDelete
+	case op.connections.LeadsNowhere(op.state.Kubernetes):
+		return errNoConnectionToDelete
+	case op.state.livePrimary() != claim.Accepted:
+		return errKeyNotAccepted
+	}
+	op.diags.Append(destroyWarning(op.state))
+	return nil
 }

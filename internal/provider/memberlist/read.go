@@ -1,161 +1,167 @@
 package memberlist
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/resource"
+	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
-// Read looks at this one Secret. One that is gone stays in the state with no live key: taking it
-// out would plan a new key, and a new key partitions a running cluster. Only where this resource's
-// own destroy has asked for the deletion is it taken out: that destroy has come to its end.
-func (r *secret) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
-	var state model
-	resp.Diagnostics.Append(tf.Get(ctx, req.State, &state)...)
-	n, diags := notesIn(ctx, req.Private)
-	resp.Diagnostics.Append(diags...)
-	if resp.Diagnostics.HasError() {
-		return
-	}
-	state = r.known(n, state)
-	resp.Diagnostics.Append(tf.Identify(ctx, resp.Identity, state.identity())...)
-	removed := false
-	noteRefresh := r.refreshing(state, n)
-	defer func() { noteRefresh(!removed && deletes(state)) }() // as it is after the refresh
-	if n.hidden {
-		return // the plan looks: only it has the credentials
-	}
-	if unknown := r.Connections.UnknownCluster(state.Kubernetes); len(unknown) > 0 {
-		resp.Diagnostics.Append(stateKept(unknown))
-		resp.Diagnostics.Append(tf.Note(ctx, resp.Private, tf.UnreadNote, true)...)
-		return
-	}
-	ctx, cancel := tf.Looking(ctx, state.Timeouts)
-	defer cancel()
-	live, err := r.look(ctx, state, state.Kubernetes)
-	about := r.about(state, state, state.Kubernetes, n.consents)
-	if err != nil {
-		r.cannotRead(ctx, n, state, err, resp)
-		return
-	}
-	fresh := state.ID.IsNull() // an import, or a move from a state without keys: nothing was ever read
-	// Where an apply has refused to make a key for it, it stays.
-	imported := fresh && !n.unread && state.Origin.ValueString() == originImported
-	ended := n.deleted != "" && n.deleted == state.UID.ValueString()
-	if !live.Exists && (imported || ended) {
-		if fresh {
-			resp.Diagnostics.Append(notToImport(about))
+// read refreshes the state and registers the instance. It returns errNotFound if the instance
+// must leave the state.
+func (op *operation) read(ctx context.Context) error {
+	var live keys.Live
+	var err error
+	switch unknown := op.connections.UnknownCluster(op.state.Kubernetes); {
+	case op.private.WriteOnlyCredentials: // only the plan has the credentials, so the plan reads
+	case len(unknown) > 0:
+		op.diags.Append(stateKept(unknown))
+		op.private.Unread = true
+	default:
+		if live, err = op.observe(ctx); err != nil {
+			err = op.deferRead(err)
+		} else {
+			err = op.refresh(live)
 		}
-		resp.State.RemoveResource(ctx)
-		r.Connections.ThisRun().Left(r.placeOf(state))
-		removed = true
-		return
 	}
-	if !r.inState(state) { // also of an object that Terraform only forgets
-		resp.Diagnostics.Append(madeAnew(state.id().ValueString()))
-		return
+	if err != nil {
+		return err
 	}
-	resp.Diagnostics.Append(r.checkLive(about, state, live)...)
-	before := state
-	resp.Diagnostics.Append(state.refresh(ctx, live, fresh, r.Connections.Withholds)...)
-	accepted := keys.Terms{Accepted: tf.Fingerprint(state.PrimaryKeyFingerprint),
-		AcceptedUID: acceptedUID(n, state, before, live)}
-	resp.Diagnostics.Append(r.noteAccepted(about, before, live, accepted)...)
-	resp.Diagnostics.Append(noteRead(ctx, resp.Private, accepted, live)...)
-	if used := lastUsed(n, before, accepted.Accepted, live); used != n.used {
-		resp.Diagnostics.Append(tf.NoteValue(ctx, resp.Private, usedNote, used)...)
+	claim := op.stateClaim(claims.Refresh)
+	op.claims.RecordPrior(claim.IDs, op.asPrior())
+	for _, other := range op.claims.Planned(claim) {
+		if other.Intent == claims.Create && live.Primary() != "" {
+			op.warnOfAdoption(op.asPrior(), other, live)
+		}
 	}
-	resp.Diagnostics.Append(tf.Set(ctx, &resp.State, before, state)...)
+	return op.steps().Refresh(claim)
 }
 
-// cannotRead ends a refresh that could not look, or leaves it to the plan: only the configuration
-// says in which cluster an import is.
-func (r *secret) cannotRead(
-	ctx context.Context, n notes, state model, err error, resp *resource.ReadResponse,
-) {
-	silent := (n.imported || state.moved()) && errors.Is(err, kubeconfig.ErrNotConfigured)
-	if !silent && !r.goesOn(state, n, err) {
-		about := r.about(state, state, state.Kubernetes, n.consents)
-		resp.Diagnostics.Append(diagnostics(about, err)...)
-		if !state.Kubernetes.IsNull() && !errors.Is(err, keys.ErrInvalidSecret) {
-			resp.Diagnostics.Append(lastApplied())
-		}
-		return
+// observe reads the Secret with one GET. The keys go only to the redactor.
+func (op *operation) observe(ctx context.Context) (keys.Live, error) {
+	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
+	defer cancel()
+	client, err := op.connections.Secrets(ctx, op.config.Kubernetes, op.subject.namespace)
+	if err != nil {
+		return keys.Live{}, err
 	}
-	if !silent {
-		resp.Diagnostics.Append(notAsked(err))
+	live, found, err := keys.Reveal(ctx, client, op.subject.namespace, op.subject.name)
+	op.connections.Hide(found)
+	op.connections.Show(string(live.UID))
+	return live, err
+}
+
+// refresh records the live Secret in state and private state.
+func (op *operation) refresh(live keys.Live) error {
+	before, private := op.state, &op.private
+	switch {
+	case live.Exists:
+	case before.ID.IsNull() && !private.Unread && before.Origin.ValueString() == originImported:
+		op.diags.Append(notToImport(op.subject))
+		return errNotFound
+	case private.DeletedUID != "" && private.DeletedUID == before.UID.ValueString():
+		return errNotFound // an interrupted destroy did delete the Secret
+	}
+	if live.Exists && live.Deleting.IsZero() {
+		private.DeletedUID = ""
+		op.warnIfDeleteWillFail(live)
+	}
+	op.record(live)
+	private.Unread, private.ReadDeferred = false, false
+	private.AcceptedUID = cmp.Or(private.AcceptedUID, before.UID.ValueString())
+	if live.Primary() != "" && live.Primary() == attrs.Fingerprint(op.state.PrimaryKeyFingerprint) {
+		private.AcceptedUID = string(live.UID)
+	}
+	return nil
+}
+
+// record sets everything that a plan is decided from. A state without an accepted key, after an
+// import or a move, accepts the first key seen.
+func (op *operation) record(live keys.Live) {
+	state, lastSeen := &op.state, op.state.livePrimary()
+	if !live.Deleting.IsZero() {
+		op.diags.Append(beingDeleted(op.subject, live.Seen))
+	}
+	if live.Exists && state.Origin.ValueString() != originImported &&
+		state.UID.ValueString() != string(live.UID) {
+		state.Origin = types.StringValue(originAdopted) // a different writer created this Secret
 	}
 	state.ID = state.id()
-	resp.Diagnostics.Append(resp.State.Set(ctx, &state)...)
-	if !r.inState(state) {
-		resp.Diagnostics.Append(madeAnew(state.id().ValueString()))
+	if state.PrimaryKeyFingerprint.IsNull() {
+		state.PrimaryKeyFingerprint = attrs.OrNull(live.Primary())
 	}
-	resp.Diagnostics.Append(tf.Note(ctx, resp.Private, unaskedNote, true)...)
-	resp.Diagnostics.Append(tf.Note(ctx, resp.Private, tf.UnreadNote, false)...)
+	state.Labels = op.managedValues(state.Labels, live.Labels)
+	state.Annotations = op.managedValues(state.Annotations, live.Annotations)
+	state.setLive(live)
+	op.private.Obstacles = obstaclesOf(live.Seen)
+	if live.Primary() != "" {
+		op.private.UsedKey = ""
+	} else if lastSeen != "" && lastSeen != attrs.Fingerprint(state.PrimaryKeyFingerprint) {
+		op.private.UsedKey = lastSeen
+	}
 }
 
-// goesOn says that a run does not end with a refresh that could not look: where the connection in
-// the state leads nowhere, the configuration may have another one by now, as another person has;
-// and an object that is only forgotten needs none.
-func (r *secret) goesOn(state model, n notes, err error) bool {
-	thisRun, place := r.Connections.ThisRun(), r.placeOf(state)
-	nowhere := !n.imported && connection.IsUnasked(err) &&
-		(!state.Kubernetes.IsNull() || errors.Is(err, kubeconfig.ErrNotConfigured))
-	if deletes(state) {
-		return nowhere && !thisRun.PlansDelete(place)
+// managedValues returns the live values of the managed labels or annotations. A changed value that
+// contains key material is redacted, and still shows as drift.
+func (op *operation) managedValues(managed types.Map, live map[string]string) types.Map {
+	values := map[string]attr.Value{}
+	for name, before := range managed.Elements() {
+		if value, found := live[name]; found {
+			if !before.Equal(types.StringValue(value)) && op.connections.Withholds(value) {
+				value = "(withheld)"
+			}
+			values[name] = types.StringValue(value)
+		}
 	}
-	return nowhere || err != nil && thisRun.Ended(place) != ""
+	return types.MapValueMust(types.StringType, values)
 }
 
-// checkLive says what stands in the way of the Secret, or of the run, as the refresh found it.
-func (r *secret) checkLive(about about, state model, live keys.Live) diag.Diagnostics {
-	var diags diag.Diagnostics
-	if !live.Deleting.IsZero() {
-		diags.Append(beingDeleted(about, live.Seen))
-	}
-	diags.Append(r.checkEnd(about, state, live)...)
-	return append(diags, r.checkLost(state, live)...)
-}
-
-// acceptedUID is that of the Secret with the accepted key. before is the state before this refresh.
-func acceptedUID(n notes, state, before model, live keys.Live) ktypes.UID {
+// deferRead leaves a failed read to the plan, or returns the error. A refresh uses the connection
+// in state, and the configuration may have a working connection by now. A resource that is only
+// removed from state needs no connection.
+func (op *operation) deferRead(err error) error {
+	ownConnection := !op.state.Kubernetes.IsNull()
+	unconfigured := errors.Is(err, kubeconfig.ErrNotConfigured)
+	unusable := !op.private.Imported && connection.IsUnasked(err) && (ownConnection || unconfigured)
+	end, ends := op.steps().PlannedEnd(op.stateClaim(claims.Refresh))
 	switch {
-	case live.Primary() != "" && live.Primary() == tf.Fingerprint(state.PrimaryKeyFingerprint):
-		return live.UID // also of one that was made anew with the same key
-	case n.acceptedUID == "":
-		return ktypes.UID(before.UID.ValueString())
+	case unconfigured && (op.private.Imported || op.state.moved()):
+	case unusable && !ends, end.Intent == claims.Forget:
+		op.diags.Append(notAsked(err))
+	default:
+		if ownConnection && !errors.Is(err, keys.ErrInvalidSecret) {
+			op.diags.Append(lastApplied())
+		}
+		return err
 	}
-	return ktypes.UID(n.acceptedUID)
+	op.state.ID = op.state.id()
+	op.private.ReadDeferred, op.private.Unread = true, false
+	return nil
 }
 
-// lastUsed is what usedNote keeps.
-func lastUsed(n notes, before model, accepted string, live keys.Live) string {
-	switch was := before.livePrimary(); {
-	case live.Primary() != "":
-		return ""
-	case was != "" && was != accepted:
-		return was
+// warnIfDeleteWillFail covers Terraform 1.9 to 1.11, which plan a delete before the refresh. An
+// error here would also stop a -refresh-only run.
+func (op *operation) warnIfDeleteWillFail(live keys.Live) {
+	uids := keys.Identity{AcceptedUID: ktypes.UID(op.state.UID.ValueString()), LiveUID: live.UID}
+	sameKey := live.Primary() == attrs.Fingerprint(op.state.PrimaryKeyFingerprint)
+	if !deletes(op.state) || sameKey && !uids.Anew() {
+		return
 	}
-	return n.used
-}
-
-// noteRead is for a refresh that has looked.
-func noteRead(
-	ctx context.Context, private tf.PrivateWriter, accepted keys.Terms, live keys.Live,
-) diag.Diagnostics {
-	diags := tf.NoteValue(ctx, private, acceptedUIDNote, accepted.AcceptedUID)
-	if live.Exists && live.Deleting.IsZero() { // a deletion that was asked for has come to nothing
-		diags.Append(private.SetKey(ctx, deletedNote, nil)...)
+	switch end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); {
+	case end.Intent != claims.Delete:
+	case sameKey:
+		op.diags.Append(report.AsWarning(anotherBeforeDestroy(op.subject, uids)))
+	default:
+		op.diags.Append(report.AsWarning(keyChangedBeforeDestroy(op.state, live.Primary(), uids.Anew())))
 	}
-	diags.Append(tf.NoteValue(ctx, private, obstaclesNote, obstaclesOf(live.Seen))...)
-	diags.Append(private.SetKey(ctx, unaskedNote, nil)...)
-	return append(diags, tf.Note(ctx, private, tf.UnreadNote, false)...)
 }

@@ -91,7 +91,7 @@ func TestAccMemberlistSecret_a_replacement_says_that_it_has_another_key(t *testi
 		"  lifecycle { create_before_destroy = true }\n  deletion_policy", 1)))
 	s.Plan(harness.Changes)
 	w.Put(harness.Line("b"))
-	harness.Wants(t, s.ApplySaved(0), "The Secret has another key than before", accepted, harness.Print("b"))
+	harness.Wants(t, s.ApplySaved(0), "Replacement adopted a different key", accepted, harness.Print("b"))
 	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
 }
 
@@ -106,7 +106,7 @@ func TestAccMemberlistSecret_a_replacement_says_that_it_has_made_another_key(t *
 	w.Remove()
 	out := s.Apply(harness.Refused, "-refresh=false")
 	made := s.Attributes(harness.SecretAddress)["primary_key_fingerprint"].(string)
-	harness.Wants(t, out, "Another one was made than was accepted", accepted, made)
+	harness.Wants(t, out, "Accepted key was replaced during apply", accepted, made)
 	harness.WantsNot(t, out, "Nothing was written")
 	s.Apply(0)
 	s.Plan(harness.Empty)

@@ -7,15 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/path"
-
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 // source says which Secret to read, to a data source and to an ephemeral resource.
@@ -32,14 +32,14 @@ const fingerprintOfPrimary = "Fingerprint of the primary key: `SHA256:` and the 
 
 // sourceFields are the arguments of both. They differ in what happens when wait_for is over, and in
 // what becomes of the credentials.
-func sourceFields(waited, credentials string) map[string]tf.Field {
-	return map[string]tf.Field{
+func sourceFields(waited, credentials string) map[string]attrs.Field {
+	return map[string]attrs.Field{
 		"namespace": {Defaulted: true, Checks: []validator.String{isNamespace()},
 			Description: "Namespace that Antrea runs in. Default `kube-system`."},
 		"name": {Defaulted: true, Checks: []validator.String{isSecretName()},
 			Description: "Name of the Secret. Default `antrea-memberlist-keys`, which is the one that " +
 				"agents read."},
-		"wait_for": {Checks: []validator.String{tf.Duration()},
+		"wait_for": {Checks: []validator.String{attrs.Duration()},
 			Description: "How long to wait for antrea-controller to create the Secret, such as `2m`. " +
 				waited + " Waiting needs `list` and `watch` on this one Secret, besides `get`."},
 		"kubernetes": connection.KubernetesField("How to reach the cluster of this Secret, instead of " +
@@ -82,7 +82,7 @@ var errWaiting = errors.New("interrupted while waiting for antrea-controller to 
 func reveal(ctx context.Context, c *connection.Connections, s source) (keys.Live, [][]byte, error) {
 	namespace, name := s.where()
 	wait := s.wait()
-	ctx, cancel := context.WithTimeout(ctx, tf.DefaultTimeout+wait)
+	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout+wait)
 	defer cancel()
 	client, err := c.Secrets(ctx, s.Kubernetes, namespace)
 	if err != nil {
@@ -131,20 +131,6 @@ func waitsFor(live keys.Seen) string {
 	return strings.Join(live.Finalizers, ", ")
 }
 
-// look reads the Secret, after the guard against a wrong cluster. own is the resource's own way to
-// the cluster. The keys go no further than into the mask.
-func (r *secret) look(ctx context.Context, model model, own types.Object) (keys.Live, error) {
-	namespace, name := model.where()
-	client, err := r.Connections.Secrets(ctx, own, namespace)
-	if err != nil {
-		return keys.Live{}, err
-	}
-	live, found, err := keys.Reveal(ctx, client, namespace, name)
-	r.Connections.Hide(found)
-	r.Connections.Show(string(live.UID))
-	return live, err
-}
-
 func waitedInVain(where, waited, problem string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("wait_for"), "The Secret holds no valid "+
 		"keys yet",
@@ -156,6 +142,19 @@ func noKeys(s source, live keys.Live) diag.Diagnostic {
 	namespace, name := s.where()
 	return diag.NewErrorDiagnostic("There are no keys to read", fmt.Sprintf(
 		"Secret %s/%s: %s. It is never made or filled here. Set wait_for to wait for antrea-controller. "+
-			"%s", namespace, name, problemOf(live, nil), tf.InTheSameRun("origin of the "+
+			"%s", namespace, name, problemOf(live, nil), report.InTheSameRun("origin of the "+
 			"billet_memberlist_secret")))
+}
+
+// subject is the diagnostic context of the data source and the ephemeral resource.
+func (s source) subject(c *connection.Connections) subject {
+	namespace, name := s.where()
+	a := subject{
+		namespace: namespace, name: name, own: s.Kubernetes, target: c.Target(s.Kubernetes),
+		needs: []string{"get"},
+	}
+	if s.wait() > 0 {
+		a.needs = append(a.needs, "list", "watch")
+	}
+	return a
 }

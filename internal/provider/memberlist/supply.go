@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/tf"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
@@ -19,7 +19,7 @@ func supplied(value types.List) (found [][]byte, known bool, err error) {
 	if value.IsNull() {
 		return nil, true, nil
 	}
-	if !tf.Known(value) {
+	if !attrs.Known(value) {
 		return nil, false, nil
 	}
 	var texts []string
@@ -100,11 +100,19 @@ func missing(wanted, others []string) []string {
 	})
 }
 
-// What a user reads about keys that are supplied, rotated or held.
-
 // badKeys is not put on its attribute: Terraform would quote the line of the configuration, and a
 // key that is written there, along with it.
 func badKeys(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid keys", fmt.Sprintf(
 		"keys_wo takes one key per element, in base64 with padding, of 16, 24 or 32 bytes: %s.", err))
+}
+
+// supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.
+func supplyOf(config model) supply {
+	found, known, _ := supplied(config.KeysWO)
+	offered := supply{known: known, fingerprints: keys.Fingerprints(found)}
+	if len(found) > 0 {
+		offered.bits = int64(8 * len(found[0]))
+	}
+	return offered
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-const deleting = "Refusing a run that deletes what it keeps"
+const deleting = "Plan deletes an object that is still in use"
 
 // resources are a whole configuration: the provider, and what the text says, with the namespace for %ns.
 func resources(w *harness.World, text string) string {
@@ -36,7 +36,7 @@ func TestAccMemberlistSecret_an_unknown_namespace_replaces_nothing(t *testing.T)
 	s.Apply(0)
 	before := w.Secret()
 	s.Configure(resources(w, behind("2", "%ns")))
-	harness.Wants(t, s.Plan(harness.Changes), "What this resource names is not known yet", "namespace")
+	harness.Wants(t, s.Plan(harness.Changes), "Managed object is unknown until apply", "namespace")
 	if got := s.Actions()[harness.SecretAddress]; got != "update" {
 		t.Errorf("planned %s", got)
 	}
@@ -45,7 +45,7 @@ func TestAccMemberlistSecret_an_unknown_namespace_replaces_nothing(t *testing.T)
 	s.Plan(harness.Empty)
 	// It turns out to be another one: the apply stops, and the next plan shows the replacement.
 	s.Configure(resources(w, behind("3", other.Namespace)))
-	harness.Wants(t, s.Apply(harness.Refused), "is known now: plan again", other.Namespace, w.Namespace,
+	harness.Wants(t, s.Apply(harness.Refused), "Replacement requires a refreshed plan", w.Namespace, other.Namespace,
 		"Nothing was written")
 	w.Unchanged(before)
 	s.Plan(harness.Changes)
@@ -93,15 +93,15 @@ resource "billet_memberlist_secret" "test" {
 	s := harness.NewSession(t, config("delete"))
 	s.Apply(harness.Refused)
 	before := w.Secret()
-	for _, policy := range []string{"delete", "retain"} {
-		s.Configure(config(policy))
-		harness.Wants(t, s.Run(harness.Refused, "plan"), deleting, "untaint")
-		s.Apply(harness.Refused)
+	// A plan cannot tell a tainted resource from a second address, so apply skips the deletion. The
+	// provisioner fails each time.
+	for range 2 {
+		s.Plan(harness.Changes)
+		harness.Wants(t, s.ApplySaved(harness.Refused), "Deletion skipped")
 		w.Unchanged(before)
 	}
-	// The plan cannot know without a refresh: apply leaves the Secret to the new object. The provisioner
-	// fails again.
-	harness.Wants(t, s.Apply(harness.Refused, "-refresh=false"), "It stays: its replacement holds it")
+	s.Configure(config("retain"))
+	harness.Wants(t, s.Apply(harness.Refused, "-refresh=false"), "Deletion skipped", "the replacement adopts it")
 	w.Unchanged(before)
 	s.Run(0, "untaint", harness.SecretAddress)
 	s.Apply(0)
@@ -133,7 +133,7 @@ func TestAccMemberlistSecret_a_tainted_resource_that_is_created_first_ends_well(
 	s.Apply(harness.Refused)
 	before := w.Secret()
 	s.Configure(config("true"))
-	harness.Wants(t, s.Apply(0, "-refresh=false"), "It stays: another object holds it")
+	harness.Wants(t, s.Apply(0, "-refresh=false"), "Deletion skipped", "another resource")
 	w.Unchanged(before)
 	s.Plan(harness.Empty)
 }
@@ -169,11 +169,11 @@ func TestAccMemberlistSecret_what_may_be_the_same_Secret_is_not_deleted(t *testi
 	s.Apply(0)
 	before := w.Secret()
 	s.Configure(resources(w, strings.Replace(behind("2", "%ns"), `"test"`, `"renamed"`, 1)))
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing a run that may delete what it keeps", "moved block")
+	harness.Wants(t, s.Apply(harness.Refused), "Plan may delete an object that is still in use", "moved block")
 	w.Unchanged(before)
 	s.Configure(resources(w, behind("2", "%ns")))
 	s.Run(0, "taint", harness.SecretAddress)
-	harness.Wants(t, s.Apply(0), "It stays: its replacement may hold it")
+	harness.Wants(t, s.Apply(0), "Deletion skipped", "may adopt it")
 	w.Unchanged(before)
 	s.Plan(harness.Empty)
 }
@@ -186,7 +186,7 @@ func TestAccMemberlistSecret_a_tainted_one_whose_key_is_gone_stays_in_the_state(
 	s.Apply(0)
 	s.Run(0, "taint", harness.SecretAddress)
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused, "-refresh=false"), "Refusing to make anew what the state holds")
+	harness.Wants(t, s.Apply(harness.Refused, "-refresh=false"), "Key in state would be regenerated")
 	harness.Wants(t, s.Apply(harness.Refused), "terraform untaint")
 	s.Run(0, "untaint", harness.SecretAddress)
 	harness.Wants(t, s.Plan(harness.Refused), "allow_replacing_key = ")

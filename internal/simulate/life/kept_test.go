@@ -691,6 +691,14 @@ var kept = map[string]string{
 		a add secret
 		a failing secret
 		a apply
+		a set secret namespace ?kube-system
+		east/kube-system delete
+		a apply
+		a settle`,
+	"a lost tainted Secret with an unknown namespace that is created first ends in an error": `
+		a add secret
+		a failing secret
+		a apply
 		a first secret
 		a set secret namespace ?kube-system
 		east/kube-system delete

@@ -155,7 +155,7 @@ func (w *world) checkProvided(r *run, at int, used, primary string) *Failure {
 			return nil // a rename of which the provider is told one half alone, or too late
 		}
 		if r.tainted(o.address) && block.CreateBeforeDestroy &&
-			(r.options.SkipRefresh || r.blind() && !r.still()) {
+			(r.options.SkipRefresh || r.blind() && (!r.still() || r.diags.HasErrors())) {
 			return nil // Terraform has not told of the old one yet
 		}
 		if slices.Contains(r.config.Removed, terraform.Removal{From: o.address}) {

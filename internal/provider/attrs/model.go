@@ -1,0 +1,50 @@
+package attrs
+
+import (
+	"context"
+	"reflect"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+)
+
+// A model is a struct of the framework's values, one for each attribute of a schema. The framework
+// can fill one by itself, too, and then compiles a regular expression for each field each time: for
+// a plan of many objects that was an eighth of all it took.
+
+// Get reads a whole configuration, plan or state into the model.
+func Get(ctx context.Context, from interface {
+	Get(ctx context.Context, into any) diag.Diagnostics
+}, model any) diag.Diagnostics {
+	var whole types.Object
+	diags := from.Get(ctx, &whole)
+	if diags.HasError() {
+		return diags
+	}
+	Fill(model, whole)
+	return diags
+}
+
+// Fill reads an object into the model. One without a value, null or unknown, leaves it as it is.
+func Fill(model any, from types.Object) {
+	if from.IsNull() || from.IsUnknown() {
+		return
+	}
+	// What is not exported is the model's own, and in no schema.
+	values, fields := from.Attributes(), reflect.ValueOf(model).Elem()
+	for i := range fields.NumField() {
+		if field := fields.Type().Field(i); field.IsExported() {
+			fields.Field(i).Set(reflect.ValueOf(values[field.Tag.Get("tfsdk")]))
+		}
+	}
+}
+
+// Set writes a whole plan or state, unless the model is as it was read.
+func Set(ctx context.Context, to interface {
+	Set(ctx context.Context, value any) diag.Diagnostics
+}, before, model any) diag.Diagnostics {
+	if reflect.DeepEqual(before, model) {
+		return nil
+	}
+	return to.Set(ctx, model)
+}

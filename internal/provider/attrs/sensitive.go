@@ -1,0 +1,70 @@
+package attrs
+
+import (
+	"context"
+
+	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+	"github.com/hashicorp/terraform-plugin-go/tftypes"
+)
+
+// SecretsIn says whether the object sets something that is kept out of plan and state.
+func SecretsIn(fields map[string]Field, value types.Object) bool {
+	for name, one := range value.Attributes() {
+		f := fields[name]
+		if nested, ok := one.(types.Object); ok && SecretsIn(f.Fields, nested) || f.Sensitive &&
+			!saysNothing(one) {
+			return true
+		}
+	}
+	return false
+}
+
+// saysNothing is for null, and for what counts as null: an empty text, an empty map.
+func saysNothing(value attr.Value) bool {
+	switch one := value.(type) {
+	case types.String:
+		return !one.IsUnknown() && one.ValueString() == ""
+	case types.Map:
+		return !one.IsUnknown() && len(one.Elements()) == 0
+	}
+	return value.IsNull()
+}
+
+// WithoutSecrets is the object with null in place of all that is kept out of plan and state.
+func WithoutSecrets(f Field, value attr.Value) attr.Value {
+	if f.Sensitive {
+		null, err := f.AttrType().ValueFromTerraform(context.Background(),
+			tftypes.NewValue(f.AttrType().TerraformType(context.Background()), nil))
+		if err != nil {
+			panic("a type of this package has no null: " + err.Error())
+		}
+		return null
+	}
+	nested, ok := value.(types.Object)
+	if !ok || nested.IsNull() {
+		return value
+	}
+	kept := nested.Attributes()
+	for name, one := range kept {
+		kept[name] = WithoutSecrets(f.Fields[name], one)
+	}
+	return types.ObjectValueMust(nested.AttributeTypes(context.Background()), kept)
+}
+
+// WithSecrets is the object with what is kept out of plan and state as the other one has it.
+func WithSecrets(f Field, value, other attr.Value) attr.Value {
+	if f.Sensitive {
+		return other
+	}
+	nested, ok := value.(types.Object)
+	from, both := other.(types.Object)
+	if !ok || !both || nested.IsNull() || from.IsNull() {
+		return value
+	}
+	kept := nested.Attributes()
+	for name, one := range kept {
+		kept[name] = WithSecrets(f.Fields[name], one, from.Attributes()[name])
+	}
+	return types.ObjectValueMust(nested.AttributeTypes(context.Background()), kept)
+}

@@ -1,0 +1,145 @@
+package attrs
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/pathname"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+)
+
+// textValidator checks a string by what the API server, or the format, itself requires. The
+// problems never quote the value.
+type textValidator struct {
+	description string
+	problems    func(string) []string
+}
+
+func (v textValidator) Description(context.Context) string { return v.description }
+
+func (v textValidator) MarkdownDescription(context.Context) string { return v.description }
+
+func (v textValidator) ValidateString(
+	_ context.Context, req validator.StringRequest, resp *validator.StringResponse,
+) {
+	if req.ConfigValue.IsNull() || req.ConfigValue.IsUnknown() {
+		return
+	}
+	if problems := v.problems(req.ConfigValue.ValueString()); len(problems) > 0 {
+		// Not on the attribute: Terraform would quote its line, and whoever pastes a key into the wrong
+		// place finds it in a log.
+		resp.Diagnostics.AddError("Invalid value",
+			req.Path.String()+" is not "+v.description+": "+strings.Join(problems, "; "))
+	}
+}
+
+func AbsolutePath() validator.String {
+	return textValidator{"a path that names one place", func(path string) []string {
+		if problem := pathname.Check(path); problem != nil {
+			return []string{"it " + problem.What + ". " + problem.Cure}
+		}
+		expanded, wrong := setting.ExpandHome(path, os.LookupEnv)
+		switch {
+		case wrong.Found():
+			return []string{wrong.Problem + ". " + wrong.Cure}
+		case !filepath.IsAbs(expanded):
+			return []string{"it has to be absolute, or to begin with ~/"}
+		case filepath.Dir(filepath.Clean(expanded)) == filepath.Clean(expanded):
+			return []string{"it is the root of the file system"}
+		}
+		return nil
+	}}
+}
+
+// NoNulls refuses a map with a null in it. Where the null means nothing, such as in tags, it would
+// become the empty text.
+func NoNulls() []validator.Map { return []validator.Map{nullValidator{}} }
+
+type nullValidator struct{}
+
+func (nullValidator) Description(context.Context) string               { return "no null values" }
+func (v nullValidator) MarkdownDescription(ctx context.Context) string { return v.Description(ctx) }
+
+func (nullValidator) ValidateMap(
+	_ context.Context, req validator.MapRequest, resp *validator.MapResponse,
+) {
+	for name, value := range req.ConfigValue.Elements() {
+		if value.IsNull() {
+			resp.Diagnostics.AddAttributeError(req.Path.AtMapKey(name), "Invalid value",
+				"This is null. Leave the name out instead.")
+		}
+	}
+}
+
+func Duration() validator.String {
+	return textValidator{"a duration", func(value string) []string {
+		if parsed, err := time.ParseDuration(value); err != nil || parsed < 0 {
+			return []string{"write it as 10s or 1m30s"}
+		}
+		return nil
+	}}
+}
+
+// TextCheck makes a validator of a check that names what is wrong with a text, and quotes none of
+// it.
+func TextCheck(description string, problems func(string) []string) validator.String {
+	return textValidator{description, problems}
+}
+
+// Valid makes a validator of a check in the package that knows the format.
+func Valid(description string, check func(string) error) validator.String {
+	return textValidator{description, func(value string) []string {
+		if err := check(value); err != nil {
+			return []string{err.Error()}
+		}
+		return nil
+	}}
+}
+
+// OneOf accepts these texts alone.
+func OneOf(texts ...string) validator.String {
+	allowed := strings.Join(texts, " or ")
+	return TextCheck("one of its values", func(value string) []string {
+		if !slices.Contains(texts, value) {
+			return []string{"write " + allowed}
+		}
+		return nil
+	})
+}
+
+func IsFingerprint() validator.String {
+	return TextCheck("a fingerprint", fingerprintProblems)
+}
+
+// fingerprintProblems are those that the format itself names, without the words that the text
+// begins with already.
+func fingerprintProblems(value string) []string {
+	if _, err := wirecert.ParseFingerprint(value); err != nil {
+		return []string{strings.TrimPrefix(err.Error(), wirecert.ErrFingerprint.Error()+": ")}
+	}
+	return nil
+}
+
+// IsConsent accepts a fingerprint, and behind it, as #2, which time this is. An empty text consents
+// to nothing, like null: so a variable that a run leaves empty refuses nothing.
+func IsConsent() validator.String {
+	return TextCheck("a fingerprint, perhaps with #2 behind it",
+		func(value string) []string {
+			given, err := consent.Parse(value)
+			if err != nil {
+				return []string{err.Error()}
+			}
+			if given == (consent.Consent{}) {
+				return nil
+			}
+			return fingerprintProblems(given.Fingerprint)
+		})
+}

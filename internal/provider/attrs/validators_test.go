@@ -1,0 +1,42 @@
+package attrs
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-framework/path"
+	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+)
+
+// W20, W27: a key that was pasted is quoted nowhere, and no text says the same thing twice.
+func TestFingerprints_are_refused_in_one_sentence_that_quotes_nothing(t *testing.T) {
+	const key = "YWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWE="
+	for name, check := range map[string]validator.String{"print": IsFingerprint(), "consent": IsConsent()} {
+		for _, value := range []string{key, key + "#2", "SHA256:" + key, key + "#x"} {
+			var resp validator.StringResponse
+			check.ValidateString(t.Context(), validator.StringRequest{
+				Path: path.Root("an_attribute"), ConfigValue: types.StringValue(value),
+			}, &resp)
+			if len(resp.Diagnostics) != 1 {
+				t.Fatalf("%s %s: %v", name, value, resp.Diagnostics)
+			}
+			detail := resp.Diagnostics[0].Detail()
+			if strings.Contains(detail, "YWFh") || strings.Count(detail, "not a fingerprint") > 1 ||
+				!strings.Contains(detail, "an_attribute") {
+				t.Errorf("%s: %s", name, detail)
+			}
+			if _, attached := resp.Diagnostics[0].(interface{ Path() path.Path }); attached {
+				t.Errorf("%s: Terraform would quote the line", name)
+			}
+		}
+	}
+	good := "SHA256:QpWri9D6wF5dlXjeWr3++mgdZ0ml2w3rNYj8X0ygsio"
+	for _, value := range []string{good, good + "#2", " " + good + "#12\n", ""} {
+		var resp validator.StringResponse
+		IsConsent().ValidateString(t.Context(), validator.StringRequest{ConfigValue: types.StringValue(value)}, &resp)
+		if resp.Diagnostics.HasError() {
+			t.Errorf("%s: %v", value, resp.Diagnostics)
+		}
+	}
+}

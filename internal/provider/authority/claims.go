@@ -1,0 +1,134 @@
+package authority
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// PriorState is what a create inherits from the instance that it replaces.
+type PriorState struct{ model model }
+
+type priorRecord = claims.Prior[PriorState]
+
+func claimOn(m model, at place, intent claims.Intent) claims.Claim {
+	return claims.Claim{
+		Kind: claims.Authority, Intent: intent, IDs: at.ids(), Label: "the copy at " + m.in().String(),
+		Name: m.Deployment.ValueString(), StateDir: m.resolvedDir(),
+	}
+}
+
+// stateClaim describes the instance in state.
+func (op *operation) stateClaim(ctx context.Context, intent claims.Intent) claims.Claim {
+	state := op.state
+	claim := claimOn(state, placeOf(ctx, op.connections, state.in()), intent)
+	claim.Accepted = attrs.Fingerprint(state.Fingerprint)
+	claim.Missing = state.LocalFingerprint.IsNull() &&
+		!state.PublishedFingerprint.Equal(state.Fingerprint)
+	if state.deletesPublished() {
+		claim.Owner = op.private.Owner + state.ID.ValueString()
+	}
+	return claim
+}
+
+// decisionClaim describes what a decision does to the host and the store.
+func (op *operation) decisionClaim(
+	t target, seen wireshare.Observation, d wireshare.Decision,
+) claims.Claim {
+	claim := claimOn(op.assumed, t.place, claims.Keep)
+	if claim.Planned = d.Fingerprint; t.creates {
+		claim.Intent = claims.Create
+	}
+	needs := func(what, where, value string) {
+		if where != "" {
+			claim.Contents = append(claim.Contents,
+				claims.Content{Location: "the " + what + " in " + where, Value: value})
+		}
+	}
+	needs("deployment", claim.StateDir, t.deployment)
+	// An import that was never applied may be a rename, like a create.
+	isNew := t.creates || op.private.Owner == ""
+	unconsented := isNew && d.Spends == nil && d.ReplacesPublished == ""
+	if isNew {
+		claim.Source = claims.Remote
+	}
+	switch local := seen.Local.Info; d.Action {
+	case wireshare.ActionMint:
+		claim.Source = claims.Generate
+		needs("deployment", t.place.String(), t.deployment)
+	case wireshare.ActionPublish:
+		claim.Source = claims.Host
+		needs("deployment", t.place.String(), t.deployment)
+		needs("authority", t.place.String(), generation(local))
+		if given, _ := consent.Parse(t.settings.AllowReplacingPublished); unconsented {
+			claim.Succeeds = []string{d.Fingerprint, wireshare.Predecessor(local), given.Fingerprint}
+		}
+	case wireshare.ActionAdopt:
+		needs("authority", t.place.String(), generation(seen.Published.Info))
+		if d.Spends == nil {
+			needs("authority", claim.StateDir, d.Fingerprint)
+		}
+		if unconsented {
+			claim.Succeeds = []string{d.Fingerprint}
+		}
+		if unconsented && op.assumed.storeOnly() {
+			claim.Succeeds = append(claim.Succeeds, wireshare.Predecessor(seen.Published.Info))
+		}
+	}
+	return claim
+}
+
+// generation distinguishes an authority from the same key before a reissue or a retirement.
+func generation(info wirecert.Info) string {
+	text := fmt.Sprintf("%s (certificate %.8s)", info.Fingerprint, info.CertificateSHA256)
+	if info.PreviousFingerprint != "" {
+		text += " with previous " + info.PreviousFingerprint
+	}
+	return text
+}
+
+// instanceID finds the instance that a create replaces. While the deployment is unknown, the
+// directory alone finds that instance.
+func (m *model) instanceID() string {
+	switch {
+	case m.StateDir.IsUnknown():
+		return ""
+	case m.Deployment.IsUnknown():
+		return m.hostID()
+	}
+	return m.deploymentID() + " on " + m.hostID()
+}
+
+func (m *model) hostID() string       { return "host " + m.resolvedDir() }
+func (m *model) deploymentID() string { return "deployment " + m.Deployment.ValueString() }
+
+func (m *model) priorIDs() claims.IDs {
+	return claims.IDs{m.instanceID(), m.hostID(), m.deploymentID()}
+}
+
+// asPrior returns the record that a replacement of this instance inherits.
+func (op *operation) asPrior() priorRecord {
+	return priorRecord{Accepted: attrs.Fingerprint(op.state.Fingerprint),
+		Consents: op.private.Consents.Ledger, State: PriorState{op.state}}
+}
+
+// prior returns the record of the instance on the same host, or the zero record. Its consents are
+// those of the whole deployment, because a replacement may use a different directory.
+func (op *operation) prior() priorRecord {
+	prior := op.claims.Prior(op.plan.instanceID())
+	prior.Consents = prior.Consents.With(op.claims.Prior(op.plan.deploymentID()).Consents)
+	return prior
+}
+
+// destroyed returns the authority of an instance of the deployment that this apply has destroyed.
+func (op *operation) destroyed() (accepted string) {
+	if prior := op.claims.Prior(op.plan.deploymentID()); prior.Destroyed {
+		return prior.Accepted
+	}
+	return ""
+}

@@ -1,0 +1,162 @@
+package authority
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// Two fingerprints, in the form that consents have to have.
+var (
+	printA = "SHA256:" + base64.RawStdEncoding.EncodeToString(bytes.Repeat([]byte("a"), 32))
+	printB = "SHA256:" + base64.RawStdEncoding.EncodeToString(bytes.Repeat([]byte("b"), 32))
+)
+
+// holding is a side with a valid authority of that name.
+func holding(fingerprint, previous string) wireshare.Side {
+	return wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{
+		Fingerprint: fingerprint, PreviousFingerprint: previous,
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(10000 * time.Hour),
+	}}
+}
+
+// described is what comes of the choices: each action once, or that all are refused.
+func described(choices []choice) string {
+	text, seen := "", map[string]bool{}
+	for _, one := range choices {
+		word := string(one.decision.Action)
+		if one.err != nil {
+			word = "refused"
+		}
+		if !seen[word] {
+			text += " " + word
+		}
+		seen[word] = true
+	}
+	return text[1:]
+}
+
+// W17: unknown can still become null, and can still grant.
+func TestChoice_an_unknown_argument_counts_for_all_that_it_can_become(t *testing.T) {
+	absent := wireshare.Side{State: wireshare.Absent}
+	nothing := wireshare.Observation{Local: absent, Published: absent}
+	two := wireshare.Observation{Local: holding(printA, ""), Published: holding(printB, "")}
+	rotated := wireshare.Observation{
+		Local: holding(printA, printB), Published: holding(printB, ""),
+	}
+	unknown, bit := types.StringUnknown(), types.BoolUnknown()
+	for name, test := range map[string]struct {
+		seen  wireshare.Observation
+		model model
+		prior model
+		want  string
+	}{
+		"mint": {seen: nothing, model: model{MintIfAbsent: bit}, want: "refused mint [mint_if_absent]"},
+		"mint, but one was accepted": {seen: nothing, model: model{MintIfAbsent: bit},
+			prior: model{Fingerprint: types.StringValue(printA)}, want: "refused []"},
+		"mint, but the state was moved here": {seen: nothing, model: model{MintIfAbsent: bit},
+			prior: model{Store: storeAt(inFile, "/x", types.StringNull())}, want: "refused []"},
+		"mint, but both hold one": {
+			seen:  wireshare.Observation{Local: holding(printA, ""), Published: holding(printA, "")},
+			model: model{MintIfAbsent: bit, AllowReplacingLocal: unknown}, want: "hold []"},
+		"a consent to publish": {seen: two, model: model{AllowReplacingPublished: unknown},
+			want: "refused publish [allow_replacing_published]"},
+		"both consents": {seen: two,
+			model: model{AllowReplacingPublished: unknown, AllowReplacingLocal: unknown},
+			want:  "refused publish adopt [allow_replacing_published allow_replacing_local]"},
+		"a consent that helps nothing": {seen: rotated, model: model{AllowReplacingLocal: unknown},
+			want: "refused []"},
+		"rotations": {seen: rotated, model: model{PublishRotations: bit},
+			want: "refused publish [publish_rotations]"},
+		"rotations, and a known consent": {seen: rotated, model: model{PublishRotations: bit,
+			AllowReplacingPublished: types.StringValue(printB)}, want: "publish []"},
+		"nothing unknown": {seen: two, want: "refused []"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			takes := func(wireshare.Decision) error { return nil }
+			choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), test.model, test.prior).choose(&test.model, test.seen, takes)
+			if got := fmt.Sprint(described(choices), " ", undecided); got != test.want {
+				t.Errorf("%s, want %s", got, test.want)
+			}
+		})
+	}
+}
+
+func TestChoice_what_the_store_refuses_is_no_choice(t *testing.T) {
+	absent := wireshare.Side{State: wireshare.Absent}
+	m := model{MintIfAbsent: types.BoolUnknown()}
+	choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), m, model{}).choose(&m, wireshare.Observation{Local: absent, Published: absent},
+		func(wireshare.Decision) error { return errors.New("too large") })
+	if got := described(choices); got != "refused" || undecided != nil {
+		t.Errorf("%s %v", got, undecided)
+	}
+}
+
+func TestPlannedValues_show_what_all_choices_agree_on(t *testing.T) {
+	seen := wireshare.Observation{Local: holding(printA, ""), Published: holding(printB, "")}
+	publish := choice{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: printA}}
+	adopt := choice{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: printB}}
+	refused := choice{err: wireshare.ErrDiffer}
+	var one, both model
+	one.setPlannedValues(target{}, seen, allowed([]choice{refused, publish}))
+	if one.Fingerprint.ValueString() != printA || !one.Outcome.IsUnknown() {
+		t.Errorf("publish: %v %v", one.Fingerprint, one.Outcome)
+	}
+	both.setPlannedValues(target{}, seen, allowed([]choice{refused, publish, adopt}))
+	if !both.Fingerprint.IsUnknown() || !both.PublishedFingerprint.IsUnknown() ||
+		!both.LocalPreviousFingerprint.IsNull() {
+		t.Errorf("both: %v %v", both.Fingerprint, both.LocalPreviousFingerprint)
+	}
+	if len(allowed([]choice{refused})) > 0 {
+		t.Error("a refusal was planned")
+	}
+}
+
+func TestTarget_another_store_is_a_new_one(t *testing.T) {
+	prior := model{Store: storeAt(inFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
+		Outcome: types.StringValue(string(wireshare.OutcomePublished))}
+	same := (&operation{authority: &authority{}}).resolve(context.Background(), prior, prior)
+	other := (&operation{authority: &authority{}}).resolve(context.Background(), model{Store: storeAt(inFile, "/b", types.StringNull())}, prior)
+	if same.newStore || !other.newStore || !other.settings.NewStore {
+		t.Errorf("%+v\n%+v", same, other)
+	}
+}
+
+// W17: a computed attribute that is not in the one list would never get its value.
+func TestComputed_is_every_attribute_that_only_the_provider_sets(t *testing.T) {
+	var m model
+	seen := map[*types.String]string{}
+	for _, a := range computed {
+		if other := seen[a.in(&m)]; other != "" {
+			t.Errorf("%s and %s are one", a.name, other)
+		}
+		seen[a.in(&m)] = a.name
+	}
+	if len(seen) != len(computedAttributes()) || len(seen) != 12 {
+		t.Errorf("%d attributes", len(seen))
+	}
+}
+
+// What was retired on one host may still be all that some nodes trust.
+func TestOnlyAReplacementThatLetsNothingGoCutsNobodyOff(t *testing.T) {
+	along := wireshare.Warning{Kind: wireshare.WarnReplaces, Fingerprint: "M", Other: "N", Carried: true,
+		Names: []string{"local"}, Along: "OLD"}
+	text := replacesText("/d", along)
+	if !strings.Contains(text, "OLD goes as well") || strings.Contains(text, "No node is cut off") {
+		t.Error(text)
+	}
+	along.Along = ""
+	if text = replacesText("/d", along); !strings.Contains(text, "No node is cut off") {
+		t.Error(text)
+	}
+}

@@ -1,0 +1,58 @@
+package authority
+
+import (
+	"context"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// privateState is what one call must pass to the next call and the state does not show.
+type privateState struct {
+	lifecycle.Private
+	// Observation is what was last read. An update is planned from this record and not from a new
+	// read, so that a saved plan applies as it was reviewed.
+	Observation *wireshare.Observation
+	// AppliedPrevious is the previous authority as of the last apply, or nil if not recorded. Only
+	// that authority is known to have been retired here once it is gone.
+	AppliedPrevious *string
+	// Owner marks this instance's deletions in a store that other hosts share.
+	Owner string
+	// DeletionScheduled means that an interrupted destroy has scheduled the secret for deletion.
+	DeletionScheduled bool
+	Home              home
+	Successor         successor
+}
+
+// successor passes a create's decision to the delete of the replaced instance. Without a refresh,
+// the create was planned without that instance's accepted authority and spent consents.
+type successor struct {
+	Deployment, Fingerprint string
+	Succeeds                []string `json:"Instead"`
+	FromHost                bool
+	Spends                  *consent.Use
+}
+
+func (p *privateState) entries() lifecycle.Entries {
+	return append(p.Entries(),
+		lifecycle.Bind("observation", &p.Observation),
+		lifecycle.Bind("local_previous", &p.AppliedPrevious),
+		lifecycle.Bind("owner", &p.Owner),
+		lifecycle.Bind("scheduled", &p.DeletionScheduled),
+		lifecycle.Bind("home", &p.Home),
+		lifecycle.Bind("takes", &p.Successor),
+	)
+}
+
+// Load reads private state written by any release.
+func (p *privateState) Load(ctx context.Context, from lifecycle.PrivateData) diag.Diagnostics {
+	return p.entries().Load(ctx, from)
+}
+
+// Save writes the entries that changed.
+func (p *privateState) Save(ctx context.Context, to lifecycle.PrivateData) diag.Diagnostics {
+	return p.entries().Save(ctx, to)
+}

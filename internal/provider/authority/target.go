@@ -1,0 +1,129 @@
+package authority
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
+)
+
+// target is the configuration resolved to plain values and compared with the prior state.
+type target struct {
+	deployment, dir string
+	store           store
+	place           place
+	accepted        string
+	settings        wireshare.Settings
+	// creates means that there is no prior state. Only then may an authority be minted.
+	creates bool
+	// unknown means that the host or the store cannot be read until apply.
+	unknown bool
+	// newStore means a different store than in state, and respelled the same store by a new name.
+	newStore, respelled bool
+	// newMode means that state_dir was added or removed.
+	newMode bool
+}
+
+func (op *operation) resolve(ctx context.Context, m, state model) target {
+	t := target{
+		deployment: m.Deployment.ValueString(), dir: m.dir(), store: m.in(),
+		accepted: attrs.Fingerprint(state.Fingerprint), creates: state.Store.IsNull(),
+	}
+	t.place = placeOf(ctx, op.connections, t.store)
+	t.unknown = m.id().IsUnknown() || !t.store.placed || len(unknownFor(op.connections, t.store)) > 0
+	t.settings = wireshare.Settings{
+		MintIfAbsent:            m.MintIfAbsent.ValueBool() && t.creates,
+		PublishRotations:        m.PublishRotations.ValueBool(),
+		AllowReplacingPublished: attrs.Fingerprint(m.AllowReplacingPublished),
+		AllowReplacingLocal:     attrs.Fingerprint(m.AllowReplacingLocal),
+		Used:                    op.private.Consents.Ledger,
+		PriorReplaced:           attrs.Fingerprint(state.ReplacedFingerprint),
+	}
+	if t.creates {
+		return t
+	}
+	t.store.owner = op.private.Owner
+	t.newStore = !t.place.same(placeOf(ctx, op.connections, state.in()))
+	t.respelled = !t.newStore && !t.store.named(state.in())
+	t.newMode = m.storeOnly() != state.storeOnly()
+	t.settings.NewStore, t.settings.Moved, t.settings.Remembers = t.newStore, state.storeOnly(), true
+	// A previous authority that was recorded from the store says nothing about a new host.
+	if previous := op.private.AppliedPrevious; previous != nil && !(t.newMode && state.storeOnly()) {
+		t.settings.PriorLocalPrevious = *previous
+	}
+	return t
+}
+
+// observe returns the refreshed observation, and reads only what the refresh did not cover.
+func (t target) observe(
+	ctx context.Context, store wireshare.Withdrawer, refreshed *wireshare.Observation,
+) (seen wireshare.Observation, err error) {
+	if refreshed == nil {
+		return wireshare.Observe(ctx, store, t.dir, t.deployment)
+	}
+	seen = *refreshed
+	if t.newStore || t.respelled && seen.Published.State == wireshare.Unreadable {
+		seen = wireshare.Observation{Deployment: t.deployment, Local: seen.Local}
+		seen.Published, err = wireshare.ObservePublished(ctx, store, t.deployment)
+		seen = seen.Since(*refreshed, t.newStore)
+	}
+	if t.newMode && err == nil {
+		seen.Local, err = wireshare.ObserveLocal(ctx, t.dir, t.deployment)
+	}
+	return seen, err
+}
+
+// isInOtherAccount reports whether only the credentials move the store to a different account.
+func (t target) isInOtherAccount(was place, before store) bool {
+	return was.account != "" && t.place.account != "" && was.account != t.place.account &&
+		t.store.kind == before.kind && t.store.place == before.place
+}
+
+// withKnownLocation replaces an unknown deployment, state_dir or store by the value in state,
+// because unknown is not different. unknown names the arguments that are unknown.
+func (m *model) withKnownLocation(state model) (assumed model, unknown []string) {
+	assumed = *m
+	assume := func(name string, planned *types.String, stored types.String) {
+		if planned.IsUnknown() {
+			if unknown = append(unknown, name); !stored.IsNull() {
+				*planned = stored
+			}
+		}
+	}
+	assume("deployment", &assumed.Deployment, state.Deployment)
+	assume("state_dir", &assumed.StateDir, state.StateDir)
+	if planned := m.in(); !planned.placed {
+		unknown = append(unknown, "store")
+		if !state.Store.IsNull() && (planned.kind == "" || planned.kind == state.in().kind) {
+			assumed.Store, assumed.home = state.Store, state.home
+		}
+	}
+	return assumed, unknown
+}
+
+// checkComplete refuses a valid configuration from which ignore_changes has removed an argument.
+func (m *model) checkComplete() error {
+	if m.Deployment.IsNull() {
+		return &lifecycle.IgnoredError{Finding: "Neither the state nor the plan has a deployment"}
+	}
+	if set, unknown := storesIn(m.Store); set > 1 || set+unknown == 0 {
+		return &lifecycle.IgnoredError{Finding: fmt.Sprintf("The plan received %d stores", set)}
+	}
+	return nil
+}
+
+// checkPaths refuses a file store that would lie among billet's own files.
+func checkPaths(dir string, s store) error {
+	if s.kind != inFile || !s.placed || s.place == "" || dir == "" {
+		return nil
+	}
+	if err := filestore.CheckPlaces(dir, s.place); err != nil {
+		return &storeInsideError{err}
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package claims
+
+import "slices"
+
+// Reason is why two claims conflict. The zero Reason means that they do not.
+type Reason int
+
+// The reasons, in order of precedence. DESIGN.md has them as a table.
+const (
+	DeletesKept Reason = iota + 1
+	Regenerates
+	AdoptsDifferent
+	MayBeRenamed
+	MayDeleteKept
+	MayRegenerate
+	DifferentContents
+	TwoAuthorities
+)
+
+// ConflictError is a pair of conflicting claims, in the roles that reason gives them.
+type ConflictError struct {
+	Reason        Reason
+	First, Second Claim
+}
+
+func (e *ConflictError) Error() string { return "two resources conflict over " + e.First.Label }
+
+// Conflict returns the conflict between two claims, or nil. Conflict is pure and symmetric.
+func Conflict(a, b *Claim) *ConflictError {
+	forward, backward := reason(a, b), reason(b, a)
+	switch {
+	case backward != 0 && (forward == 0 || backward < forward):
+		return &ConflictError{backward, *b, *a}
+	case forward != 0:
+		return &ConflictError{forward, *a, *b}
+	}
+	return nil
+}
+
+// reason is the conflict table for one assignment of roles.
+func reason(first, second *Claim) Reason {
+	sameObject, sameKey := first.IDs.Overlap(second.IDs), first.SharesKey(second)
+	creates, generates := second.Intent == Create, second.Source == Generate
+	unknown := creates && second.Unknown
+	endsAccepted := first.Ends() && first.Accepted != ""
+	// A create on an instance's own host can only be the replacement of that instance.
+	replaces := creates && !unknown &&
+		(first.sameHost(second) || second.Replacement && first.StateDir == second.StateDir)
+	_, _, differ := DifferingContents(first, second)
+
+	switch {
+	case sameObject && first.Intent == Delete && (second.Intent == Keep || creates && !unknown),
+		sameObject && first.Owner != "" && replaces:
+		return DeletesKept
+	case sameKey && first.Accepted != "" && generates:
+		return Regenerates
+	case sameKey && endsAccepted && second.Source != 0 && second.Succeeds != nil &&
+		!slices.Contains(second.Succeeds, first.Accepted):
+		return AdoptsDifferent
+	case first.Kind == Authority && endsAccepted && !first.Replacement && unknown &&
+		(sameKey || second.Name == ""):
+		return MayBeRenamed
+	case first.Intent == Delete && unknown:
+		return MayDeleteKept
+	case endsAccepted && first.Missing && (unknown || generates && first.Name == second.Name):
+		return MayRegenerate
+	case differ:
+		return DifferentContents
+	case first.Kind == Authority && sameKey && mintsBeside(first, second):
+		return TwoAuthorities
+	}
+	return 0
+}
+
+// mintsBeside reports whether second can mint without finding the authority that first holds.
+func mintsBeside(first, second *Claim) bool {
+	switch {
+	case second.Source == MayGenerate:
+		return first.Accepted != "" &&
+			(first.Missing || first.Intent == Keep && !first.IDs.Overlap(second.IDs))
+	case second.Source != Generate:
+		return false
+	case first.Source == Host:
+		return !first.sameHost(second)
+	case first.Source == Remote:
+		return !first.IDs.Overlap(second.IDs)
+	}
+	return first.Source == Generate && !first.Reaches(second)
+}
+
+// DifferingContents finds a location for which the claims plan different values.
+func DifferingContents(a, b *Claim) (ofA, ofB Content, found bool) {
+	for _, ofA := range a.Contents {
+		for _, ofB := range b.Contents {
+			if ofA.Location == ofB.Location && ofA.Value != ofB.Value {
+				return ofA, ofB, true
+			}
+		}
+	}
+	return Content{}, Content{}, false
+}

@@ -1,0 +1,112 @@
+package lifecycle
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+)
+
+// PrivateData is the framework's private state. Anyone who can read the state can read private
+// state, so nothing secret belongs there.
+type PrivateData interface {
+	GetKey(ctx context.Context, key string) ([]byte, diag.Diagnostics)
+	SetKey(ctx context.Context, key string, value []byte) diag.Diagnostics
+}
+
+// Private is the part of private state that both resources have.
+type Private struct {
+	Consents Consents
+	// Unread means that the refresh was skipped because provider settings were unknown. The second
+	// plan, during apply, then leaves the same values unknown as the first plan.
+	Unread bool
+	// PlannedLocation passes from the first plan of a replacement to the plan of its create.
+	PlannedLocation string
+	Replacement     Replacement
+}
+
+// Entries binds the fields to their keys. The keys are a stored format and never change.
+func (p *Private) Entries() Entries {
+	return Entries{
+		Bind("consents", &p.Consents.Ledger), Bind("unread", &p.Unread),
+		Bind("planned_place", &p.PlannedLocation), Bind("replacement", &p.Replacement),
+	}
+}
+
+// Replacement passes from the plan of a create to the delete of the replaced instance. Terraform
+// gives that delete the create's planned private state, and never plans the delete of a tainted
+// instance, so the delete has no other way to learn what follows.
+type Replacement struct {
+	IDs      claims.IDs `json:"holds,omitempty"`
+	Unknown  bool       `json:"unknown,omitempty"`
+	Name     string     `json:"name,omitempty"`
+	StateDir string     `json:"state_dir,omitempty"`
+	// Retains means that the new instance's deletion_policy is retain or unknown.
+	Retains bool `json:"retains,omitempty"`
+	// Found is the primary key that the plan of the create read.
+	Found string `json:"found,omitempty"`
+}
+
+// IsZero reports whether the instance is destroyed without a replacement.
+func (r Replacement) IsZero() bool { return !r.Unknown && len(r.IDs) == 0 }
+
+// MayManage reports whether the new instance manages the remote object, or may do so.
+func (r Replacement) MayManage(ids claims.IDs) bool { return r.Unknown || r.IDs.Overlap(ids) }
+
+// Entry binds one private-state key to one field.
+type Entry struct {
+	key    string
+	decode func(stored []byte) error
+	encode func(stored []byte) ([]byte, error)
+}
+
+// Bind stores a field as JSON under a key. A zero field removes the key.
+func Bind[T any](key string, field *T) Entry {
+	decode := func(stored []byte) error { return json.Unmarshal(stored, field) }
+	return Entry{key, decode, func(stored []byte) ([]byte, error) {
+		// An unchanged value keeps its bytes, because -refresh-only reports new bytes as a change.
+		var before T
+		if json.Unmarshal(stored, &before) == nil && reflect.DeepEqual(before, *field) {
+			return stored, nil
+		}
+		if reflect.ValueOf(field).Elem().IsZero() {
+			return nil, nil
+		}
+		return json.Marshal(field)
+	}}
+}
+
+// Entries is the whole private state of a resource.
+type Entries []Entry
+
+// Load fills the fields. Undecodable data is an error: ignoring it could revive a spent consent or
+// allow a deletion that an entry prevents.
+func (entries Entries) Load(ctx context.Context, from PrivateData) (diags diag.Diagnostics) {
+	for _, entry := range entries {
+		stored, more := from.GetKey(ctx, entry.key)
+		diags.Append(more...)
+		if len(stored) > 0 && entry.decode(stored) != nil {
+			diags.Append(corruptPrivateState(entry.key))
+		}
+	}
+	return diags
+}
+
+// Save writes the fields.
+func (entries Entries) Save(ctx context.Context, to PrivateData) (diags diag.Diagnostics) {
+	for _, entry := range entries {
+		stored, more := to.GetKey(ctx, entry.key)
+		diags.Append(more...)
+		if value, err := entry.encode(stored); err != nil {
+			diags.AddError("Private state cannot be saved", fmt.Sprintf("Entry %q: %s", entry.key, err))
+		} else if !bytes.Equal(value, stored) {
+			diags.Append(to.SetKey(ctx, entry.key, value)...)
+		}
+	}
+	return diags
+}

@@ -1,0 +1,89 @@
+package memberlist
+
+import (
+	"github.com/hashicorp/terraform-plugin-framework/types"
+	ktypes "k8s.io/apimachinery/pkg/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+)
+
+// PriorState is what a create inherits from the instance that it replaces.
+type PriorState struct {
+	model   model
+	private privateState
+	// deletedKeys are the keys of a Secret that this apply deleted. A create restores them.
+	deletedKeys *keys.Keyring
+}
+
+type priorRecord = claims.Prior[PriorState]
+
+// stateClaim describes the instance in state.
+func (op *operation) stateClaim(intent claims.Intent) claims.Claim {
+	state := op.state
+	claim := op.claimOn(state.Kubernetes, state, state.UID.ValueString())
+	if op.private.WriteOnlyCredentials || op.connections.Target(state.Kubernetes) == "" {
+		claim.IDs = append(claim.IDs, op.private.IDs...)
+	}
+	claim.Intent, claim.Accepted = intent, attrs.Fingerprint(state.PrimaryKeyFingerprint)
+	claim.Missing = !state.LiveKeyFingerprints.IsNull() && state.livePrimary() == ""
+	if deletes(state) {
+		claim.Owner = state.UID.ValueString()
+	}
+	return claim
+}
+
+// configClaim describes the Secret that the configuration selects, as far as it was read.
+func (op *operation) configClaim(intent claims.Intent, live keys.Live) claims.Claim {
+	claim := op.claimOn(op.config.Kubernetes, op.plan, string(live.UID))
+	claim.Intent, claim.Planned, claim.Trigger = intent, live.Primary(), op.plan.trigger()
+	return claim
+}
+
+func (op *operation) claimOn(kubernetes types.Object, m model, uid string) claims.Claim {
+	name := m.id().ValueString()
+	claim := claims.Claim{Kind: claims.GossipKey, Name: name, Label: "Secret " + name}
+	if address := op.connections.Address(kubernetes); address != "" {
+		claim.IDs = claims.IDs{address + " Secret " + name}
+	}
+	if uid != "" {
+		claim.IDs = append(claim.IDs, "uid:"+uid)
+	}
+	return claim
+}
+
+// asPrior returns the record that a replacement of this instance inherits.
+func (op *operation) asPrior() priorRecord {
+	return priorRecord{
+		Accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint), Consents: op.private.Consents.Ledger,
+		State: PriorState{model: op.state, private: op.private},
+	}
+}
+
+// prior returns the record of the instance that a create replaces, or the zero record.
+func (op *operation) prior() priorRecord {
+	return op.claims.Prior(op.configClaim(claims.Create, keys.Live{}).IDs...)
+}
+
+// inherit takes over the private state that belongs to the Secret rather than to the instance.
+func (op *operation) inherit(prior priorRecord) {
+	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
+	op.subject.consents = op.private.Consents
+	if kept := prior.State.private.KeptKeys; len(kept) > 0 {
+		op.private.KeptKeys = kept
+	}
+}
+
+// warnOfAdoption warns if a create adopts a different key than the prior instance accepted, or
+// swallows a rotation. Whichever Terraform calls later, the create's plan or the refresh, warns.
+func (op *operation) warnOfAdoption(prior priorRecord, create claims.Claim, live keys.Live) {
+	if prior.Accepted != "" && live.Primary() != "" && live.Primary() != prior.Accepted {
+		op.diags.Append(changedOutside(op.subject, live.Seen, keys.Terms{
+			Accepted: prior.Accepted, AcceptedUID: ktypes.UID(prior.State.private.AcceptedUID)}))
+	}
+	before := prior.State.model.trigger()
+	if before != "" && create.Trigger != "" && before != create.Trigger {
+		op.diags.Append(notRotated(op.subject, live.Primary(), false))
+	}
+}

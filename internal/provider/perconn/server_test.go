@@ -1,0 +1,125 @@
+package perconn_test
+
+import (
+	"context"
+	"net"
+	"path/filepath"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
+	"github.com/billetdev/terraform-provider-billet/internal/provider/perconn"
+)
+
+// remembering answers each call with what it was configured with last, like the framework.
+type remembering struct {
+	tfprotov6.ProviderServer
+
+	configured string
+}
+
+func (r *remembering) ConfigureProvider(
+	_ context.Context, req *tfprotov6.ConfigureProviderRequest,
+) (*tfprotov6.ConfigureProviderResponse, error) {
+	r.configured = req.TerraformVersion
+	return &tfprotov6.ConfigureProviderResponse{}, nil
+}
+
+func (r *remembering) StopProvider(
+	context.Context, *tfprotov6.StopProviderRequest,
+) (*tfprotov6.StopProviderResponse, error) {
+	return &tfprotov6.StopProviderResponse{Error: r.configured}, nil
+}
+
+// serve puts the server behind gRPC, with texts in place of the messages of the protocol, whose types
+// nobody else may use.
+func serve(t *testing.T, served tfprotov6.ProviderServer) (socket string) {
+	t.Helper()
+	socket = filepath.Join(t.TempDir(), "s")
+	listener, err := new(net.ListenConfig).Listen(t.Context(), "unix", socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer(grpc.UnknownServiceHandler(func(_ any, stream grpc.ServerStream) error {
+		text := &wrapperspb.StringValue{}
+		if err := stream.RecvMsg(text); err != nil {
+			return err
+		}
+		if method, _ := grpc.MethodFromServerStream(stream); method == "/p/Configure" {
+			_, err := served.ConfigureProvider(stream.Context(),
+				&tfprotov6.ConfigureProviderRequest{TerraformVersion: text.Value})
+			if err != nil {
+				return err
+			}
+			return stream.SendMsg(&wrapperspb.StringValue{})
+		}
+		answer, err := served.StopProvider(stream.Context(), &tfprotov6.StopProviderRequest{})
+		if err != nil {
+			return err
+		}
+		return stream.SendMsg(wrapperspb.String(answer.Error))
+	}))
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(server.Stop)
+	return socket
+}
+
+// terraform is one provider as Terraform sees it: a connection of its own to the one process.
+type terraform struct{ conn *grpc.ClientConn }
+
+func dial(t *testing.T, socket string) terraform {
+	t.Helper()
+	conn, err := grpc.NewClient("unix://"+socket,
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = conn.Close() })
+	return terraform{conn}
+}
+
+func (c terraform) call(t *testing.T, method, text string) string {
+	t.Helper()
+	answer := &wrapperspb.StringValue{}
+	if err := c.conn.Invoke(t.Context(), method, wrapperspb.String(text), answer); err != nil {
+		t.Fatal(err)
+	}
+	return answer.Value
+}
+
+func TestNoAliasGetsWhatAnotherWasConfiguredWith(t *testing.T) {
+	made := 0
+	socket := serve(t, perconn.New(func() tfprotov6.ProviderServer { made++; return &remembering{} }))
+	one, two := dial(t, socket), dial(t, socket)
+	one.call(t, "/p/Configure", "cluster one")
+	two.call(t, "/p/Configure", "cluster two")
+	for range 3 {
+		if got := one.call(t, "/p/Ask", ""); got != "cluster one" {
+			t.Errorf("the first alias works on %q", got)
+		}
+		if got := two.call(t, "/p/Ask", ""); got != "cluster two" {
+			t.Errorf("the second alias works on %q", got)
+		}
+	}
+	// The next walk, with other settings, such as a token that was renewed.
+	one.call(t, "/p/Configure", "cluster one, renewed")
+	if got := one.call(t, "/p/Ask", ""); got != "cluster one, renewed" {
+		t.Errorf("after it was configured again, the first alias works on %q", got)
+	}
+	if made != 2 {
+		t.Errorf("%d servers for two connections", made)
+	}
+}
+
+func TestCallsWithinTheProcessShareOneServer(t *testing.T) {
+	served := perconn.New(func() tfprotov6.ProviderServer { return &remembering{} })
+	_, _ = served.ConfigureProvider(t.Context(),
+		&tfprotov6.ConfigureProviderRequest{TerraformVersion: "x"})
+	answer, err := served.StopProvider(t.Context(), &tfprotov6.StopProviderRequest{})
+	if err != nil || answer.Error != "x" {
+		t.Errorf("%v, %v", answer, err)
+	}
+}

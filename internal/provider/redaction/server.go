@@ -1,0 +1,148 @@
+// Package redaction is the last thing that every answer to Terraform passes. Whatever a diagnostic
+// quotes, and whoever wrote it, no stretch of a secret that the run knows gets past it: a text that
+// was forgotten further down is as harmless as one that was thought of.
+package redaction
+
+import (
+	"context"
+	"errors"
+	"iter"
+	"reflect"
+
+	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
+	"github.com/hashicorp/terraform-plugin-go/tftypes"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/mask"
+)
+
+// listServer is what a provider that lists resources serves, which the protocol keeps apart for
+// now.
+type listServer = tfprotov6.ProviderServerWithListResource //nolint:staticcheck // until it moves
+
+// New puts the gate in front of a provider whose secrets the mask knows.
+func New(inner tfprotov6.ProviderServer, known *mask.Mask) tfprotov6.ProviderServer {
+	lists, ok := inner.(listServer)
+	if !ok {
+		return &server{ProviderServer: inner, known: known}
+	}
+	return &listing{server: server{ProviderServer: inner, known: known}, lists: lists}
+}
+
+type server struct {
+	tfprotov6.ProviderServer
+
+	known *mask.Mask
+}
+
+// pass makes one call. What API servers warn of meanwhile, such as a policy that warns in place of
+// denying, becomes warnings of the answer, and no text of the answer leaves with a secret. Each
+// call has a type of its own for its answer, and all of them keep the texts in the same field.
+func pass[Q, R any](
+	ctx context.Context, s *server, req *Q, call func(context.Context, *Q) (*R, error),
+) (*R, error) {
+	ctx, warnings := cluster.WithWarnings(ctx)
+	resp, err := call(ctx, req)
+	if resp != nil {
+		found := reflect.ValueOf(resp).Elem().FieldByName("Diagnostics").
+			Addr().Interface().(*[]*tfprotov6.Diagnostic)
+		*found = append(*found, passedOn(warnings.Texts())...)
+		s.clean(*found)
+	}
+	return resp, s.failure(err)
+}
+
+func passedOn(texts []string) []*tfprotov6.Diagnostic {
+	var all []*tfprotov6.Diagnostic
+	for _, text := range texts {
+		all = append(all, &tfprotov6.Diagnostic{
+			Severity: tfprotov6.DiagnosticSeverityWarning, Summary: "The API server warns", Detail: text,
+		})
+	}
+	return all
+}
+
+// clean masks the diagnostics in place: nobody but Terraform gets them after this.
+func (s *server) clean(diagnostics []*tfprotov6.Diagnostic) {
+	for _, one := range diagnostics {
+		one.Summary = s.known.Clean(one.Summary)
+		one.Detail = s.known.Clean(one.Detail)
+		if steps := one.Attribute.Steps(); len(steps) == 1 && HoldsCredentials(steps[0]) {
+			one.Attribute = nil
+		}
+	}
+}
+
+// HoldsCredentials is for the attributes that are credentials, or have some in them. Terraform
+// prints the line that a diagnostic points at, so that none points at the whole of one.
+func HoldsCredentials(attribute tftypes.AttributePathStep) bool {
+	switch attribute {
+	case tftypes.AttributeName("kubernetes"), tftypes.AttributeName("aws"),
+		tftypes.AttributeName("keys_wo"):
+		return true
+	}
+	return false
+}
+
+// failure masks an error of the protocol itself, which Terraform prints as it is.
+func (s *server) failure(err error) error {
+	if err == nil || !s.known.Holds(err.Error()) {
+		return err
+	}
+	return errors.New(s.known.Clean(err.Error()))
+}
+
+// CallFunction has an error of a kind of its own.
+func (s *server) CallFunction(
+	ctx context.Context, req *tfprotov6.CallFunctionRequest,
+) (*tfprotov6.CallFunctionResponse, error) {
+	resp, err := s.ProviderServer.CallFunction(ctx, req)
+	if resp != nil && resp.Error != nil {
+		resp.Error.Text = s.known.Clean(resp.Error.Text)
+	}
+	return resp, s.failure(err)
+}
+
+// listing is a server that lists resources as well: a part of the protocol that not every provider
+// has.
+type listing struct {
+	server
+
+	lists listServer
+}
+
+var _ listServer = (*listing)(nil)
+
+func (s *listing) ValidateListResourceConfig(
+	ctx context.Context, req *tfprotov6.ValidateListResourceConfigRequest,
+) (*tfprotov6.ValidateListResourceConfigResponse, error) {
+	return pass(ctx, &s.server, req, s.lists.ValidateListResourceConfig)
+}
+
+func (s *listing) ListResource(
+	ctx context.Context, req *tfprotov6.ListResourceRequest,
+) (*tfprotov6.ListResourceServerStream, error) {
+	ctx, warnings := cluster.WithWarnings(ctx)
+	stream, err := s.lists.ListResource(ctx, req)
+	if stream != nil {
+		stream.Results = s.cleaned(stream.Results, warnings)
+	}
+	return stream, s.failure(err)
+}
+
+func (s *listing) cleaned(
+	results iter.Seq[tfprotov6.ListResourceResult], warnings *cluster.Warnings,
+) iter.Seq[tfprotov6.ListResourceResult] {
+	return func(yield func(tfprotov6.ListResourceResult) bool) {
+		told := 0 // a list is read while its results are taken
+		for result := range results {
+			texts := warnings.Texts()
+			result.Diagnostics = append(result.Diagnostics, passedOn(texts[told:])...)
+			told = len(texts)
+			s.clean(result.Diagnostics)
+			if !yield(result) {
+				return
+			}
+		}
+	}
+}

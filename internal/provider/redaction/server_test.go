@@ -1,0 +1,111 @@
+package redaction_test
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
+	"github.com/hashicorp/terraform-plugin-go/tftypes"
+
+	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
+)
+
+const secret = "c2VjcmV0LWtleS1tYXRlcmlhbA=="
+
+// leaky answers every call with the secret in each of its words.
+type leaky struct {
+	tfprotov6.ProviderServer
+}
+
+func words() []*tfprotov6.Diagnostic {
+	return []*tfprotov6.Diagnostic{{Summary: "bad " + secret, Detail: "it is " + secret[2:14],
+		Attribute: tftypes.NewAttributePath().WithAttributeName("kubernetes")}}
+}
+
+// answers has each method of the protocol that can answer with words call its twin of leaky. A method
+// that the protocol gains, and the gate does not have, is found by its response type.
+func answers(t *testing.T, server tfprotov6.ProviderServer) int {
+	t.Helper()
+	count := 0
+	kind := reflect.TypeFor[tfprotov6.ProviderServerWithListResource]() //nolint:staticcheck // see gate.go
+	for i := range kind.NumMethod() {
+		method := kind.Method(i)
+		response := method.Type.Out(0).Elem()
+		if _, ok := response.FieldByName("Diagnostics"); !ok || strings.HasPrefix(method.Name, "Get") {
+			continue
+		}
+		count++
+		twin, ok := reflect.TypeOf(server).MethodByName(method.Name)
+		if !ok {
+			t.Errorf("%s is not there", method.Name)
+			continue
+		}
+		request := reflect.New(method.Type.In(1).Elem())
+		out := twin.Func.Call([]reflect.Value{
+			reflect.ValueOf(server), reflect.ValueOf(context.Background()), request,
+		})
+		found := out[0].Elem().FieldByName("Diagnostics").Interface().([]*tfprotov6.Diagnostic)
+		for _, one := range found {
+			if strings.Contains(one.Summary+one.Detail, secret[2:8]) || one.Attribute != nil {
+				t.Errorf("%s: %q %q", method.Name, one.Summary, one.Detail)
+			}
+		}
+		if len(found) != 1 || !strings.HasPrefix(found[0].Summary, "bad "+mask.Withheld) {
+			t.Errorf("%s: the diagnostic is not the one that was given: %v", method.Name, found)
+		}
+	}
+	return count
+}
+
+func TestNoCallOfTheProtocolGetsASecretPast(t *testing.T) {
+	if n := answers(t, redaction.New(leaky{}, mask.New(secret))); n < 18 {
+		t.Errorf("only %d calls were tried", n)
+	}
+}
+
+func TestAnErrorOfTheProtocolAndOfAFunctionIsMasked(t *testing.T) {
+	server := redaction.New(leaky{}, mask.New(secret))
+	resp, err := server.CallFunction(context.Background(), nil)
+	if strings.Contains(resp.Error.Text, secret[:6]) || strings.Contains(err.Error(), secret[:6]) {
+		t.Errorf("%q, %q", resp.Error.Text, err)
+	}
+}
+
+func TestEachResultOfAListIsMasked(t *testing.T) {
+	lists := redaction.New(leaky{}, mask.New(secret)).(tfprotov6.ListResourceServer)
+	stream, err := lists.ListResource(context.Background(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n := 0
+	for result := range stream.Results {
+		n++
+		if strings.Contains(result.Diagnostics[0].Detail, secret[2:8]) {
+			t.Errorf("left: %q", result.Diagnostics[0].Detail)
+		}
+	}
+	if n != 1 {
+		t.Errorf("%d results", n)
+	}
+}
+
+func (leaky) CallFunction(
+	context.Context, *tfprotov6.CallFunctionRequest,
+) (*tfprotov6.CallFunctionResponse, error) {
+	return &tfprotov6.CallFunctionResponse{Error: &tfprotov6.FunctionError{Text: secret}},
+		errors.New("function: " + secret)
+}
+
+func (leaky) ListResource(
+	context.Context, *tfprotov6.ListResourceRequest,
+) (*tfprotov6.ListResourceServerStream, error) {
+	return &tfprotov6.ListResourceServerStream{
+		Results: func(yield func(tfprotov6.ListResourceResult) bool) {
+			yield(tfprotov6.ListResourceResult{Diagnostics: words()})
+		},
+	}, nil
+}
