@@ -113,7 +113,7 @@ func TestAnAuthorityHasOneStoreAlsoWhereHalfOfItIsIgnored(t *testing.T) {
 	_, _, w, r, state := publisher(t)
 	r.Values["store"] = map[string]any{"secrets_manager": map[string]any{"secret_id": "fleet"}}
 	config := ignoring(w.with(terraform.Config{Resources: []terraform.Resource{r}}), "store.file")
-	if _, said := w.core.Plan(t.Context(), config, state, terraform.Options{}); !strings.Contains(said.String(), "given 2 stores") {
+	if _, said := w.core.Plan(t.Context(), config, state, terraform.Options{}); !strings.Contains(said.String(), "received 2 stores") {
 		t.Error(said)
 	}
 }

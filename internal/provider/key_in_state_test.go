@@ -36,7 +36,7 @@ func TestNoAuthorityIsReplacedUnseenAtAPlaceThatIsNotKnown(t *testing.T) {
 	for _, blind := range []bool{true, false} {
 		_, said := w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state,
 			terraform.Options{SkipRefresh: blind, Replace: []string{r.Address}})
-		if strings.Contains(said.String(), "this plan does not refresh") != blind || said.HasErrors() != blind {
+		if strings.Contains(said.String(), "Replacement requires a refreshed plan") != blind || said.HasErrors() != blind {
 			t.Errorf("without a refresh %v: %s", blind, said)
 		}
 	}

@@ -228,7 +228,7 @@ func TestALostSecretAndANewOneOfItsNameAreTwoSteps(t *testing.T) {
 	next := secretBlock("")
 	next.Address = "billet_memberlist_secret.next"
 	_, said := w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{next}}), state, terraform.Options{})
-	if text := said.String(); !said.HasErrors() || !strings.Contains(text, "reached in another way") ||
+	if text := said.String(); !said.HasErrors() || !strings.Contains(text, "may manage the same object") ||
 		strings.Contains(text, "not known yet") {
 		t.Error(text)
 	}

@@ -26,7 +26,11 @@ func claimOn(m model, at place, intent claims.Intent) claims.Claim {
 // stateClaim describes the instance in state.
 func (op *operation) stateClaim(ctx context.Context, intent claims.Intent) claims.Claim {
 	state := op.state
-	claim := claimOn(state, placeOf(ctx, op.connections, state.in()), intent)
+	var at place
+	if state.deletesPublished() || !op.private.Replacement.IsZero() {
+		at = placeOf(ctx, op.connections, state.in()) // calls STS, which a plain destroy must not need
+	}
+	claim := claimOn(state, at, intent)
 	claim.Accepted = attrs.Fingerprint(state.Fingerprint)
 	claim.Missing = state.LocalFingerprint.IsNull() &&
 		!state.PublishedFingerprint.Equal(state.Fingerprint)

@@ -40,7 +40,7 @@ func TestAccWireAuthority_an_unknown_place_is_not_another_one(t *testing.T) {
 			untouched := harness.Untouched(t, dir, filepath.Dir(f.Store))
 			s.Configure(replaced("two", text) + config)
 			harness.Wants(t, s.Plan(harness.Changes), "Plan: 1 to add, 1 to change, 1 to destroy",
-				"not known yet")
+				"The plan assumes")
 			s.ApplySaved(0)
 			untouched()
 			s.Plan(harness.Empty)

@@ -199,6 +199,9 @@ func destroyed(state model) diag.Diagnostic {
 		why = fmt.Sprintf(" deletion_policy = %q does not apply: the last outcome is %s.",
 			policyDeletePublished, state.Outcome.ValueString())
 	}
+	if !state.storeOnly() {
+		why = " The private keys stay in " + dir + "." + why
+	}
 	return diag.NewWarningDiagnostic("The authority is not deleted", fmt.Sprintf(
 		"Terraform forgets the authority of deployment %s and deletes nothing.%s", deployment, why))
 }

@@ -180,7 +180,7 @@ func TestAccMemberlistSecret_a_policy_that_comes_with_the_replacement_is_too_lat
 	before := w.Secret()
 	s.Configure(moved)
 	harness.Wants(t, s.Plan(harness.Refused), "New deletion_policy is not applied yet",
-		"Nothing was written", "first apply the new deletion_policy alone")
+		"Nothing was written", `First apply deletion_policy = "retain" alone`)
 	s.Configure(w.Config(retain))
 	s.Apply(0)
 	s.Configure(moved)

@@ -82,7 +82,7 @@ resource "billet_memberlist_secret" "renamed" {
 	w.Remove()
 	for _, way := range []string{"copy", "localhost"} {
 		s.Configure(renamed(way, "retain"))
-		harness.Wants(t, s.Apply(harness.Refused), "Key in state would be regenerated")
+		harness.Wants(t, s.Apply(harness.Refused), "Key in state", "be regenerated")
 		if left := w.Secrets(); left != "" {
 			t.Errorf("by %s a new key was made: %s", way, left)
 		}

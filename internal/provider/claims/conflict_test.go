@@ -1,0 +1,128 @@
+package claims
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+// enumerate returns every combination of the fields that Conflict reads, as resources set them.
+func enumerate(kind Kind) []Claim {
+	all := []Claim{{Kind: kind}}
+	vary := func(changes ...func(*Claim)) {
+		for _, claim := range all {
+			for _, change := range changes {
+				changed := claim
+				change(&changed)
+				all = append(all, changed)
+			}
+		}
+	}
+	vary(func(c *Claim) { c.Intent = Keep }, func(c *Claim) { c.Intent, c.Owner = Keep, "owner" },
+		func(c *Claim) { c.Intent = Create }, func(c *Claim) { c.Intent, c.Unknown = Create, true },
+		func(c *Claim) { c.Intent = Forget }, func(c *Claim) { c.Intent, c.Owner = Delete, "owner" })
+	vary(func(c *Claim) { c.IDs, c.Name = IDs{"a"}, "n" }, func(c *Claim) { c.IDs, c.Name = IDs{"b"}, "n" },
+		func(c *Claim) { c.IDs, c.Name = IDs{"c"}, "m" })
+	vary(func(c *Claim) { c.Accepted = "F" }, func(c *Claim) { c.Accepted, c.Missing = "F", true },
+		func(c *Claim) { c.Source = Generate }, func(c *Claim) { c.Source = MayGenerate },
+		func(c *Claim) { c.Source, c.Succeeds = Remote, []string{"G"} },
+		func(c *Claim) { c.Source, c.Succeeds = Host, []string{"F"} },
+		func(c *Claim) { c.Contents = []Content{{"x", "1"}} }, func(c *Claim) { c.Contents = []Content{{"x", "2"}} })
+	vary(func(c *Claim) { c.Replacement = true })
+	vary(func(c *Claim) { c.StateDir = "/host" })
+	return all
+}
+
+func reasonOf(a, b *Claim) Reason {
+	if conflict := Conflict(a, b); conflict != nil {
+		return conflict.Reason
+	}
+	return 0
+}
+
+func TestConflictByEnumeration(t *testing.T) {
+	reached := map[Reason]bool{}
+	for _, kind := range []Kind{GossipKey, Authority} {
+		all := enumerate(kind)
+		for i := range all {
+			for j := range all {
+				a, b := &all[i], &all[j]
+				got, same := reasonOf(a, b), a.IDs.Overlap(b.IDs)
+				reached[got] = true
+				var broken string
+				switch {
+				case got != reasonOf(b, a):
+					broken = "the result depends on the order"
+				case got != 0 && !a.changes() && !b.changes():
+					broken = "claims that the registry never compares conflict"
+				case got != 0 && a.Name == "n" && b.Name == "m" && !a.Unknown && !b.Unknown && a.Contents == nil:
+					broken = "unrelated objects conflict"
+				case got == 0 && a.Intent == Delete && (b.Unknown || same && (b.Intent == Keep || b.Intent == Create)):
+					broken = "an object in use may be deleted"
+				case got == 0 && same && a.Accepted != "" && b.Source == Generate:
+					broken = "an accepted key is regenerated"
+				}
+				if broken != "" {
+					t.Fatalf("%s:\n%+v\n%+v", broken, *a, *b)
+				}
+			}
+		}
+	}
+	if len(reached) != int(TwoAuthorities)+1 {
+		t.Errorf("only these reasons occur: %v", reached)
+	}
+}
+
+func TestDesignDocumentPrintsTheConflictTable(t *testing.T) {
+	names := []string{"", "DeletesKept", "Regenerates", "AdoptsDifferent", "MayBeRenamed", "MayDeleteKept",
+		"MayRegenerate", "DifferentContents", "TwoAuthorities"}
+	type labelled struct {
+		label string
+		claim Claim
+	}
+	rows := []labelled{
+		{"keep", Claim{Intent: Keep, Accepted: "F"}},
+		{"forget", Claim{Intent: Forget, Accepted: "F"}},
+		{"forget, key missing", Claim{Intent: Forget, Accepted: "F", Missing: true}},
+		{"delete", Claim{Intent: Delete, Accepted: "F", Owner: "owner"}},
+	}
+	object := IDs{"object"}
+	columns := []Claim{{Intent: Keep, IDs: object, Accepted: "F"}, {Intent: Create, IDs: object},
+		{Intent: Create, IDs: object, Source: Generate}, {Intent: Create, Unknown: true}}
+	table := "| | keep | create, adopts | create, generates | create, ID unknown |\n| --- | --- | --- | --- | --- |\n"
+	for _, row := range rows {
+		row.claim.Kind, row.claim.IDs = GossipKey, object
+		table += "| " + row.label + " |"
+		for _, column := range columns {
+			column.Kind = GossipKey
+			table += fmt.Sprintf(" %s |", names[reasonOf(&row.claim, &column)])
+		}
+		table += "\n"
+	}
+	design, err := os.ReadFile("../../../DESIGN.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range append(names, table) {
+		if !strings.Contains(string(design), want) {
+			t.Errorf("DESIGN.md lacks:\n%s", want)
+		}
+	}
+}
+
+func TestRegistryFindsAConflictInEitherOrder(t *testing.T) {
+	keep := Claim{Intent: Keep, IDs: IDs{"second address", "uid"}}
+	remove := Claim{Intent: Delete, IDs: IDs{"address", "uid"}, Owner: "uid"}
+	for _, order := range [][2]Claim{{keep, remove}, {remove, keep}} {
+		registry := NewRegistry[struct{}]()
+		if err := registry.Register(order[0]); err != nil {
+			t.Fatal(err)
+		}
+		conflict, ok := errors.AsType[*ConflictError](registry.Register(order[1]))
+		if !ok || conflict.Reason != DeletesKept {
+			t.Errorf("intent %d first: %v", order[0].Intent, conflict)
+		}
+	}
+}
