@@ -144,11 +144,7 @@ func (e *invalidKubeconfig) Error() string {
 
 var yamlLine = regexp.MustCompile(`\bline [0-9]+\b`)
 
-func readKubeconfig(path string) (*clientcmdapi.Config, error) {
-	data, err := readCapped(path)
-	if err != nil {
-		return nil, err
-	}
+func parseKubeconfig(path string, data []byte) (*clientcmdapi.Config, error) {
 	one, err := clientcmd.Load(data)
 	if err != nil {
 		return nil, &invalidKubeconfig{line: yamlLine.FindString(err.Error())}
