@@ -95,9 +95,8 @@ demo: ## the provider at work on a real API server, step by step
 	go build -o $(BIN)/demo ./internal/acctest/demo
 	@$(WITH_CLI) $(BIN)/demo
 
-bench: build ## CPU, memory and requests beside a bare provider; BENCH="-sizes 200 -runs 1" for less
+bench: build ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-sizes 200,1000 -runs 5" for more
 	go build -o $(BIN)/bench ./internal/acctest/bench
-	go build -ldflags "-s -w" -o $(BIN)/bench-floor ./internal/acctest/bench/floor
 	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 
 release-snapshot: ## the files of a release, unsigned, in dist/

@@ -1,7 +1,6 @@
 package acctest
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -94,24 +93,31 @@ type Request struct {
 // Requests returns what the user asked of the API server, in order.
 func (c *Cluster) Requests(t testing.TB, user string) []Request {
 	t.Helper()
-	log, err := os.ReadFile(c.auditLog)
+	requests, err := c.ReadRequests(user)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return requests
+}
+
+// ReadRequests is Requests for callers outside a test.
+func (c *Cluster) ReadRequests(user string) ([]Request, error) {
+	log, err := os.ReadFile(c.auditLog)
+	if err != nil {
+		return nil, err
+	}
 	var requests []Request
-	lines := bufio.NewScanner(bytes.NewReader(log))
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
+	for line := range bytes.Lines(log) {
+		if !bytes.HasSuffix(line, []byte("\n")) {
+			break // the API server is still writing this line
+		}
 		var request Request
-		if err := json.Unmarshal(lines.Bytes(), &request); err != nil {
-			t.Fatal(err)
+		if err := json.Unmarshal(line, &request); err != nil {
+			return nil, err
 		}
 		if request.User.Username == user {
 			requests = append(requests, request)
 		}
 	}
-	if err := lines.Err(); err != nil {
-		t.Fatal(err)
-	}
-	return requests
+	return requests, nil
 }

@@ -1,262 +1,170 @@
-// Bench measures the provider against a bare framework provider, the floor: CPU and peak memory of
-// the provider process, wall time and requests, for every walk of the real Terraform.
+// Command bench compares the provider with hashicorp/kubernetes, under real Terraform and against a
+// real API server. It prints a Markdown table.
 package main
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
+	"context"
+	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"log"
-	"net/http/httptest"
 	"os"
-	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+	"syscall"
 
-	corev1 "k8s.io/api/core/v1"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
-
-// subject is one provider under measure. Its configuration is a format of the server and the count.
-type subject struct{ name, plugin, binary, config string }
 
 const (
-	own = `provider "billet" {
-  kubernetes = { host = %q }
-}
-resource "billet_memberlist_secret" "x" {
-  count     = %d
-  namespace = "default"
-  name      = "s${count.index}"
-}
-`
-	authorities = `# %s
-resource "billet_wire_authority" "x" {
-  count      = %d
-  deployment = format("%%032x", count.index)
-  state_dir  = abspath("host/${count.index}")
-  store      = { file = { path = abspath("${count.index}.json") } }
-}
-`
-	bareConfig = `# %s
-resource "floor_thing" "x" {
-  count = %d
-  name  = "s${count.index}"
-}
-`
-	peerConfig = `provider "kubernetes" {
-  host = %q
-}
-resource "kubernetes_secret" "x" {
-  count = %d
-  metadata {
-    namespace = "default"
-    name      = "s${count.index}"
-  }
-  data = { a = "b" }
-}
-`
+	smallFleet     = 20
+	authorityCount = 100
 )
 
-// walks are what is measured, in the order in which they can follow one another.
-var walks = []struct {
-	name string
-	args []string
-}{
-	{"apply", []string{"apply", "-auto-approve"}},
-	{"plan", []string{"plan"}},
-	{"refresh-only", []string{"plan", "-refresh-only"}},
-	{"destroy", []string{"destroy", "-auto-approve"}},
-}
-
 func main() {
-	if path := os.Getenv(realEnv); path != "" {
-		if err := launch(path); err != nil {
-			log.Fatal(err)
-		}
-		return
-	}
-	sizes := flag.String("sizes", "100,200,1000", "how many objects, separated by commas")
-	runs := flag.Int("runs", 3, "how many runs of each")
-	bin := flag.String("bin", ".cache/bin", "where the built providers are")
-	flag.Parse()
-	if err := table(*sizes, *runs, *bin); err != nil {
+	if err := run(); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func table(sizes string, runs int, bin string) error {
-	bin, err := filepath.Abs(bin)
+func run() (err error) {
+	if path := os.Getenv(realEnv); path != "" {
+		return launch(path)
+	}
+	sizes := flag.String("sizes", "200", "numbers of Secrets, separated by commas")
+	runs := flag.Int("runs", 3, "how often each plan runs")
+	bin := flag.String("bin", ".cache/bin", "directory of the built provider")
+	flag.Parse()
+	if *runs < 1 {
+		return errors.New("-runs must be at least 1")
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	groups, err := comparisons(ctx, *sizes, *bin)
 	if err != nil {
 		return err
 	}
-	subjects := []subject{
-		{"floor", "floor", filepath.Join(bin, "bench-floor"), bareConfig},
-		{"billet", "billet", filepath.Join(bin, "terraform-provider-billet"), own},
+	cluster, err := acctest.StartCluster()
+	if err != nil {
+		return err
 	}
-	if peer := os.Getenv("PEER_KUBERNETES"); peer != "" {
-		subjects = slices.Insert(subjects, 1, subject{"peer", "kubernetes", peer, peerConfig})
-	}
-	fmt.Printf("| objects | walk | provider | CPU s (min-max) | to floor | to peer | wall s |" +
-		" RSS MB (to floor) | requests |\n")
-	fmt.Printf("| --- | --- | --- | --- | --- | --- | --- | --- | --- |\n")
-	for _, size := range strings.Split(sizes, ",") {
-		count, err := strconv.Atoi(size)
-		if err != nil {
-			return err
-		}
-		if err := compare(subjects, count, runs); err != nil {
+	defer func() { err = errors.Join(err, cluster.Stop()) }()
+	fmt.Println("| command | resources | CPU s | wall s | peak MB | requests |")
+	fmt.Println("| --- | --- | --- | --- | --- | --- |")
+	for _, group := range groups {
+		if err := compare(ctx, cluster, group, *runs); err != nil {
 			return err
 		}
 	}
-	return compare([]subject{subjects[0], {"billet, authorities on files", "billet", subjects[len(subjects)-1].binary,
-		authorities}}, authorityCount, runs)
+	return nil
 }
 
-// authorityCount is how many authorities are measured, whatever the sizes are.
-const authorityCount = 100
-
-// compare takes the subjects in turn, so that what else the machine does meets all of them.
-func compare(subjects []subject, count, runs int) error {
-	got := map[string]map[string][]sample{}
-	for _, s := range subjects {
-		got[s.name] = map[string][]sample{}
+// comparisons returns groups of subjects. The first subject of a group is its baseline.
+func comparisons(ctx context.Context, sizes, bin string) (groups [][]subject, err error) {
+	billet := plugin{"billetdev/billet", filepath.Join(bin, "terraform-provider-billet")}
+	peer := plugin{source: "hashicorp/kubernetes"}
+	if peer.binary, err = peerBinary(ctx); err != nil {
+		return nil, err
 	}
-	for range runs {
-		for _, s := range subjects {
-			if err := measure(s, count, got[s.name]); err != nil {
-				return err
+	for size := range strings.SplitSeq(sizes, ",") {
+		count, err := strconv.Atoi(size)
+		if err != nil || count < 1 {
+			return nil, fmt.Errorf("-sizes: %q is not a positive number", size)
+		}
+		groups = append(groups, []subject{
+			{name: "Secrets, " + peer.source, plugin: peer, config: peerSecrets, count: count},
+			{name: "Secrets", plugin: billet, config: secrets, count: count},
+		})
+	}
+	clusters := func(count int) subject {
+		return subject{name: "clusters", plugin: billet, config: fleet, count: count, contexts: count}
+	}
+	return append(groups, []subject{clusters(smallFleet), clusters(10 * smallFleet)}, []subject{
+		{name: "authorities in files", plugin: billet, config: authorities, count: authorityCount},
+	}), nil
+}
+
+func peerBinary(ctx context.Context) (string, error) {
+	if path := os.Getenv("PEER_KUBERNETES"); path != "" {
+		return path, nil
+	}
+	mirror, err := programs.Provide(ctx, "terraform-provider-kubernetes", os.Stderr)
+	if err != nil {
+		return "", err
+	}
+	// HOST/NAMESPACE/TYPE/VERSION/PLATFORM/EXECUTABLE
+	found, err := fs.Glob(os.DirFS(mirror), "*/*/*/*/*/terraform-provider-*")
+	if err != nil {
+		return "", err
+	}
+	if len(found) == 0 {
+		return "", fmt.Errorf("no provider found: delete %s and try again", filepath.Dir(mirror))
+	}
+	return filepath.Join(mirror, found[0]), nil
+}
+
+// compare alternates between the subjects, so that other load on the machine affects all equally.
+func compare(ctx context.Context, cluster *acctest.Cluster, group []subject, runs int) (err error) {
+	scratch, err := os.MkdirTemp("", "billet-bench-")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
+	workspaces := make([]workspace, len(group))
+	for i, s := range group {
+		workspaces[i] = workspace{s, cluster, filepath.Join(scratch, strconv.Itoa(i))}
+		if err := workspaces[i].prepare(ctx); err != nil {
+			return err
+		}
+	}
+	for _, command := range []struct {
+		name, arguments string
+		runs            int
+	}{
+		{"apply", "apply -auto-approve", 1},
+		{"plan", "plan -detailed-exitcode", runs},
+		{"refresh-only", "plan -refresh-only", runs},
+		{"destroy", "destroy -auto-approve", 1},
+	} {
+		samples := make([][]sample, len(group))
+		for range command.runs {
+			for i, w := range workspaces {
+				got, err := w.measure(ctx, strings.Fields(command.arguments))
+				if err != nil {
+					return fmt.Errorf("%s of %d %s: %w", command.name, w.count, w.name, err)
+				}
+				samples[i] = append(samples[i], got)
 			}
 		}
-	}
-	base := map[string]map[string]sample{}
-	for _, s := range subjects {
-		base[s.name] = map[string]sample{}
-		for _, w := range walks {
-			base[s.name][w.name] = median(got[s.name][w.name])
-			row(count, w.name, s.name, got[s.name][w.name], base)
-		}
+		printRows(command.name, group, samples)
 	}
 	return nil
 }
 
-// row prints one line of the table.
-func row(count int, walk, name string, got []sample, base map[string]map[string]sample) {
-	mid, floor := median(got), base["floor"][walk]
-	low := slices.MinFunc(got, byCPU)
-	high := slices.MaxFunc(got, byCPU)
-	toPeer := ""
-	if peer, there := base["peer"]; there {
-		toPeer = fmt.Sprintf("%.2f", mid.CPU/peer[walk].CPU)
-	}
-	fmt.Printf("| %d | %s | %s | %.2f (%.2f-%.2f) | %.2f | %s | %.1f | %d (%.2f) | %d |\n", count, walk, name,
-		mid.CPU, low.CPU, high.CPU, mid.CPU/floor.CPU, toPeer, mid.wall, mid.RSS/1024,
-		float64(mid.RSS)/float64(floor.RSS), mid.requests)
-}
-
-// sample is one walk: the provider processes' usage together, seconds of wall, and requests.
-type sample struct {
-	usage
-	wall     float64
-	requests int
-}
-
-func byCPU(a, b sample) int {
-	if a.CPU < b.CPU {
-		return -1
-	}
-	return 1
-}
-
-// median is the run in the middle by CPU, whole, so that its figures belong together.
-func median(got []sample) sample {
-	sorted := slices.SortedFunc(slices.Values(got), byCPU)
-	return sorted[len(sorted)/2]
-}
-
-// measure makes all walks once, in a directory and against a server of its own.
-func measure(s subject, count int, into map[string][]sample) error {
-	dir, err := os.MkdirTemp("", "bench")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	api := &stub{secrets: map[string]*corev1.Secret{}}
-	server := httptest.NewServer(api)
-	defer server.Close()
-	if err := prepare(dir, s, fmt.Sprintf(s.config, server.URL, count)); err != nil {
-		return err
-	}
-	for _, w := range walks {
-		before := api.count()
-		got, err := walk(dir, s, w.args)
-		if err != nil {
-			return fmt.Errorf("%s of %d with %s: %w", w.name, count, s.name, err)
+func printRows(command string, group []subject, samples [][]sample) {
+	baseline := median(samples[0])
+	for i, s := range group {
+		ratio := func(value, base float64) string {
+			if i == 0 {
+				return ""
+			}
+			return fmt.Sprintf(" (%.2f)", value/base)
 		}
-		got.requests = api.count() - before
-		into[w.name] = append(into[w.name], got)
+		got := median(samples[i])
+		fmt.Printf("| %s | %d %s | %.2f%s | %.1f%s | %d%s | %d |\n", command, s.count, s.name,
+			got.CPU, ratio(got.CPU, baseline.CPU), got.wall, ratio(got.wall, baseline.wall),
+			got.RSS/1024, ratio(float64(got.RSS), float64(baseline.RSS)), got.requests)
 	}
-	return nil
 }
 
-// prepare writes the configuration, and puts the launcher to where Terraform looks for the provider.
-func prepare(dir string, s subject, config string) error {
-	self, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	source := map[string]string{"kubernetes": "hashicorp/kubernetes"}[s.plugin]
-	if source == "" {
-		source = "bench/" + s.plugin
-	}
-	required := fmt.Sprintf("terraform {\n  required_providers {\n    %s = { source = %q }\n  }\n}\n",
-		s.plugin, source)
-	rc := fmt.Sprintf("provider_installation {\n  dev_overrides { %q = %q }\n  direct {}\n}\n", source, dir)
-	return firstError(
-		os.Symlink(self, filepath.Join(dir, "terraform-provider-"+s.plugin)),
-		os.WriteFile(filepath.Join(dir, "main.tf"), []byte(required+config), 0o600),
-		os.WriteFile(filepath.Join(dir, "rc"), []byte(rc), 0o600))
-}
-
-func firstError(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func walk(dir string, s subject, args []string) (sample, error) {
-	log := filepath.Join(dir, "usage")
-	_ = os.Remove(log) // there is none before the first walk
-	cli := cmp.Or(os.Getenv("TF_ACC_TERRAFORM_PATH"), "terraform")
-	terraform := exec.Command(cli, append(args, "-parallelism=10", "-no-color", "-input=false")...)
-	terraform.Dir = dir
-	terraform.Env = append(os.Environ(), realEnv+"="+s.binary, usageEnv+"="+log,
-		"TF_CLI_CONFIG_FILE="+filepath.Join(dir, "rc"))
-	var said bytes.Buffer
-	terraform.Stderr = &said
-	start := time.Now()
-	if err := terraform.Run(); err != nil {
-		return sample{}, fmt.Errorf("%w: %s", err, said.String())
-	}
-	got := sample{wall: time.Since(start).Seconds()}
-	lines, err := os.ReadFile(log)
-	if err != nil {
-		return sample{}, err
-	}
-	for decoder := json.NewDecoder(bytes.NewReader(lines)); decoder.More(); {
-		var one usage
-		if err := decoder.Decode(&one); err != nil {
-			return sample{}, err
-		}
-		got.CPU += one.CPU
-		got.RSS = max(got.RSS, one.RSS)
-	}
-	return got, nil
+// median returns the whole run with the median CPU time, so that its figures belong together.
+func median(samples []sample) sample {
+	byCPU := func(a, b sample) int { return cmp.Compare(a.CPU, b.CPU) }
+	return slices.SortedFunc(slices.Values(samples), byCPU)[len(samples)/2]
 }
