@@ -27,6 +27,7 @@ type Cluster struct {
 	address  string
 	proxy    string // host and port of the one that is used; "" for none
 	identity string
+	remedy   string // for a 401; may be empty
 	usesExec bool
 	timeout  time.Duration
 	pause    func(context.Context, time.Duration) error

@@ -34,7 +34,9 @@ type RequestError struct {
 	Attempts  int    // requests sent
 	// Note adds what this package knows, such as that the credential has expired. It may be empty.
 	Note string
-	Err  error
+	// PluginFailure is the redacted error of a credential plugin, if that stopped the request.
+	PluginFailure string
+	Err           error
 
 	said     string // what the server or the network said, fit for a message
 	stopped  error  // the error of the context that ended the attempts; nil if none did

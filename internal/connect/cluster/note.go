@@ -91,5 +91,8 @@ func (c *Cluster) refusedNote(g *grant.Grant) string {
 	default:
 		note += ": it has expired, was withdrawn, or is not for this cluster"
 	}
+	if c.remedy != "" {
+		note += ". " + c.remedy
+	}
 	return note
 }

@@ -92,7 +92,7 @@ func newCluster(
 		rest: client, params: runtime.NewParameterCodec(scheme),
 		source: grant.New(c, e, o.machine.Known, o.execTimeout, o.now),
 		target: e.Target, address: e.Server.Redacted() + " " + e.ServerName,
-		identity: c.Describe, usesExec: c.Exec != nil,
+		identity: c.Describe, remedy: c.Remedy, usesExec: c.Exec != nil,
 		timeout: k.RequestTimeout, pause: o.pause,
 		known: o.machine.Known, trace: o.trace,
 	}

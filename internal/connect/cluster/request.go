@@ -116,6 +116,9 @@ func (x *exchange) outcome(op operation, err error) outcome {
 // server refused the old credential, and why there is no new one.
 func (c *Cluster) ungranted(op operation, last *exchange, err error) *RequestError {
 	e := c.fail(op, nil, err)
+	if c.usesExec {
+		e.PluginFailure = e.said
+	}
 	if last != nil && last.status == http.StatusUnauthorized {
 		e.Note = "It was asked for because the server refused the credential before it (HTTP 401), " +
 			"which has expired or was withdrawn"

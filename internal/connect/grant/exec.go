@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientauthv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
@@ -50,7 +51,7 @@ func (p command) info(e *kubeconfig.Endpoint) (string, error) {
 	request := clientauthv1.ExecCredential{
 		TypeMeta: metav1.TypeMeta{Kind: execKind, APIVersion: p.APIVersion},
 	}
-	if p.ClusterInfo {
+	if p.ProvideClusterInfo {
 		cluster := &clientauthv1.Cluster{
 			Server: e.Server.String(), TLSServerName: e.ServerName,
 			InsecureSkipTLSVerify: e.Insecure, CertificateAuthorityData: e.CA,
@@ -59,7 +60,7 @@ func (p command) info(e *kubeconfig.Endpoint) (string, error) {
 		if e.Proxy != nil {
 			cluster.ProxyURL = e.Proxy.String()
 		}
-		if unknown, ok := p.ClusterConfig.(*runtime.Unknown); ok {
+		if unknown, ok := p.Config.(*runtime.Unknown); ok {
 			cluster.Config.Raw = unknown.Raw
 		}
 		request.Spec.Cluster = cluster
@@ -70,7 +71,7 @@ func (p command) info(e *kubeconfig.Endpoint) (string, error) {
 
 // command is a credential program that can be run.
 type command struct {
-	*kubeconfig.Plugin
+	*clientcmdapi.ExecConfig
 
 	known *mask.Mask
 }

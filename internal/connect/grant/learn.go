@@ -8,7 +8,7 @@ import (
 
 	clientauthv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/program"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 )
@@ -17,12 +17,10 @@ import (
 // arguments and in the inherited variables.
 func (p command) learnInput() {
 	setting.LearnVariables(p.known, os.Environ())
-	for name, secret := range p.Env {
-		setting.LearnVariables(p.known, []string{name + "=" + secret.Reveal()})
-		setting.LearnRandom(p.known, secret.Reveal())
+	kubeconfig.LearnExec(p.known, p.ExecConfig)
+	for _, variable := range p.Env {
+		setting.LearnRandom(p.known, variable.Value)
 	}
-	setting.LearnScript(p.known, p.Command) // a whole line in place of a program is a common slip
-	setting.LearnArguments(p.known, p.Args)
 	for _, argument := range p.Args {
 		setting.LearnRandom(p.known, argument)
 	}
@@ -30,9 +28,8 @@ func (p command) learnInput() {
 
 // learnOutput makes known what the program printed: the credential, or all of it when it is no
 // ExecCredential, since nobody knows then which part is the secret.
-func (p command) learnOutput(output *program.Output) {
+func (p command) learnOutput(printed []byte) {
 	var reply clientauthv1.ExecCredential
-	printed, _ := output.Printed()
 	if json.Unmarshal(printed, &reply) == nil && reply.Status != nil && reply.Status.Token+
 		reply.Status.ClientKeyData != "" {
 		setting.LearnToken(p.known, reply.Status.Token)
@@ -46,8 +43,8 @@ func (p command) learnOutput(output *program.Output) {
 // not known to the mask: they may be names of regions and profiles that other messages need.
 func (p command) withoutValues(text string) string {
 	values := make([]string, 0, len(p.Env))
-	for _, secret := range p.Env {
-		if value := secret.Reveal(); len(value) >= shortestValue {
+	for _, variable := range p.Env {
+		if value := variable.Value; len(value) >= shortestValue {
 			values = append(values, value)
 		}
 	}

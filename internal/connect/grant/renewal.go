@@ -35,10 +35,10 @@ func (x *execSource) Renews() bool { return true }
 
 func (x *execSource) Next(ctx context.Context, refused *Grant) (*Grant, error) {
 	found, err := x.shared.Do(ctx, func() (*Grant, bool) { return x.usable(refused) }, x.renew)
-	var left *flight.LeftError
-	if errors.As(err, &left) {
-		return nil, &ExecError{Command: x.command, Err: left.Err, Problem: "no reply when the time for " +
-			"this operation was over; it goes on for others"}
+	var failure *ExecError
+	if err != nil && !errors.As(err, &failure) { // ctx ended while the plugin was still running
+		return nil, &ExecError{Command: x.command, Err: err,
+			Problem: "no reply before the operation timed out or was cancelled"}
 	}
 	return found, err
 }

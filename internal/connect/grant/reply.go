@@ -8,19 +8,10 @@ import (
 	clientauthv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/program"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// readReply reads what a credential program printed. The problem never quotes it.
-func readReply(output *program.Output, version string) (*Grant, string) {
-	printed, over := output.Printed()
-	if over {
-		return nil, fmt.Sprintf("its reply is larger than %d bytes", program.MaxReply)
-	}
-	return parseReply(printed, version)
-}
-
+// parseReply reads what a credential program printed. The problem never quotes it.
 func parseReply(data []byte, version string) (*Grant, string) {
 	var reply clientauthv1.ExecCredential
 	if len(data) == 0 {

@@ -3,10 +3,8 @@ package grant
 import (
 	"context"
 	"errors"
-	"maps"
 	"os"
 	"os/exec"
-	"slices"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -32,18 +30,23 @@ func (p command) run(
 	p.learnInput()
 	cmd := exec.CommandContext(ctx, p.Command, p.Args...)
 	cmd.Env = os.Environ()
-	for _, name := range slices.Sorted(maps.Keys(p.Env)) {
-		cmd.Env = append(cmd.Env, name+"="+p.Env[name].Reveal())
+	for _, variable := range p.Env {
+		cmd.Env = append(cmd.Env, variable.Name+"="+variable.Value)
 	}
 	cmd.Env = append(cmd.Env, execInfoName+"="+info)
 	output := program.Prepare(cmd)
 	err = cmd.Run()
-	p.learnOutput(output)
+	printed, over := output.Printed()
+	if over { // the standard error may repeat discarded output, which cannot be redacted
+		err := &setting.TooLargeError{Limit: program.MaxReply}
+		return nil, &ExecError{Command: p.Command, Problem: "its standard output " + err.Error()}
+	}
+	p.learnOutput(printed)
 	// ErrWaitDelay: it ended well, and left a process behind that holds its output open.
 	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		return nil, p.failed(ctx, err, timeout, output)
 	}
-	found, problem := readReply(output, p.APIVersion)
+	found, problem := parseReply(printed, p.APIVersion)
 	if problem != "" {
 		return nil, &ExecError{Command: p.Command, Problem: problem, Stderr: p.shown(output)}
 	}

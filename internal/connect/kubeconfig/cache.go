@@ -5,6 +5,8 @@ import (
 	"sync"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
 // parsedFiles holds the latest parse of each kubeconfig. A fleet selects every context of one file,
@@ -26,7 +28,7 @@ type parsedFile struct {
 // readKubeconfig returns a shared value, which callers must not modify. The file is read on every
 // call, because an apply can rewrite a kubeconfig without changing its size or timestamp.
 func readKubeconfig(path string) (*clientcmdapi.Config, error) {
-	content, err := readCapped(path)
+	content, err := setting.ReadLimited(path, setting.MaxFileSize)
 	if err != nil {
 		return nil, err
 	}

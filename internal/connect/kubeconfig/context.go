@@ -23,7 +23,8 @@ type selection struct {
 }
 
 // choose finds the context, the cluster and the user. Nothing that is missing is made up: client-go
-// would go on with http://localhost:8080 or with the pod's account.
+// would go on anonymously, with http://localhost:8080 or with the pod's account. clientcmd also
+// reveals its choice only after opening the entries' files, too late for dataOrFile's checks.
 func (k Settings) choose(
 	env setting.Environment, f *files, config *clientcmdapi.Config,
 ) (*selection, *setting.Error) {

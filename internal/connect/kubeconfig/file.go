@@ -2,63 +2,61 @@ package kubeconfig
 
 import (
 	"errors"
-	"fmt"
-	"io"
-	"os"
+	"io/fs"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// maxKubeconfig bounds a kubeconfig, and each file that it names, in bytes.
-const maxKubeconfig = 10 << 20
-
-var (
-	errDirectory = errors.New("is a directory")
-	errTooLarge  = fmt.Errorf("is larger than %d MiB", maxKubeconfig>>20)
-)
-
-func readCapped(path string) ([]byte, error) {
-	file, err := os.Open(path)
+// dataOrFile returns the data, or else the file's content. client-go would read the file without a
+// size limit, and would quote a key that was pasted in place of the path.
+func dataOrFile(at place, data []byte, path string) (value, *setting.Error) {
+	if len(data) > 0 || path == "" {
+		at.entry += "-data"
+		return value{string(data), at}, nil
+	}
+	if wrong := setting.CheckPath(path); wrong.Found() {
+		return value{}, at.err(wrong)
+	}
+	at.entry = strings.TrimSpace(at.entry + " " + path)
+	data, err := setting.ReadLimited(path, setting.MaxFileSize)
 	if err != nil {
-		return nil, err
+		return value{}, fileFault(at, "the file", err)
 	}
-	defer func() { _ = file.Close() }()
-	if info, err := file.Stat(); err == nil && info.IsDir() {
-		return nil, errDirectory
+	if len(data) == 0 {
+		return value{}, at.err(setting.Wrong("the file is empty", ""))
 	}
-	data, err := io.ReadAll(io.LimitReader(file, maxKubeconfig+1))
-	if err == nil && len(data) > maxKubeconfig {
-		return nil, errTooLarge
-	}
-	return data, err
+	return value{string(data), at}, nil
 }
 
-// fileFault reports a file that a setting names, with the file system's reason.
-func fileFault(at place, err error) *setting.Error {
-	reason := err
-	var pathError interface {
-		error
-		Unwrap() error
+// fileFault explains why a file could not be read or parsed.
+func fileFault(at place, file string, err error) *setting.Error {
+	problem, cure := err.Error(), ""
+	var tooLarge *setting.TooLargeError
+	var inPath *fs.PathError
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		problem, cure = "does not exist", "Correct the path; or let it be unknown until this run has "+
+			"written the file"
+	case errors.As(err, &tooLarge):
+		problem, cure = tooLarge.Error(), "Check that the path names the right file"
+	case errors.As(err, &inPath):
+		problem, cure = "cannot be read: "+inPath.Err.Error(), "Correct the path or the permissions"
+		if cause.Of(err) == cause.Exhausted {
+			cure = cause.Exhausted.Cure()
+		}
 	}
-	if errors.As(err, &pathError) && pathError.Unwrap() != nil {
-		reason = pathError.Unwrap()
-	}
-	cure := "Correct the path or the permissions"
-	if cause.Of(err) == cause.Exhausted {
-		cure = cause.Exhausted.Cure()
-	}
-	found := at.err(setting.Wrong("the file cannot be read: "+reason.Error(), cure))
-	found.Cause = err
-	return found
+	fault := at.err(setting.Wrong(file+" "+problem, cure))
+	fault.Cause = err
+	return fault
 }
 
 var errTokenFile = errors.New("the token file holds no usable token")
 
 // ReadTokenFile reads a bearer token, without the white space around it.
 func ReadTokenFile(path string) (string, error) {
-	data, err := readCapped(path)
+	data, err := setting.ReadLimited(path, setting.MaxFileSize)
 	if err != nil {
 		return "", err
 	}

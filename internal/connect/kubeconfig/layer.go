@@ -1,11 +1,8 @@
 package kubeconfig
 
 import (
-	"crypto/tls"
 	"strconv"
 	"strings"
-
-	"k8s.io/client-go/transport"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -16,26 +13,9 @@ type layer struct {
 	server, serverName, proxy value
 	insecure, ca              value // the first layer that has either of them decides on both
 	noCompression             bool
-	// credential gives nil when the layer has none. A credential is taken whole: never the token
-	// of one layer beside the certificate of another, since the API server would then pick who
-	// the user is.
-	credential func() (*Credential, *setting.Error)
-}
-
-// Anonymous describes the Credential of requests that carry none.
-const Anonymous = "no credential (anonymous)"
-
-// Credential is who the requests are made as. More than one of the fields may be set only when it
-// comes from one user of a kubeconfig, with the meaning that kubectl gives to it.
-type Credential struct {
-	Describe  string
-	Token     setting.Secret
-	TokenFile string
-	Username  string
-	Password  setting.Secret
-	Pair      *tls.Certificate
-	Exec      *Plugin
-	Acting    transport.ImpersonationConfig
+	// A credential is taken whole. clientcmd's overrides would send one layer's token beside
+	// another layer's certificate, and the API server would ignore the configured token.
+	user func() (user, *setting.Error)
 }
 
 // resolved is what the layers come to.
@@ -44,7 +24,6 @@ type resolved struct {
 	insecure                  bool
 	ca                        value
 	noCompression             bool
-	credential                *Credential
 }
 
 func resolve(layers []layer) (resolved, *setting.Error) {
@@ -55,24 +34,29 @@ func resolve(layers []layer) (resolved, *setting.Error) {
 		first(&s.proxy, l.proxy)
 		s.noCompression = s.noCompression || l.noCompression
 	}
-	if err := s.resolveTrust(layers); err != nil {
-		return resolved{}, err
-	}
+	err := s.resolveTrust(layers)
+	return s, err
+}
+
+// resolveCredential takes the first credential of the layers. As with kubectl --token, the
+// kubeconfig's impersonation applies to any credential. chosen is nil without a kubeconfig.
+func resolveCredential(layers []layer, chosen *selection) (*Credential, *setting.Error) {
+	u := user{describe: Anonymous}
 	for _, l := range layers {
-		if l.credential == nil {
-			continue
-		}
-		found, err := l.credential()
+		found, err := l.user()
 		if err != nil {
-			return resolved{}, err
+			return nil, err
 		}
-		if found != nil {
-			s.credential = found
-			return s, nil
+		if found.hasCredential() {
+			u = found
+			break
 		}
 	}
-	s.credential = &Credential{Describe: Anonymous}
-	return s, nil
+	c, err := u.credential()
+	if err == nil && chosen != nil && chosen.user != nil {
+		c.Acting, err = chosen.impersonation()
+	}
+	return c, err
 }
 
 // resolveTrust decides how the server's certificate is checked. A layer that turns the check off

@@ -1,16 +1,18 @@
 package kubeconfig
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
@@ -68,11 +70,11 @@ func (k Settings) namesContext() bool {
 	return k.ConfigContext != "" || k.ConfigContextCluster != "" || k.ConfigContextAuthInfo != ""
 }
 
-// load reads and merges the files as kubectl does: the first file that has an entry counts, entries
-// are never mixed, relative paths are relative to the file that they stand in.
+// load merges the files; the first file that has an entry wins. clientcmd parses each file and
+// resolves its relative paths. Its loader takes only paths, so the loader would read without a size
+// limit, parse again for every context, skip missing files, and quote credentials in errors.
 func (f *files) load(env setting.Environment) (*clientcmdapi.Config, *setting.Error) {
-	merged := clientcmdapi.NewConfig()
-	read := 0
+	var configs []*clientcmdapi.Config
 	var missing []string
 	// The whole of a variable first: at its colons, a kubeconfig in it was cut into many paths.
 	if f.at.variable != "" {
@@ -94,41 +96,22 @@ func (f *files) load(env setting.Environment) (*clientcmdapi.Config, *setting.Er
 				missing = append(missing, absolute(path))
 				continue
 			}
-			return nil, f.unreadable(path, err)
+			return nil, fileFault(f.at, "the kubeconfig "+absolute(path), err)
 		}
-		read++
-		merge(merged, one)
+		configs = append(configs, one)
 	}
-	if read == 0 {
+	if len(configs) == 0 {
 		return nil, f.at.err(setting.Wrong(
 			"no file of the list exists: "+strings.Join(missing, ", "), "Correct the paths"))
 	}
-	return merged, nil
-}
-
-func (f *files) unreadable(path string, err error) *setting.Error {
-	problem, cure := "cannot be read", "Check the permissions of the file"
-	var invalid *invalidKubeconfig
-	var inPath *fs.PathError
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		problem, cure = "does not exist", "Correct the path; or let it be unknown until this run has "+
-			"written the file"
-	case errors.Is(err, errDirectory):
-		problem, cure = "is a directory", "Give the path of a file"
-	case errors.Is(err, errTooLarge):
-		problem, cure = err.Error(), "Give the path of a kubeconfig"
-	case errors.As(err, &invalid):
-		problem, cure = invalid.Error(), ""
-	case errors.As(err, &inPath):
-		problem += ": " + inPath.Err.Error()
-		if cause.Of(err) == cause.Exhausted {
-			cure = cause.Exhausted.Cure()
-		}
+	merged := clientcmdapi.NewConfig()
+	for _, config := range slices.Backward(configs) {
+		merged.CurrentContext = cmp.Or(config.CurrentContext, merged.CurrentContext)
+		maps.Copy(merged.Clusters, config.Clusters)
+		maps.Copy(merged.AuthInfos, config.AuthInfos)
+		maps.Copy(merged.Contexts, config.Contexts)
 	}
-	fault := f.at.err(setting.Wrong("the kubeconfig "+absolute(path)+" "+problem, cure))
-	fault.Cause = err
-	return fault
+	return merged, nil
 }
 
 // invalidKubeconfig stands for the error of the YAML and JSON parsers, which quote what they read.
@@ -159,23 +142,6 @@ func parseKubeconfig(path string, data []byte) (*clientcmdapi.Config, error) {
 		context.LocationOfOrigin = path
 	}
 	return one, clientcmd.ResolveLocalPaths(one)
-}
-
-func merge(into, from *clientcmdapi.Config) {
-	if into.CurrentContext == "" {
-		into.CurrentContext = from.CurrentContext
-	}
-	keepFirst(into.Clusters, from.Clusters)
-	keepFirst(into.AuthInfos, from.AuthInfos)
-	keepFirst(into.Contexts, from.Contexts)
-}
-
-func keepFirst[T any](into, from map[string]T) {
-	for name, entry := range from {
-		if _, there := into[name]; !there {
-			into[name] = entry
-		}
-	}
 }
 
 // absolute is the path as the system looks for it: -chdir and modules change what a relative one means.

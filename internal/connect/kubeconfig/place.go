@@ -21,6 +21,11 @@ func (p place) err(found setting.Fault) *setting.Error {
 	}
 }
 
+func (p place) field(name string) place {
+	p.entry += ", " + name
+	return p
+}
+
 // name is how a message calls the place.
 func (p place) name() string {
 	switch {

@@ -1,6 +1,7 @@
 package kubeconfig
 
 import (
+	"cmp"
 	"net"
 	"path/filepath"
 
@@ -19,22 +20,13 @@ func podLayer(env setting.Environment, directory string) (layer, *setting.Error)
 			"KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set",
 			"Remove in_cluster, and set host or config_path"))
 	}
-	tokenFile := filepath.Join(directory, "token")
-	caFile := filepath.Join(directory, "ca.crt")
-	if _, err := ReadTokenFile(tokenFile); err != nil {
-		at.entry = tokenFile
-		return layer{}, fileFault(at, err)
-	}
-	ca, err := readCapped(caFile)
-	if err != nil {
-		at.entry = caFile
-		return layer{}, fileFault(at, err)
-	}
+	u := user{describe: "the service account of the pod", at: at}
+	u.TokenFile = filepath.Join(directory, "token")
+	token, tokenErr := dataOrFile(at, nil, u.TokenFile)
+	ca, caErr := dataOrFile(at, nil, filepath.Join(directory, "ca.crt"))
+	u.Token = token.text
 	return layer{
-		server: value{"https://" + net.JoinHostPort(host, port), at},
-		ca:     value{string(ca), place{attribute: attrInCluster, entry: caFile}},
-		credential: func() (*Credential, *setting.Error) {
-			return &Credential{Describe: "the service account of the pod", TokenFile: tokenFile}, nil
-		},
-	}, nil
+		server: value{"https://" + net.JoinHostPort(host, port), at}, ca: ca,
+		user: func() (user, *setting.Error) { return u, nil },
+	}, cmp.Or(tokenErr, caErr)
 }

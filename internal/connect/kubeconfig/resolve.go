@@ -2,7 +2,6 @@ package kubeconfig
 
 import (
 	"net/url"
-	"os"
 	"strings"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -59,6 +58,10 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	credential, err := resolveCredential(layers, chosen)
+	if err != nil {
+		return nil, nil, err
+	}
 	e, err := s.endpoint(m.Env)
 	if err != nil {
 		return nil, nil, err
@@ -70,7 +73,7 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 	if chosen != nil {
 		e.Target = chosen.context() + " (" + e.Server.String() + ")"
 	}
-	return e, s.credential, nil
+	return e, credential, nil
 }
 
 // layers is the table of Resolve.
@@ -98,28 +101,18 @@ func (m Machine) layers(k Settings) ([]layer, *selection, *setting.Error) {
 		return nil, nil, err
 	}
 	m.learnConfig(config)
-	chosen, file, err := m.selected(k, named, config)
-	if err != nil {
-		return nil, nil, err
-	}
-	if named.inConfig || k.namesContext() {
-		return []layer{own, file, env}, chosen, nil
-	}
-	return []layer{own, env, file}, chosen, nil
-}
-
-func (m Machine) selected(k Settings, named *files, config *clientcmdapi.Config) (
-	*selection, layer, *setting.Error,
-) {
 	chosen, err := k.choose(m.Env, named, config)
 	if err != nil {
-		return nil, layer{}, err
+		return nil, nil, err
 	}
 	if chosen.user != nil {
 		m.learnKey(chosen.user)
 	}
 	file, err := chosen.layer()
-	return chosen, file, err
+	if named.inConfig || k.namesContext() {
+		return []layer{own, file, env}, chosen, err
+	}
+	return []layer{own, env, file}, chosen, err
 }
 
 func (k Settings) notConfigured() *setting.Error {
@@ -188,11 +181,16 @@ func (m Machine) learnSettings(k Settings) {
 	setting.LearnProxy(m.Known, k.ProxyURL)
 	setting.LearnProxy(m.Known, m.Env.Get("KUBE_PROXY_URL"))
 	if k.Exec != nil {
-		setting.LearnScript(m.Known, k.Exec.Command)
-		setting.LearnArguments(m.Known, k.Exec.Args)
-		for name, text := range k.Exec.Env {
-			setting.LearnVariables(m.Known, []string{name + "=" + text.Reveal()})
-		}
+		LearnExec(m.Known, k.Exec.config())
+	}
+}
+
+// LearnExec registers the credentials in a plugin's command line and variables for redaction.
+func LearnExec(known *mask.Mask, plugin *clientcmdapi.ExecConfig) {
+	setting.LearnScript(known, plugin.Command) // a whole line in place of a program is a common slip
+	setting.LearnArguments(known, plugin.Args)
+	for _, variable := range plugin.Env {
+		setting.LearnVariables(known, []string{variable.Name + "=" + variable.Value})
 	}
 }
 
@@ -200,7 +198,7 @@ func (m Machine) learnSettings(k Settings) {
 // hundred of them takes seconds and hundreds of megabytes.
 func (m Machine) learnKey(user *clientcmdapi.AuthInfo) {
 	setting.LearnPEM(m.Known, string(user.ClientKeyData))
-	if data, err := os.ReadFile(user.ClientKey); err == nil && len(data) <= maxKubeconfig {
+	if data, err := setting.ReadLimited(user.ClientKey, setting.MaxFileSize); err == nil {
 		setting.LearnPEM(m.Known, string(data))
 	}
 }
@@ -211,13 +209,11 @@ func (m Machine) learnConfig(config *clientcmdapi.Config) {
 	for _, user := range config.AuthInfos {
 		m.Known.Add(user.Password)
 		setting.LearnToken(m.Known, user.Token)
-		if user.Exec == nil {
-			continue
+		if user.Exec != nil {
+			LearnExec(m.Known, user.Exec)
 		}
-		setting.LearnScript(m.Known, user.Exec.Command)
-		setting.LearnArguments(m.Known, user.Exec.Args)
-		for _, variable := range user.Exec.Env {
-			setting.LearnVariables(m.Known, []string{variable.Name + "=" + variable.Value})
+		if provider := user.AuthProvider; provider != nil {
+			setting.LearnToken(m.Known, provider.Config["id-token"])
 		}
 	}
 	for _, cluster := range config.Clusters {

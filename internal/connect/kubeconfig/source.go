@@ -1,10 +1,14 @@
 package kubeconfig
 
 import (
+	"cmp"
+	"maps"
 	"net/url"
+	"slices"
 	"strings"
 
 	"golang.org/x/net/http/httpproxy"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -26,43 +30,26 @@ func (k Settings) own() layer {
 		proxy:      at(attrProxy, k.ProxyURL),
 		insecure:   at(attrInsecure, insecure),
 		ca:         at(attrCA, k.ClusterCACertificate),
-		credential: k.ownCredential,
+		user: func() (user, *setting.Error) {
+			if k.Exec != nil {
+				return user{
+					AuthInfo: clientcmdapi.AuthInfo{Exec: k.Exec.config()}, at: place{attribute: attrExec},
+					describe: "the credential of the exec program " + k.Exec.Command,
+				}, nil
+			}
+			return staticUser(at(attrToken, k.Token.Reveal()),
+				at(attrUsername, k.Username), at(attrPassword, k.Password.Reveal()),
+				at(attrCert, k.ClientCertificate), at(attrKey, k.ClientKey.Reveal()))
+		},
 	}
 }
 
-func (k Settings) ownCredential() (*Credential, *setting.Error) {
-	switch {
-	case k.Token.IsSet():
-		return &Credential{Describe: "the token in token", Token: k.Token}, nil
-	case k.Username != "":
-		return &Credential{
-			Describe: "the user in username", Username: k.Username, Password: k.Password,
-		}, nil
-	case k.ClientCertificate != "":
-		return certificateCredential(
-			value{k.ClientCertificate, place{attribute: attrCert}},
-			value{k.ClientKey.Reveal(), place{attribute: attrKey}})
-	case k.Exec != nil:
-		return &Credential{
-			Describe: "the credential of the exec program " + k.Exec.Command,
-			Exec: &Plugin{
-				APIVersion: k.Exec.APIVersion, Command: k.Exec.Command,
-				Args: k.Exec.Args, Env: k.Exec.Env,
-			},
-		}, nil
+func (e Exec) config() *clientcmdapi.ExecConfig {
+	config := &clientcmdapi.ExecConfig{APIVersion: e.APIVersion, Command: e.Command, Args: e.Args}
+	for _, name := range slices.Sorted(maps.Keys(e.Env)) {
+		config.Env = append(config.Env, clientcmdapi.ExecEnvVar{Name: name, Value: e.Env[name].Reveal()})
 	}
-	return nil, nil
-}
-
-func certificateCredential(cert, key value) (*Credential, *setting.Error) {
-	pair, ofCert, ofKey := setting.ClientPair(cert.text, key.text)
-	switch {
-	case ofCert.Found():
-		return nil, cert.at.err(ofCert)
-	case ofKey.Found():
-		return nil, key.at.err(ofKey)
-	}
-	return &Credential{Describe: "the client certificate in " + cert.at.name(), Pair: pair}, nil
+	return config
 }
 
 // layer is what the environment says, apart from paths and contexts.
@@ -73,49 +60,31 @@ func envLayer(e setting.Environment) layer {
 		proxy:      envValue(e, attrProxy, "KUBE_PROXY_URL"),
 		insecure:   envValue(e, attrInsecure, "KUBE_INSECURE"),
 		ca:         envValue(e, attrCA, "KUBE_CLUSTER_CA_CERT_DATA"),
-		credential: func() (*Credential, *setting.Error) { return envCredential(e) },
+		user: func() (user, *setting.Error) {
+			return staticUser(envValue(e, attrToken, "KUBE_TOKEN"),
+				envValue(e, attrUsername, "KUBE_USER"), envValue(e, attrPassword, "KUBE_PASSWORD"),
+				envValue(e, attrCert, "KUBE_CLIENT_CERT_DATA"), envValue(e, attrKey, "KUBE_CLIENT_KEY_DATA"))
+		},
 	}
 }
 
-func envCredential(e setting.Environment) (*Credential, *setting.Error) {
-	token := envValue(e, attrToken, "KUBE_TOKEN")
-	user := envValue(e, attrUsername, "KUBE_USER")
-	password := envValue(e, attrPassword, "KUBE_PASSWORD")
-	cert := envValue(e, attrCert, "KUBE_CLIENT_CERT_DATA")
-	key := envValue(e, attrKey, "KUBE_CLIENT_KEY_DATA")
-	if err := onlyOne(token, user, cert); err != nil {
-		return nil, err
-	}
-	if err := whole(user, password); err != nil {
-		return nil, err
-	}
-	if err := whole(cert, key); err != nil {
-		return nil, err
-	}
+// staticUser accepts at most one complete credential from arguments or environment variables.
+func staticUser(token, name, password, cert, key value) (user, *setting.Error) {
+	u := user{cert: cert, key: key}
+	u.Token, u.Username, u.Password = token.text, name.text, password.text
 	switch {
 	case token.text != "":
-		if found := CheckToken(token.text); found.Found() {
-			return nil, token.at.err(found)
-		}
-		return &Credential{Describe: "the token in KUBE_TOKEN", Token: setting.NewSecret(token.text)}, nil
-	case user.text != "":
-		return &Credential{
-			Describe: "the user in KUBE_USER", Username: user.text,
-			Password: setting.NewSecret(password.text),
-		}, nil
+		u.describe, u.at = "the token in "+token.at.name(), token.at
+	case name.text != "":
+		u.describe, u.at = "the user in "+name.at.name(), name.at
 	case cert.text != "":
-		return certificateCredential(cert, key)
+		u.describe, u.at = "the client certificate in "+cert.at.name(), cert.at
 	}
-	return nil, nil
+	return u, cmp.Or(onlyOne(token, name, cert), whole(name, password), whole(cert, key))
 }
 
 func onlyOne(kinds ...value) *setting.Error {
-	var set []value
-	for _, kind := range kinds {
-		if kind.text != "" {
-			set = append(set, kind)
-		}
-	}
+	set := slices.DeleteFunc(kinds, func(kind value) bool { return kind.text == "" })
 	if len(set) < 2 {
 		return nil
 	}

@@ -2,6 +2,7 @@ package program
 
 import (
 	"bytes"
+	"io"
 	"os/exec"
 	"strings"
 	"time"
@@ -25,12 +26,13 @@ type Output struct {
 }
 
 // Prepare gives cmd an Output to print to, no standard input and no terminal. Ending the program ends
-// its children, too.
+// its children, too. cmd must come from exec.CommandContext.
 func Prepare(cmd *exec.Cmd) *Output {
 	o := &Output{stdout: capped{limit: MaxReply}, stderr: tail{limit: maxStderr}}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = nil, &o.stdout, &o.stderr
 	cmd.WaitDelay = grace
 	detach(cmd)
+	o.stdout.kill = cmd.Cancel
 	return o
 }
 
@@ -47,18 +49,20 @@ func (o *Output) Said(clean func(string) string) string {
 	return text
 }
 
-// capped keeps the first bytes and remembers that there were more. The buffer is not embedded: its
+// capped keeps the first bytes and kills a program that prints more. The buffer is not embedded: its
 // ReadFrom, which io.Copy prefers to Write, knows no limit.
 type capped struct {
 	kept  bytes.Buffer
 	limit int
 	over  bool
+	kill  func() error
 }
 
 func (c *capped) Write(p []byte) (int, error) {
 	if c.over || c.kept.Len()+len(p) > c.limit {
 		c.over = true
-		return len(p), nil
+		_ = c.kill() // the program may have exited already
+		return 0, io.ErrShortWrite
 	}
 	return c.kept.Write(p)
 }

@@ -25,7 +25,14 @@ func Diagnostics(own types.Object, err error) diag.Diagnostics {
 	var refused *cluster.RefusedError
 	var all setting.Errors
 	var fault *setting.Error
+	var request *cluster.RequestError
 	switch {
+	case errors.As(err, &request) && request.PluginFailure != "":
+		return report.One(diag.NewErrorDiagnostic("Kubernetes credential plugin failed", fmt.Sprintf(
+			"The %s\n\nThe %s request to %s needed the credential. %s Run the plugin in a terminal to "+
+				"see whether it fails or waits for a login.\n\n%s", request.PluginFailure, request.Verb,
+			request.Target, report.Sentence(sent.Of(err), "The next plan reads the Secret again."),
+			request.Note)))
 	case errors.As(err, &refused):
 		return report.One(refusedCluster(own, refused))
 	case errors.Is(err, kubeconfig.ErrNotConfigured), errors.Is(err, ErrNotConfigured):

@@ -126,7 +126,7 @@ func includeSecret(
 // listDiagnostics explains why no Secrets could be listed.
 func listDiagnostics(model model, err error) diag.Diagnostics {
 	var request *cluster.RequestError
-	if !errors.As(err, &request) {
+	if !errors.As(err, &request) || request.PluginFailure != "" {
 		return diagnostics(subject{
 			namespace: model.Namespace.ValueString(), name: model.Name.ValueString(), own: model.Kubernetes,
 		}, err)

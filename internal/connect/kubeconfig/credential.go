@@ -1,0 +1,151 @@
+package kubeconfig
+
+import (
+	"cmp"
+	"crypto/tls"
+	"fmt"
+
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+	"k8s.io/client-go/transport"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+// Anonymous describes the Credential of requests that carry none.
+const Anonymous = "no credential (anonymous)"
+
+const execGroup = "client.authentication.k8s.io/"
+
+const oidcRemedy = "Run kubectl get --raw /api with this context to refresh the id-token, " +
+	"or replace auth-provider with an exec plugin such as kubelogin"
+
+// Credential is what client-go would authenticate with.
+type Credential struct {
+	Describe  string
+	Remedy    string // for a 401; may be empty
+	Token     setting.Secret
+	TokenFile string
+	Username  string
+	Password  setting.Secret
+	Pair      *tls.Certificate
+	Exec      *clientcmdapi.ExecConfig
+	Acting    transport.ImpersonationConfig
+}
+
+// user is one layer's credential as a kubeconfig user entry, with its files already read.
+type user struct {
+	clientcmdapi.AuthInfo
+	describe  string
+	at        place
+	cert, key value
+}
+
+func (u user) hasCredential() bool {
+	return cmp.Or(u.Token, u.Username, u.Password, u.cert.text, u.key.text) != "" ||
+		u.Exec != nil || u.AuthProvider != nil
+}
+
+// credential lets client-go validate the user and choose among its credentials. client-go's
+// transport is not used: it can log credentials, and can neither cancel a plugin nor redact the
+// plugin's standard error.
+func (u user) credential() (*Credential, *setting.Error) {
+	if err := u.check(); err != nil {
+		return nil, err
+	}
+	config, err := u.transportConfig()
+	if err != nil {
+		return nil, u.at.err(setting.Wrong(err.Error(), ""))
+	}
+	c := &Credential{
+		Describe: u.describe,
+		Token:    setting.NewSecret(config.BearerToken), TokenFile: config.BearerTokenFile,
+		Username: config.Username, Password: setting.NewSecret(config.Password),
+	}
+	if u.AuthProvider != nil && !config.HasTokenAuth() && !config.HasBasicAuth() {
+		// client-go's oidc plugin rewrites the kubeconfig when it refreshes, and plan never writes.
+		c.Token, c.Remedy = setting.NewSecret(u.AuthProvider.Config["id-token"]), oidcRemedy
+		if !c.Token.IsSet() {
+			return nil, u.at.err(setting.Wrong("auth-provider oidc has no id-token", oidcRemedy))
+		}
+	}
+	if wrong := CheckToken(c.Token.Reveal()); c.Token.IsSet() && wrong.Found() {
+		return nil, u.at.err(setting.Wrong("the token "+wrong.Problem, wrong.Cure))
+	}
+	switch {
+	case config.HasCertAuth():
+		var ofCert, ofKey setting.Fault
+		if c.Pair, ofCert, ofKey = setting.ClientPair(u.cert.text, u.key.text); ofCert.Found() {
+			return nil, u.cert.at.err(ofCert)
+		} else if ofKey.Found() {
+			return nil, u.key.at.err(ofKey)
+		}
+	case config.HasCertCallback(): // installed only if client-go would run the plugin
+		if c.Exec = u.Exec; c.Exec.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
+			return nil, u.at.err(setting.Wrong("exec has interactiveMode Always, but plugins get no "+
+				"terminal", "Use a login method that does not prompt"))
+		}
+	}
+	return c, nil
+}
+
+// check refuses half a credential, which would make requests anonymous, and names the remedy for
+// plugins that client-go no longer supports.
+func (u user) check() *setting.Error {
+	switch {
+	case (u.Username == "") != (u.Password == ""):
+		return u.at.err(setting.Wrong("only one of username and password is set", "Set both"))
+	case u.cert.text == "" && u.key.text != "":
+		return u.at.err(setting.Wrong("client-key is set without client-certificate", "Set both"))
+	case u.AuthProvider != nil && u.AuthProvider.Name != "oidc":
+		return u.at.err(setting.Wrong("Kubernetes has removed every auth-provider except oidc",
+			"Regenerate the kubeconfig with a tool that writes an exec entry"))
+	case u.Exec == nil:
+		return nil
+	}
+	if wrong := setting.CheckPath(u.Exec.Command); wrong.Found() {
+		return u.at.field("exec.command").err(wrong)
+	}
+	if wrong := CheckExecVersion(u.Exec.APIVersion); wrong.Found() {
+		return u.at.field("exec.apiVersion").err(wrong)
+	}
+	return nil
+}
+
+func (u user) transportConfig() (*transport.Config, error) {
+	const name = "this user" // as client-go's errors call the entry
+	info := u.DeepCopy()
+	info.ClientCertificate, info.ClientCertificateData = "", []byte(u.cert.text)
+	info.ClientKey, info.ClientKeyData = "", []byte(u.key.text)
+	if info.Exec != nil {
+		info.Exec.InteractiveMode = clientcmdapi.NeverExecInteractiveMode
+	}
+	config, err := clientcmd.NewNonInteractiveClientConfig(
+		clientcmdapi.Config{AuthInfos: map[string]*clientcmdapi.AuthInfo{name: info}}, "",
+		&clientcmd.ConfigOverrides{
+			Context: clientcmdapi.Context{AuthInfo: name},
+			// Never dialled. clientcmd would drop the credential of an http server.
+			ClusterInfo: clientcmdapi.Cluster{Server: "https://unused.invalid"},
+		}, nil).ClientConfig()
+	if err != nil {
+		return nil, err
+	}
+	config.AuthProvider = nil
+	return config.TransportConfig()
+}
+
+// CheckExecVersion knows the versions that a credential program can be asked in.
+func CheckExecVersion(version string) setting.Fault {
+	supported := "Supported are " + execGroup + "v1 and " + execGroup + "v1beta1"
+	switch version {
+	case execGroup + "v1", execGroup + "v1beta1":
+		return setting.Fault{}
+	case "":
+		return setting.Wrong("is not set", supported)
+	case execGroup + "v1alpha1":
+		return setting.Wrong("is "+execGroup+"v1alpha1, which Kubernetes has removed", supported+
+			"; newer versions of the program speak them")
+	}
+	return setting.Wrong(
+		fmt.Sprintf("is %q, which is not a version of ExecCredential", version), supported)
+}
