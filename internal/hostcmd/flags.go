@@ -64,6 +64,7 @@ type options struct {
 	fingerprint, consent          string
 	timeout                       time.Duration
 	json                          bool
+	warnings                      []string
 }
 
 // parse reads a command and its flags. The json option is valid even beside an error.
@@ -136,6 +137,9 @@ func (o *options) normalize(name string) (err error) {
 		}
 		if strings.HasPrefix(o.store.Place, "~") {
 			return errors.New("the shell did not expand ~; give the full path")
+		}
+		if warning := filestore.PathWarning(o.store.Place); warning != "" {
+			o.warnings = append(o.warnings, warning)
 		}
 		if o.store.Place, err = filepath.Abs(o.store.Place); err == nil {
 			err = filestore.CheckPlaces(o.stateDir, o.store.Place)

@@ -47,6 +47,7 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 	if err != nil {
 		r.Outcome, r.Error = outcomeFailed, errorText(err)
 	}
+	r.Warnings = append(r.Warnings, o.warnings...)
 	r.redact(redactor)
 	r.printProblems(stderr)
 	write := r.printText

@@ -33,5 +33,6 @@ func checkSameDeployment(place, found, want string) error {
 	return nil
 }
 
-// markerID returns the deployment id a marker or a deployment-id file holds.
-func markerID(data []byte) string { return strings.TrimRight(string(data), " \t\r\n") }
+// markerID returns the deployment id a marker or a deployment-id file holds, trimmed as billet
+// trims deployment-id.
+func markerID(data []byte) string { return strings.TrimSpace(string(data)) }

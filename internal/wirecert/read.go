@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -29,6 +30,11 @@ func (s snapshot) conclude(stateDir, deployment string) (State, error) {
 	place := func(name string) string { return Path(stateDir, name) }
 	if s.hasID {
 		where := filepath.Join(stateDir, idName)
+		if CheckDeployment(markerID(s.id)) != nil {
+			return State{}, &FileError{Place: where, Err: ErrDeployment, Detail: "the file is malformed, " +
+				"and billet refuses it too. Write only the id, 32 lower-case hexadecimal characters, as " +
+				"UTF-8 without quotes or a byte order mark. The configured id is " + deployment}
+		}
 		err := checkSameDeployment(where, markerID(s.id), deployment)
 		if marker, ok := s.files[MarkerName]; err != nil && ok && markerID(marker) == deployment {
 			return State{}, fmt.Errorf("%w; the authority is of %s, so billet has made that up: stop it, write "+
@@ -54,6 +60,12 @@ func (s snapshot) conclude(stateDir, deployment string) (State, error) {
 	}
 	if marker, ok := s.files[MarkerName]; ok {
 		state.Marker = true
+		// billet checks only that the marker exists. A published document needs the id in it.
+		if CheckDeployment(markerID(marker)) != nil {
+			marker = []byte(deployment + "\n")
+			s.files = maps.Clone(s.files)
+			s.files[MarkerName] = marker
+		}
 		err := checkSameDeployment(place(MarkerName), markerID(marker), deployment)
 		if err != nil {
 			return State{}, err

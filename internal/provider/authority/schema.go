@@ -14,9 +14,11 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types/basetypes"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -136,7 +138,7 @@ func storeField(description string) attrs.Field {
 				}},
 			inFile: {Kind: attrs.Object, Description: "A file that the hosts share.",
 				Fields: map[string]attrs.Field{
-					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath()},
+					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath(), namesFile{}},
 						Description: "An absolute path, or one that begins with `~/`. The file holds private keys: " +
 							"it is written with mode 0600."},
 				}},
@@ -147,6 +149,23 @@ func storeField(description string) attrs.Field {
 // isStorePlace is the check of the place of this kind of store.
 func isStorePlace(kind string) validator.String {
 	return storeField("").Fields[kind].Fields[storePlaces[kind]].Checks[0]
+}
+
+// namesFile warns about a trailing slash. An error would break stores that are in use.
+type namesFile struct{}
+
+func (namesFile) Description(context.Context) string { return "the path of a file" }
+
+func (v namesFile) MarkdownDescription(ctx context.Context) string { return v.Description(ctx) }
+
+func (namesFile) ValidateString(
+	_ context.Context, req validator.StringRequest, resp *validator.StringResponse,
+) {
+	path := req.ConfigValue.ValueString()
+	// A value that is not a path may be a pasted key, and must not be quoted.
+	if warning := filestore.PathWarning(path); warning != "" && pathname.Check(path) == nil {
+		resp.Diagnostics.AddAttributeWarning(req.Path, "File store path ends with a slash", warning)
+	}
 }
 
 // exactlyOneStore counts a store that is not known yet neither as set nor as left out: a variable

@@ -24,3 +24,13 @@ func CheckPlaces(stateDir, path string) error {
 	}
 	return nil
 }
+
+// PathWarning explains a path that is written like a directory, and returns "" for any other path.
+func PathWarning(path string) string {
+	if directory, name := filepath.Split(path); directory == "" || name != "" && name != "." {
+		return ""
+	}
+	return fmt.Sprintf("The store's path is written like a directory, but %s itself is used as the "+
+		"file that holds the private keys. Remove the trailing slash to keep that file, or add a "+
+		"file name such as authority.json.", filepath.Clean(path))
+}
