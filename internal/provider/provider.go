@@ -116,6 +116,12 @@ func (p *billetProvider) Configure(
 		return
 	}
 	process := p.process
+	if aws.HTTPProxyUnused(process.Env) {
+		// Not on the attribute: Terraform would quote the line, which may hold a password.
+		resp.Diagnostics.AddWarning("aws.http_proxy is not used for HTTPS",
+			"Requests to AWS use HTTPS, so they bypass this proxy. Unlike hashicorp/aws, this provider "+
+				"uses http_proxy only for http:// endpoints. Set aws.https_proxy, or remove http_proxy.")
+	}
 	process.UserAgent = fmt.Sprintf("%s/%s Terraform/%s", setting.Product, p.version,
 		req.TerraformVersion)
 	connections := &connection.Connections{

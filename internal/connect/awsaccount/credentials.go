@@ -1,6 +1,7 @@
 package awsaccount
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -24,16 +25,8 @@ func (o *opening) checkEnvironmentKeys() error {
 	if o.ownCredentials() != nil || o.settings.Profile != "" {
 		return nil
 	}
-	first := func(names ...string) (name string) {
-		for _, name = range names {
-			if o.env.Get(name) != "" {
-				return name
-			}
-		}
-		return ""
-	}
-	access := first("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY")
-	secret := first("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY")
+	access := o.firstSet("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY")
+	secret := o.firstSet("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY")
 	switch {
 	case access != "" && secret == "":
 		return &setting.Error{Attribute: "access_key", Variable: access,
@@ -43,6 +36,16 @@ func (o *opening) checkEnvironmentKeys() error {
 			Problem: "is set without AWS_ACCESS_KEY_ID", Cure: "Set both or neither"}
 	}
 	return nil
+}
+
+// firstSet returns the name of the first variable that is set, or "".
+func (o *opening) firstSet(variables ...string) string {
+	for _, variable := range variables {
+		if o.env.Get(variable) != "" {
+			return variable
+		}
+	}
+	return ""
 }
 
 // takeRoles goes from the credentials in cfg to the web identity's and through the chain of roles,
@@ -77,7 +80,7 @@ func (o *opening) webIdentity(
 	}
 	return stscreds.NewWebIdentityRoleProvider(o.sts(cfg), web.RoleARN, token,
 		func(p *stscreds.WebIdentityRoleOptions) {
-			p.RoleSessionName = nameOr(web.SessionName)
+			p.RoleSessionName = cmp.Or(web.SessionName, sessionName)
 			p.Duration = web.Duration
 			p.Policy = optional(web.Policy)
 			p.PolicyARNs = policyARNs(web.PolicyARNs)
@@ -91,7 +94,7 @@ type fixedToken struct{ token setting.Secret }
 func (f fixedToken) GetIdentityToken() ([]byte, error) { return []byte(f.token.Reveal()), nil }
 
 func (r AssumeRole) options(p *stscreds.AssumeRoleOptions) {
-	p.RoleSessionName = nameOr(r.SessionName)
+	p.RoleSessionName = cmp.Or(r.SessionName, sessionName)
 	p.Duration = r.Duration
 	p.ExternalID = optional(r.ExternalID.Reveal())
 	p.Policy = optional(r.Policy)
@@ -106,9 +109,7 @@ func (r AssumeRole) options(p *stscreds.AssumeRoleOptions) {
 
 // sts is the client for the credentials in cfg, at the address that is set for it.
 func (o *opening) sts(cfg aws.Config) *sts.Client {
-	return sts.NewFromConfig(cfg, func(s *sts.Options) {
-		stsAt{address: o.endpoints["sts"]}.at(s)
-	})
+	return sts.NewFromConfig(cfg, o.configureSTS)
 }
 
 // fetch retrieves the credentials in cfg.
@@ -132,13 +133,6 @@ func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role st
 		return o.explain(attribute+": role "+role+" could not be taken", err)
 	}
 	return o.explain("", err)
-}
-
-func nameOr(session string) string {
-	if session == "" {
-		return sessionName
-	}
-	return session
 }
 
 func optional(text string) *string {

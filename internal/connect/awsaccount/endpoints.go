@@ -1,10 +1,7 @@
 package awsaccount
 
 import (
-	"context"
-
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -20,8 +17,9 @@ func (o *opening) resolveEndpoints(cfg aws.Config) (map[string]string, error) {
 			address = aws.ToString(service.configured(cfg))
 			if _, found := setting.ParseAddress(address); address != "" && found.Found() {
 				return nil, &setting.Error{
-					Attribute: "endpoints." + service.name, Variable: o.endpointVariable(service),
-					Problem: found.Problem, Cure: found.Cure,
+					Attribute: "endpoints." + service.name,
+					Variable:  o.firstSet(service.variable, "AWS_ENDPOINT_URL"),
+					Problem:   found.Problem, Cure: found.Cure,
 				}
 			}
 		}
@@ -47,26 +45,10 @@ func (o *opening) resolveEndpoints(cfg aws.Config) (map[string]string, error) {
 	return addresses, nil
 }
 
-// endpointVariable is the variable that the address came from, "" if it was the profile.
-func (o *opening) endpointVariable(service service) string {
-	for _, variable := range []string{service.variable, "AWS_ENDPOINT_URL"} {
-		if o.env.Get(variable) != "" {
-			return variable
-		}
-	}
-	return ""
-}
-
-// stsAt sends the calls of a client that the SDK made, for the role of a profile or of
-// AWS_WEB_IDENTITY_TOKEN_FILE, to the address that is set for STS; "" leaves them where they go.
-type stsAt struct {
-	roles   stscreds.AssumeRoleAPIClient
-	webs    stscreds.AssumeRoleWithWebIdentityAPIClient
-	address string
-}
-
-func (s stsAt) at(options *sts.Options) {
-	direct(s.address, &options.BaseEndpoint, &options.EndpointOptions.UseFIPSEndpoint,
+// configureSTS applies to every STS client, including the SDK's clients for a profile's roles.
+func (o *opening) configureSTS(options *sts.Options) {
+	options.Credentials = o.replaceProcess(options.Credentials)
+	direct(o.endpoints["sts"], &options.BaseEndpoint, &options.EndpointOptions.UseFIPSEndpoint,
 		&options.EndpointOptions.UseDualStackEndpoint)
 }
 
@@ -78,18 +60,4 @@ func direct(
 	if address != "" {
 		*base, *fips, *dual = &address, aws.FIPSEndpointStateDisabled, aws.DualStackEndpointStateDisabled
 	}
-}
-
-// AssumeRole implements stscreds.AssumeRoleAPIClient.
-func (s stsAt) AssumeRole(
-	ctx context.Context, in *sts.AssumeRoleInput, options ...func(*sts.Options),
-) (*sts.AssumeRoleOutput, error) {
-	return s.roles.AssumeRole(ctx, in, append(options, s.at)...)
-}
-
-// AssumeRoleWithWebIdentity implements stscreds.AssumeRoleWithWebIdentityAPIClient.
-func (s stsAt) AssumeRoleWithWebIdentity(
-	ctx context.Context, in *sts.AssumeRoleWithWebIdentityInput, options ...func(*sts.Options),
-) (*sts.AssumeRoleWithWebIdentityOutput, error) {
-	return s.webs.AssumeRoleWithWebIdentity(ctx, in, append(options, s.at)...)
 }

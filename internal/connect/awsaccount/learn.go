@@ -4,13 +4,11 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"net/url"
 	"regexp"
 	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	ssmtypes "github.com/aws/aws-sdk-go-v2/service/ssm/types"
@@ -78,12 +76,6 @@ func (o *opening) learning(inner aws.CredentialsProvider) aws.CredentialsProvide
 	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
 		found, err := inner.Retrieve(ctx)
 		o.learnCredentials(found.SecretAccessKey, found.SessionToken)
-		var foreign *processcreds.ProviderError
-		if errors.As(err, &foreign) {
-			// Its text quotes the output of the program, and nothing else is known of it.
-			err = &ProcessError{Profile: o.profile(),
-				Problem: "a profile that it builds on has a program that gave no credentials"}
-		}
 		if err != nil {
 			err = &CredentialsError{Problem: o.known.Clean(err.Error()), cause: err}
 		}

@@ -1,8 +1,8 @@
 package awsaccount
 
 import (
+	"cmp"
 	"context"
-	"os"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/retry"
@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
 	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
 	"github.com/aws/smithy-go/logging"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -56,10 +57,7 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 			Problem: "is not known yet", Cure: "Apply what it depends on first"}
 	}
 	o.guard = &hostGuard{}
-	if err := o.checkEnvironmentPaths(); err != nil {
-		return nil, err
-	}
-	if err := o.checkEnvironmentKeys(); err != nil {
+	if err := cmp.Or(o.checkEnvironmentKeys(), o.readFiles(ctx)); err != nil {
 		return nil, err
 	}
 	cfg, err := o.load(ctx)
@@ -105,6 +103,7 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 			imds.ClientDisabled, imds.ClientEnabled)
 	})
 	options := []func(*config.LoadOptions) error{
+		config.WithCredentialsProvider(o.ownCredentials()),
 		config.WithRetryer(retryer(first)),
 		config.WithAPIOptions(o.middleware()),
 		config.WithEC2RoleCredentialOptions(func(r *ec2rolecreds.Options) { r.Client = metadata }),
@@ -113,13 +112,13 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 			e.HTTPClient = o.httpClient()
 		}),
 		config.WithAssumeRoleCredentialOptions(func(r *stscreds.AssumeRoleOptions) {
-			if r.Client != nil {
-				r.Client = stsAt{r.Client, nil, o.endpoints["sts"]}
+			if client, ok := r.Client.(*sts.Client); ok {
+				r.Client = sts.New(client.Options(), o.configureSTS)
 			}
 		}),
 		config.WithWebIdentityRoleCredentialOptions(func(w *stscreds.WebIdentityRoleOptions) {
-			if w.Client != nil {
-				w.Client = stsAt{nil, w.Client, o.endpoints["sts"]}
+			if client, ok := w.Client.(*sts.Client); ok {
+				w.Client = sts.New(client.Options(), o.configureSTS)
 			}
 		}),
 	}
@@ -128,35 +127,31 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 			return aws.Config{}, err
 		}
 	}
-	if own := o.ownCredentials(); own != nil {
-		options = append(options, config.WithCredentialsProvider(own))
-	}
 	cfg, err := o.loadWith(ctx, options...)
 	if err != nil {
 		return cfg, err
 	}
-	if err := o.note(&cfg); err != nil {
+	if err := o.checkFallback(cfg); err != nil {
 		return cfg, err
 	}
-	cfg.Credentials = o.learning(cfg.Credentials)
+	if from(cfg.Credentials, aws.CredentialSourceSSO, aws.CredentialSourceSSOLegacy) {
+		o.ssoProfile = o.sourceProfile().Profile
+	}
+	cfg.Credentials = o.learning(o.replaceProcess(cfg.Credentials))
 	return cfg, nil
 }
 
 func (o *opening) loadWith(
 	ctx context.Context, more ...func(*config.LoadOptions) error,
 ) (aws.Config, error) {
-	options, err := o.files()
-	if err != nil {
-		return aws.Config{}, err
-	}
 	bundle, err := o.caBundle()
 	if err != nil {
 		return aws.Config{}, err
 	}
-	if bundle != nil {
-		options = append(options, config.WithCustomCABundle(bundle))
-	}
-	options = append(options,
+	options := []func(*config.LoadOptions) error{
+		config.WithCustomCABundle(bundle),
+		config.WithSharedConfigFiles(o.configFiles),
+		config.WithSharedCredentialsFiles(o.credentialsFiles),
 		config.WithUseFIPSEndpoint(choose(o.settings.UseFIPSEndpoint, aws.FIPSEndpointStateUnset,
 			aws.FIPSEndpointStateEnabled, aws.FIPSEndpointStateDisabled)),
 		config.WithUseDualStackEndpoint(choose(o.settings.UseDualStackEndpoint,
@@ -170,7 +165,7 @@ func (o *opening) loadWith(
 		config.WithClientLogMode(0),
 		// The mode "auto" asks the metadata service where it is.
 		config.WithDefaultsMode(aws.DefaultsModeLegacy),
-	)
+	}
 	cfg, err := config.LoadDefaultConfig(ctx, append(options, more...)...)
 	if err != nil {
 		return aws.Config{}, o.loadFault(err)
@@ -187,71 +182,4 @@ func choose[T any](flag *bool, unset, yes, no T) T {
 		return yes
 	}
 	return no
-}
-
-// checkEnvironmentPaths refuses a variable that holds content in place of a path. The SDK reads them
-// itself, and prints what it cannot open.
-func (o *opening) checkEnvironmentPaths() error {
-	for variable, attribute := range map[string]string{
-		"AWS_CONFIG_FILE": "shared_config_files", "AWS_SHARED_CREDENTIALS_FILE": "shared_credentials_files",
-		"AWS_WEB_IDENTITY_TOKEN_FILE": attrWebFile,
-	} {
-		if found := setting.CheckPath(o.env.Get(variable)); found.Found() {
-			return &setting.Error{Attribute: attribute, Variable: variable, Problem: found.Problem,
-				Cure: found.Cure}
-		}
-	}
-	return nil
-}
-
-// files are the shared files that the configuration names. The SDK overlooks one that is missing.
-func (o *opening) files() ([]func(*config.LoadOptions) error, error) {
-	var options []func(*config.LoadOptions) error
-	for _, list := range []struct {
-		attribute string
-		paths     []string
-		use       func([]string) config.LoadOptionsFunc
-	}{
-		{"shared_config_files", o.settings.SharedConfigFiles, config.WithSharedConfigFiles},
-		{"shared_credentials_files", o.settings.SharedCredentialsFiles,
-			config.WithSharedCredentialsFiles},
-	} {
-		var paths []string
-		for _, path := range list.paths {
-			path, err := o.file(list.attribute, path)
-			if err != nil {
-				return nil, err
-			}
-			paths = append(paths, path)
-		}
-		if len(paths) > 0 {
-			options = append(options, list.use(paths))
-		}
-	}
-	if web := o.settings.AssumeRoleWithWebIdentity; web != nil && web.TokenFile != "" {
-		path, err := o.file("assume_role_with_web_identity.web_identity_token_file", web.TokenFile)
-		if err != nil {
-			return nil, err
-		}
-		o.tokenFile = path
-	}
-	return options, nil
-}
-
-// file expands the path and makes sure that a file is there.
-func (o *opening) file(attribute, path string) (string, error) {
-	path, found := setting.ExpandHome(path, o.env)
-	if found.Found() {
-		return "", &setting.Error{Attribute: attribute, Problem: found.Problem, Cure: found.Cure}
-	}
-	info, err := os.Stat(path)
-	switch {
-	case err != nil:
-		return "", &setting.Error{Attribute: attribute, Problem: "cannot be used: " + err.Error(),
-			Cure: "Correct the path or leave it out", Cause: err}
-	case info.IsDir():
-		return "", &setting.Error{Attribute: attribute, Problem: path + " is a directory",
-			Cure: "Give the path of a file"}
-	}
-	return path, nil
 }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/aws/aws-sdk-go-v2/config"
+
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 )
@@ -12,6 +14,11 @@ import (
 // opening is one Open under way.
 type opening struct {
 	fallbackRegion regionSource // may be nil
+
+	// Set by readFiles.
+	sdkEnv                        config.EnvConfig
+	shared                        config.SharedConfig // zero if the profile does not exist
+	configFiles, credentialsFiles []string
 
 	instead   http.RoundTripper // of the network, in tests
 	settings  Settings

@@ -5,40 +5,60 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime"
+	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/program"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// note looks at the profile in force, and runs its credential_process itself. The SDK gives the program
-// the standard input and error of this process, which are Terraform's, and quotes the whole of an
-// output that it cannot read.
-func (o *opening) note(cfg *aws.Config) error {
-	ofProgram := aws.IsCredentialsProvider(cfg.Credentials, (*processcreds.Provider)(nil))
-	for _, source := range cfg.ConfigSources {
-		shared, ok := source.(config.SharedConfig)
-		if !ok {
-			continue
-		}
-		if err := errors.Join(o.checkProfile(*cfg, shared), o.checkMachine(*cfg, shared)); err != nil {
-			return err
-		}
-		o.ssoProfile = ssoProfile(*cfg, shared)
-		if ofProgram && shared.CredentialProcess != "" {
-			cfg.Credentials = aws.NewCredentialsCache(&process{
-				o: o, command: shared.CredentialProcess, profile: shared.Profile,
-			})
-			return nil
-		}
+// replaceProcess replaces the SDK's credential_process provider, and returns any other unchanged.
+// The SDK would put secrets into logs and diagnostics: it passes the program's standard error to
+// Terraform unredacted, and quotes output that it cannot parse.
+func (o *opening) replaceProcess(provider aws.CredentialsProvider) aws.CredentialsProvider {
+	if !aws.IsCredentialsProvider(provider, (*processcreds.Provider)(nil)) {
+		return provider
 	}
-	return nil
+	source := o.sourceProfile()
+	return aws.NewCredentialsCache(&process{
+		o: o, command: restoreQuotes(source.CredentialProcess), profile: source.Profile,
+	})
+}
+
+// strippedQuotes matches a command whose first quote closes a word and whose last quote opens one.
+var strippedQuotes = regexp.MustCompile(`^[^"']*[^\s"'=\\](?:(")\s(?:.*[\s=])?"[^"]*|` +
+	`(')\s(?:.*[\s=])?'[^']*)$`)
+
+// restoreQuotes undoes the SDK's removal of a value's outer quotes where the command needs them, as
+// in "tool" "argument" and "/path with spaces/tool". The AWS CLI runs both.
+func restoreQuotes(command string) string {
+	if match := strippedQuotes.FindStringSubmatch(command); match != nil {
+		quote := match[1] + match[2]
+		return quote + command + quote
+	}
+	if _, err := exec.LookPath(command); err == nil && runtime.GOOS != "windows" {
+		return "'" + strings.ReplaceAll(command, "'", `'\''`) + "'"
+	}
+	return command
+}
+
+var errOutputTooLarge = &setting.TooLargeError{Limit: program.MaxReply}
+
+// outputLimit fails once the output is too large, which stops the SDK's unlimited copy of it.
+type outputLimit struct{ output *program.Output }
+
+func (l outputLimit) Write(p []byte) (int, error) {
+	if _, over := l.output.Printed(); over {
+		return 0, errOutputTooLarge
+	}
+	return len(p), nil
 }
 
 // process is the program of a profile that prints credentials.
@@ -54,6 +74,7 @@ func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
 		func(ctx context.Context) (*exec.Cmd, error) {
 			cmd := shell(ctx, p.command)
 			output = program.Prepare(cmd)
+			cmd.Stdout = io.MultiWriter(cmd.Stdout, outputLimit{output})
 			return cmd, nil
 		})).Retrieve(ctx)
 	p.learn(output)
@@ -75,9 +96,6 @@ func shell(ctx context.Context, line string) *exec.Cmd {
 func (p *process) learn(output *program.Output) {
 	setting.LearnScript(p.o.known, p.command)
 	setting.LearnVariables(p.o.known, os.Environ())
-	if output == nil {
-		return
-	}
 	printed, _ := output.Printed()
 	var reply struct{ SecretAccessKey, SessionToken string }
 	if json.Unmarshal(printed, &reply) == nil && reply.SecretAccessKey != "" {
@@ -91,7 +109,9 @@ func (p *process) learn(output *program.Output) {
 func (p *process) failed(ctx context.Context, err error, output *program.Output) error {
 	failure := &ProcessError{Profile: p.profile}
 	var exit *exec.ExitError
-	switch {
+	switch _, over := output.Printed(); {
+	case over:
+		failure.Problem = "its standard output " + errOutputTooLarge.Error()
 	case ctx.Err() != nil:
 		failure.Problem, failure.cause = "it was ended before it answered", ctx.Err()
 	case errors.As(err, &exit) && exit.ExitCode() < 0:
@@ -102,12 +122,10 @@ func (p *process) failed(ctx context.Context, err error, output *program.Output)
 		failure.Problem = "its standard output is not the JSON object that is asked for, with Version " +
 			"1, AccessKeyId and SecretAccessKey"
 	}
-	if output != nil {
-		failure.Stderr = output.Said(func(text string) string {
-			setting.LearnTrace(p.o.known, text)
-			return p.o.known.Clean(text)
-		})
-	}
+	failure.Stderr = output.Said(func(text string) string {
+		setting.LearnTrace(p.o.known, text)
+		return p.o.known.Clean(text)
+	})
 	return failure
 }
 

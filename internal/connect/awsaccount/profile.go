@@ -1,6 +1,7 @@
 package awsaccount
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,30 +27,30 @@ func (o *opening) ownCredentials() aws.CredentialsProvider {
 
 // profile is the one in force.
 func (o *opening) profile() string {
-	name, _ := o.namedProfile()
-	if name == "" {
-		return "default"
-	}
-	return name
+	return cmp.Or(o.settings.Profile, o.sdkEnv.SharedConfigProfile, config.DefaultSharedConfigProfile)
 }
 
-// namedProfile is the profile that somebody named, and the variable that names it; "" for the
-// attribute.
-func (o *opening) namedProfile() (name, variable string) {
-	if o.settings.Profile != "" {
-		return o.settings.Profile, ""
+// usesProfile reports whether no other credentials take precedence over the profile's.
+func (o *opening) usesProfile() bool {
+	return o.ownCredentials() == nil && (o.settings.Profile != "" ||
+		!o.sdkEnv.Credentials.HasKeys() && o.sdkEnv.WebIdentityTokenFilePath == "")
+}
+
+// sourceProfile returns the end of the source_profile chain, which supplies the first credentials.
+func (o *opening) sourceProfile() *config.SharedConfig {
+	profile := &o.shared
+	for profile.Source != nil {
+		profile = profile.Source
 	}
-	for _, variable := range []string{"AWS_PROFILE", "AWS_DEFAULT_PROFILE"} {
-		if name := o.env.Get(variable); name != "" {
-			return name, variable
-		}
-	}
-	return "", "AWS_PROFILE"
+	return profile
 }
 
 // profileFault is a fault of the profile in force.
 func (o *opening) profileFault(err error, problem, cure string) error {
-	_, variable := o.namedProfile()
+	var variable string
+	if o.settings.Profile == "" {
+		variable = o.firstSet("AWS_PROFILE", "AWS_DEFAULT_PROFILE")
+	}
 	return &setting.Error{Attribute: "profile", Variable: variable, Cause: err,
 		Problem: problem, Cure: cure}
 }
@@ -59,48 +60,21 @@ func (o *opening) missingProfile(err error) error {
 		"No other profile is taken in its place")
 }
 
-// checkProfile refuses an AWS_DEFAULT_PROFILE that names no profile. The SDK overlooks it and goes on
-// to the machine's role, which may belong to another account. Who has other credentials in the
-// configuration or in the environment, as containers do, does not need the profile.
-func (o *opening) checkProfile(cfg aws.Config, shared config.SharedConfig) error {
-	_, variable := o.namedProfile()
-	if variable != "AWS_DEFAULT_PROFILE" || o.profile() == "default" || shared.Profile != "" ||
-		o.ownCredentials() != nil || from(cfg.Credentials, aws.CredentialSourceEnvVars,
-		aws.CredentialSourceEnvVarsSTSWebIDToken, aws.CredentialSourceHTTP) {
-		return nil
+// checkFallback refuses the machine's role in place of a named profile or credentials file. The SDK
+// falls back silently, and the role may belong to another account, whose store would look empty.
+func (o *opening) checkFallback(cfg aws.Config) error {
+	switch {
+	case from(cfg.Credentials, aws.CredentialSourceIMDS) && o.shared.Profile == "" &&
+		o.profile() != config.DefaultSharedConfigProfile: // named by AWS_DEFAULT_PROFILE
+		return o.missingProfile(nil)
+	case from(cfg.Credentials, aws.CredentialSourceIMDS, aws.CredentialSourceHTTP) &&
+		o.sourceProfile().CredentialSource == "" &&
+		(o.settings.Profile != "" || len(o.settings.SharedCredentialsFiles) > 0):
+		return o.profileFault(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
+			"Those of this machine are not taken in their place. To use them, leave profile and "+
+				"shared_credentials_files out, and set region")
 	}
-	return o.missingProfile(nil)
-}
-
-// checkMachine refuses the credentials of this machine where the configuration names a profile, or files
-// with credentials, that have none: they may belong to another account.
-func (o *opening) checkMachine(cfg aws.Config, shared config.SharedConfig) error {
-	if o.settings.Profile == "" && len(o.settings.SharedCredentialsFiles) == 0 || o.ownCredentials() != nil ||
-		!from(cfg.Credentials, aws.CredentialSourceIMDS, aws.CredentialSourceHTTP) {
-		return nil
-	}
-	for one := &shared; one != nil; one = one.Source {
-		if one.CredentialSource != "" {
-			return nil
-		}
-	}
-	return o.profileFault(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
-		"Those of this machine are not taken in their place. To use them, leave profile and "+
-			"shared_credentials_files out, and set region")
-}
-
-// ssoProfile is the profile that logs in by SSO, if that is what gives the credentials: the one in
-// force, or one that it takes its role with. Beside other credentials its stanza means nothing.
-func ssoProfile(cfg aws.Config, shared config.SharedConfig) string {
-	if !from(cfg.Credentials, aws.CredentialSourceSSO, aws.CredentialSourceSSOLegacy) {
-		return ""
-	}
-	for one := &shared; one != nil; one = one.Source {
-		if one.SSOSession != nil || one.SSOStartURL != "" {
-			return one.Profile
-		}
-	}
-	return ""
+	return nil
 }
 
 // from says whether the credentials come from any of the sources.

@@ -2,13 +2,14 @@ package awsaccount
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
 	"io"
 	"net/http"
 	"net/netip"
 	"net/url"
-	"os"
+	"slices"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -50,7 +51,7 @@ func (o *opening) via(address *url.URL) (*url.URL, error) {
 	if linkLocal(address) {
 		return nil, nil
 	}
-	return o.proxies()(address)
+	return o.settings.proxies(o.env).ProxyFunc()(address)
 }
 
 // idleTimeout closes connections that nobody uses: a run with hundreds of accounts and clusters would
@@ -78,21 +79,22 @@ func linkLocal(address *url.URL) bool {
 }
 
 // proxies are the attributes, and the usual variables for each that is not set.
-func (o *opening) proxies() func(*url.URL) (*url.URL, error) {
-	choose := func(attribute string, variables ...string) string {
-		for _, variable := range variables {
-			if attribute == "" {
-				attribute = o.env.Get(variable)
-			}
-		}
-		return attribute
+func (a Settings) proxies(env setting.Environment) *httpproxy.Config {
+	return &httpproxy.Config{
+		HTTPProxy:  cmp.Or(a.HTTPProxy, env.Get("HTTP_PROXY"), env.Get("http_proxy")),
+		HTTPSProxy: cmp.Or(a.HTTPSProxy, env.Get("HTTPS_PROXY"), env.Get("https_proxy")),
+		NoProxy:    cmp.Or(a.NoProxy, env.Get("NO_PROXY"), env.Get("no_proxy")),
 	}
-	config := httpproxy.Config{
-		HTTPProxy:  choose(o.settings.HTTPProxy, "HTTP_PROXY", "http_proxy"),
-		HTTPSProxy: choose(o.settings.HTTPSProxy, "HTTPS_PROXY", "https_proxy"),
-		NoProxy:    choose(o.settings.NoProxy, "NO_PROXY", "no_proxy"),
-	}
-	return config.ProxyFunc()
+}
+
+// HTTPProxyUnused reports whether http_proxy is the only proxy although no endpoint uses plain HTTP.
+func (a Settings) HTTPProxyUnused(env setting.Environment) bool {
+	return a.HTTPProxy != "" && len(a.Unknown) == 0 && a.proxies(env).HTTPSProxy == "" &&
+		!slices.ContainsFunc(services[:], func(s service) bool {
+			address, err := url.Parse(
+				cmp.Or(s.attribute(a.Endpoints), env.Get(s.variable), env.Get("AWS_ENDPOINT_URL")))
+			return err == nil && address.Scheme == "http"
+		})
 }
 
 // caBundle returns the PEM of the authorities, nil if none are configured. The SDK would read
@@ -119,7 +121,7 @@ func (o *opening) caBundle() (io.Reader, error) {
 	if found.Found() {
 		return nil, wrong(found.Problem, nil)
 	}
-	bundle, err := os.ReadFile(path)
+	bundle, err := setting.ReadLimited(path, setting.MaxFileSize)
 	if err != nil {
 		return nil, wrong("cannot be read: "+err.Error(), err)
 	}

@@ -147,7 +147,7 @@ func TestWhatIsWrongWithAProfileIsSaidWithItsCure(t *testing.T) {
 		"process of another profile prints garbage": {
 			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
 				"[profile y]\ncredential_process = echo 'key Zk3vQ8mTx1Wp9rLc2yHd'\n",
-			"gave no credentials", "by hand"},
+			`profile "y": its standard output is not the JSON object`, "by hand"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			home := bareMachine(t)

@@ -122,7 +122,8 @@ func AWSField() attrs.Field {
 			}},
 		"custom_ca_bundle": text("Path of a PEM file with the authorities to trust, instead of the " +
 			"system's (`AWS_CA_BUNDLE`)."),
-		"http_proxy":  hidden("Proxy for http addresses (`HTTP_PROXY`)."),
+		"http_proxy": hidden("Proxy for `http://` endpoints only (`HTTP_PROXY`). AWS itself needs " +
+			"`https_proxy`."),
 		"https_proxy": hidden("Proxy for https addresses (`HTTPS_PROXY`)."),
 		"no_proxy":    text("Hosts to reach without a proxy (`NO_PROXY`)."),
 		"insecure":    flag("Do not verify the services' certificates."),
