@@ -3,6 +3,7 @@ package provider
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/provider"
 	"github.com/hashicorp/terraform-plugin-framework/providerserver"
@@ -25,11 +26,17 @@ type frameworkServer = tfprotov6.ProviderServerWithListResource //nolint:staticc
 type defaultingServer struct {
 	frameworkServer
 
-	provider provider.Provider
+	// schemas returns the resource schemas by type name.
+	schemas func() map[string]schema.Schema
 }
 
 func newDefaultingServer(p provider.Provider) defaultingServer {
-	return defaultingServer{providerserver.NewProtocol6(p)().(frameworkServer), p}
+	return defaultingServer{
+		frameworkServer: providerserver.NewProtocol6(p)().(frameworkServer),
+		schemas: sync.OnceValue(func() map[string]schema.Schema {
+			return resourceSchemas(context.Background(), p)
+		}),
+	}
 }
 
 func (s defaultingServer) UpgradeResourceState(
@@ -39,7 +46,7 @@ func (s defaultingServer) UpgradeResourceState(
 	if err != nil || resp.UpgradedState == nil {
 		return resp, err
 	}
-	state, err := withDefaults(ctx, s.resourceSchema(ctx, req.TypeName), resp.UpgradedState)
+	state, err := withDefaults(ctx, s.schemas()[req.TypeName], resp.UpgradedState)
 	if err != nil {
 		return nil, fmt.Errorf("setting defaults in the state of %s: %w", req.TypeName, err)
 	}
@@ -47,17 +54,17 @@ func (s defaultingServer) UpgradeResourceState(
 	return resp, nil
 }
 
-func (s defaultingServer) resourceSchema(ctx context.Context, name string) schema.Schema {
-	var resp resource.SchemaResponse
-	for _, newResource := range s.provider.Resources(ctx) {
+func resourceSchemas(ctx context.Context, p provider.Provider) map[string]schema.Schema {
+	schemas := map[string]schema.Schema{}
+	for _, newResource := range p.Resources(ctx) {
 		var metadata resource.MetadataResponse
+		var resp resource.SchemaResponse
 		r := newResource()
 		r.Metadata(ctx, resource.MetadataRequest{ProviderTypeName: providerTypeName}, &metadata)
-		if metadata.TypeName == name {
-			r.Schema(ctx, resource.SchemaRequest{}, &resp)
-		}
+		r.Schema(ctx, resource.SchemaRequest{}, &resp)
+		schemas[metadata.TypeName] = resp.Schema
 	}
-	return resp.Schema
+	return schemas
 }
 
 func withDefaults(
@@ -68,6 +75,7 @@ func withDefaults(
 	if err != nil {
 		return tfprotov6.DynamicValue{}, err
 	}
+	changed := false
 	state, err = tftypes.Transform(state,
 		func(path *tftypes.AttributePath, value tftypes.Value) (tftypes.Value, error) {
 			if !value.IsNull() {
@@ -76,6 +84,7 @@ func withDefaults(
 			// The lookup fails for what is not an attribute, such as a map element.
 			if attribute, err := s.AttributeAtTerraformPath(ctx, path); err == nil {
 				if fallback := lifecycle.DefaultOf(ctx, attribute); fallback != nil {
+					changed = true
 					return fallback.ToTerraformValue(ctx)
 				}
 			}
@@ -83,6 +92,9 @@ func withDefaults(
 		})
 	if err != nil {
 		return tfprotov6.DynamicValue{}, err
+	}
+	if !changed {
+		return *stored, nil
 	}
 	return tfprotov6.NewDynamicValue(stateType, state)
 }

@@ -103,9 +103,11 @@ func (w workspace) measure(ctx context.Context, arguments []string) (sample, err
 	terraform.Env = append(terraform.Env, realEnv+"="+binary, usageEnv+"="+usageFile,
 		"TF_CLI_CONFIG_FILE="+filepath.Join(w.dir, "rc"), "CHECKPOINT_DISABLE=1",
 		"BILLET_PROVIDER_HOST_ROOT="+w.dir)
+	var stderr bytes.Buffer
+	terraform.Stderr = &stderr
 	start := time.Now()
-	if output, err := terraform.CombinedOutput(); err != nil {
-		return sample{}, fmt.Errorf("%w: %s", err, output)
+	if err := terraform.Run(); err != nil {
+		return sample{}, fmt.Errorf("%w: %s", err, &stderr)
 	}
 	got := sample{wall: time.Since(start).Seconds()}
 	requests, err := w.cluster.ReadRequests(administrator)

@@ -24,10 +24,11 @@ func (c *Connections) LeadsNowhere(own types.Object) bool {
 
 // told is what a cluster says of itself; "" while it is not known. Whoever dials gets the error.
 func (c *Connections) told(own types.Object, what func(*cluster.Cluster) string) string {
-	if len(c.UnknownCluster(own)) > 0 {
+	settings, err := c.settingsFor(own)
+	if err != nil || len(settings.Unknown) > 0 {
 		return ""
 	}
-	one, err := c.Cluster(own)
+	one, err := c.Clusters.Open(settings)
 	if err != nil {
 		return ""
 	}

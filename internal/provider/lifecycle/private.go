@@ -71,7 +71,8 @@ func Bind[T any](key string, field *T) Entry {
 	return Entry{key, decode, func(stored []byte) ([]byte, error) {
 		// An unchanged value keeps its bytes, because -refresh-only reports new bytes as a change.
 		var before T
-		if json.Unmarshal(stored, &before) == nil && reflect.DeepEqual(before, *field) {
+		if len(stored) > 0 && json.Unmarshal(stored, &before) == nil &&
+			reflect.DeepEqual(before, *field) {
 			return stored, nil
 		}
 		if reflect.ValueOf(field).Elem().IsZero() {
