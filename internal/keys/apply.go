@@ -57,7 +57,14 @@ func (c *call) run(ctx context.Context) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
+		sentBefore := len(c.record)
 		result, err := c.step(ctx, secret, found)
+		if err != nil && !c.again && secret == nil && len(c.record) > sentBefore {
+			// RBAC, quotas and admission refuse a create before the server checks for an existing
+			// Secret, so any refusal can hide a lost race. If this read fails, the refusal stands.
+			winner, _, _ := get(ctx, c.client, c.namespace, c.name)
+			c.again = winner != nil
+		}
 		if err == nil || !c.again {
 			return result, err
 		}

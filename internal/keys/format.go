@@ -88,22 +88,20 @@ func ParseKeys(data []byte) ([][]byte, error) {
 	return keys, nil
 }
 
-// ParseEach decodes keys that come one by one, in the spelling of a line of the entry. An element that
-// does not hold exactly one key is a *KeyError with its index; no element at all is ErrNoKeys.
+// ParseEach decodes each text as ParseKeys does, and joins the keys. A *KeyError counts keys across
+// all texts. A blank text is a *KeyError, because skipping it could change the primary key.
 func ParseEach(texts []string) ([][]byte, error) {
 	var keys [][]byte
-	for i, text := range texts {
-		one, err := ParseKeys([]byte(text))
+	for _, text := range texts {
+		parsed, err := ParseKeys([]byte(text))
 		var bad *KeyError
 		switch {
 		case errors.As(err, &bad):
-			return nil, &KeyError{Index: i, Length: bad.Length}
+			return nil, &KeyError{Index: len(keys) + bad.Index, Length: bad.Length}
 		case err != nil:
-			return nil, &KeyError{Index: i, Length: 0}
-		case len(one) > 1:
-			return nil, &KeyError{Index: i, Length: -1}
+			return nil, &KeyError{Index: len(keys), Length: 0}
 		}
-		keys = append(keys, one[0])
+		keys = append(keys, parsed...)
 	}
 	if len(keys) == 0 {
 		return nil, ErrNoKeys

@@ -55,8 +55,7 @@ func (c *Cluster) CheckAllowed(ctx context.Context) error {
 }
 
 func (c *Cluster) compare(ctx context.Context) (struct{}, error) {
-	uid, err := c.uid(ctx)
-	c.known.Show(uid) // for whoever copies it
+	uid, err := c.UID(ctx)
 	switch {
 	case err != nil:
 		return struct{}{}, err
@@ -69,7 +68,8 @@ func (c *Cluster) compare(ctx context.Context) (struct{}, error) {
 	return struct{}{}, nil
 }
 
-func (c *Cluster) uid(ctx context.Context) (string, error) {
+// UID reads the UID of kube-system. It is not cached, because an apply can rebuild the cluster.
+func (c *Cluster) UID(ctx context.Context) (string, error) {
 	var found corev1.Namespace
 	err := c.do(ctx, readGuard, func(ctx context.Context, x *exchange) error {
 		body, err := x.success(c.request(http.MethodGet, readGuard.resource).Name(guardNamespace).Do(ctx))
@@ -85,5 +85,6 @@ func (c *Cluster) uid(ctx context.Context) (string, error) {
 		}
 		return nil
 	})
+	c.known.Show(string(found.UID)) // users copy the UID from diagnostics
 	return string(found.UID), err
 }

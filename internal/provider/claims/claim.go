@@ -67,6 +67,8 @@ type Claim struct {
 	Label string
 	// Name is the Secret's namespace/name or the deployment; empty if unknown.
 	Name string
+	// Cluster is the UID of a Secret's cluster; empty without allow_new_cluster.
+	Cluster string
 	// StateDir is an authority's resolved state directory, if any.
 	StateDir string
 	// Unknown marks a create whose remote object or host is not fully known until apply.
@@ -98,8 +100,11 @@ func (c *Claim) SharesKey(other *Claim) bool {
 	if c.Kind == Authority {
 		return c.Name != "" && c.Name == other.Name
 	}
-	return c.IDs.Overlap(other.IDs)
+	return c.IDs.Overlap(other.IDs) && !DifferentClusters(c.Cluster, other.Cluster)
 }
+
+// DifferentClusters reports whether both cluster UIDs are known and differ.
+func DifferentClusters(a, b string) bool { return a != "" && b != "" && a != b }
 
 // Reaches reports whether both instances use the same store or the same host.
 func (c *Claim) Reaches(other *Claim) bool { return c.IDs.Overlap(other.IDs) || c.sameHost(other) }

@@ -27,6 +27,9 @@ func (e *ConflictError) Error() string { return "two resources conflict over " +
 
 // Conflict returns the conflict between two claims, or nil. Conflict is pure and symmetric.
 func Conflict(a, b *Claim) *ConflictError {
+	if DifferentClusters(a.Cluster, b.Cluster) {
+		return nil // a rebuilt cluster can have the old address
+	}
 	forward, backward := reason(a, b), reason(b, a)
 	switch {
 	case backward != 0 && (forward == 0 || backward < forward):

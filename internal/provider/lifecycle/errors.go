@@ -107,6 +107,9 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 		return refusal("Plan deletes an object that is still in use", fmt.Sprintf("Destroying one "+
 			"resource deletes %s, which a second resource keeps or adopts.", first.Label), remedy)
 	case claims.Regenerates:
+		if first.Kind == claims.GossipKey {
+			ifTwoObjects += " To rebuild a cluster, set allow_new_cluster and apply before the rebuild."
+		}
 		return refusal("Key in state would be regenerated", fmt.Sprintf("The state has accepted %s %s "+
 			"for %s. A new or replaced resource does not find that %[1]s and would generate a new %[1]s.",
 			first.Kind, first.Accepted, first.Label),

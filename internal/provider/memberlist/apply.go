@@ -21,6 +21,9 @@ import (
 // create applies a new instance, which inherits from an instance that this apply has destroyed.
 func (op *operation) create(ctx context.Context, timeout time.Duration) error {
 	defer op.claims.Lock(op.configClaim(claims.Create, keys.Live{}).IDs)()
+	if err := op.identifyCluster(ctx); err != nil {
+		return err
+	}
 	prior := op.prior()
 	op.inherit(prior)
 	terms := op.reviewedTerms()
@@ -49,6 +52,12 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 		return change
 	}
 	op.dropIgnoredArguments()
+	if err := op.identifyCluster(ctx); err != nil {
+		return err
+	}
+	if op.inNewCluster() {
+		return op.applyNewCluster(ctx, timeout)
+	}
 	defer op.claims.Lock(op.configClaim(claims.Keep, keys.Live{}).IDs)()
 	return op.ensure(ctx, timeout, claims.Keep, op.reviewedTerms(), op.asPrior())
 }
@@ -136,8 +145,8 @@ func (op *operation) ensure(
 	op.diags.Append(reports.warnings(op.subject)...)
 	op.private = privateState{
 		Private: op.private.Private, AcceptedUID: op.plan.UID.ValueString(),
-		Obstacles: obstaclesOf(result.Live.Seen),
-		KeptKeys:  keptAfter(op.private.KeptKeys, keys.Fingerprints(offered), terms, result),
+		ClusterUID: op.clusterUID, Obstacles: obstaclesOf(result.Live.Seen),
+		KeptKeys: keptAfter(op.private.KeptKeys, keys.Fingerprints(offered), terms, result),
 	}
 	op.recordConnection()
 	return nil

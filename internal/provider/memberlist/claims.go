@@ -1,6 +1,8 @@
 package memberlist
 
 import (
+	"cmp"
+
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
@@ -27,6 +29,7 @@ func (op *operation) stateClaim(intent claims.Intent) claims.Claim {
 		claim.IDs = append(claim.IDs, op.private.IDs...)
 	}
 	claim.Intent, claim.Accepted = intent, attrs.Fingerprint(state.PrimaryKeyFingerprint)
+	claim.Cluster = op.private.ClusterUID
 	claim.Missing = !state.LiveKeyFingerprints.IsNull() && state.livePrimary() == ""
 	if deletes(state) {
 		claim.Owner = state.UID.ValueString()
@@ -38,6 +41,7 @@ func (op *operation) stateClaim(intent claims.Intent) claims.Claim {
 func (op *operation) configClaim(intent claims.Intent, live keys.Live) claims.Claim {
 	claim := op.claimOn(op.config.Kubernetes, op.plan, string(live.UID))
 	claim.Intent, claim.Planned, claim.Trigger = intent, live.Primary(), op.plan.trigger()
+	claim.Cluster = op.clusterUID
 	return claim
 }
 
@@ -63,13 +67,24 @@ func (op *operation) asPrior() priorRecord {
 
 // prior returns the record of the instance that a create replaces, or the zero record.
 func (op *operation) prior() priorRecord {
-	return op.claims.Prior(op.configClaim(claims.Create, keys.Live{}).IDs...)
+	return op.priorAt(op.configClaim(claims.Create, keys.Live{}).IDs)
+}
+
+// priorAt looks a record up. A record from a different cluster passes on no accepted key.
+func (op *operation) priorAt(ids claims.IDs) priorRecord {
+	prior := op.claims.Prior(ids...)
+	if claims.DifferentClusters(prior.State.private.ClusterUID, op.clusterUID) {
+		return priorRecord{Consents: prior.Consents, State: PriorState{private: prior.State.private}}
+	}
+	return prior
 }
 
 // inherit takes over the private state that belongs to the Secret rather than to the instance.
 func (op *operation) inherit(prior priorRecord) {
 	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
 	op.subject.consents = op.private.Consents
+	op.private.ClusterUID = cmp.Or(op.private.ClusterUID, prior.State.private.ClusterUID)
+	op.subject.ifRebuilt = op.rebuildAdvice()
 	if kept := prior.State.private.KeptKeys; len(kept) > 0 {
 		op.private.KeptKeys = kept
 	}

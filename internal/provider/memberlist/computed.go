@@ -108,12 +108,15 @@ func (op *operation) setUnreadValues() {
 	consented := consents(op.config, accepted, op.private)
 	// Without Unread, the second plan reads the Secret and shows the key that it finds.
 	if rotates || mayRotate || promotes || consented || op.config.AllowReplacingKey.IsUnknown() ||
-		!op.private.Unread {
+		!op.private.Unread || op.mayChangeCluster() && op.clusterUID == "" {
 		accepted = ""
 	}
 	op.plan.ID = op.state.id()
 	op.setPlannedPrimary(accepted)
 	op.plan.markLiveUnknown()
+	if op.subject.accepted != "" && len(op.connections.UnknownCluster(op.config.Kubernetes)) > 0 {
+		op.diags.Append(op.rebuildWarning())
+	}
 	if rotates || mayRotate {
 		op.diags.Append(rotationWarning(op.subject, op.state, supply{}, mayRotate))
 	}

@@ -67,7 +67,8 @@ func (op *operation) isMissing(ctx context.Context) bool {
 		return false
 	}
 	live, err := op.observe(ctx)
-	return err == nil && (live.Primary() == "" || !live.Deleting.IsZero())
+	return err == nil && (live.Primary() == "" || !live.Deleting.IsZero()) &&
+		(op.identifyCluster(ctx) != nil || !op.inNewCluster())
 }
 
 // checkReplacement keeps the instance in state if the create that follows would be refused or
@@ -89,6 +90,10 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	case err != nil && !next.IDs.Overlap(op.claimOn(op.state.Kubernetes, op.state, "").IDs):
 		return nil // the cluster may be replaced too, or have a new address
 	case err != nil:
+		return err
+	}
+	switch err := op.identifyCluster(ctx); {
+	case err != nil, op.inNewCluster():
 		return err
 	case live.Primary() == "":
 		return lifecycle.MissingKey(claim)

@@ -12,11 +12,13 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // errNotFound tells Read to remove the instance from state.
@@ -29,6 +31,7 @@ var (
 	errNoCredentialsToDelete = errors.New("a destroy does not receive write-only credentials")
 	errNoConnectionToDelete  = errors.New("the connection in state is unusable")
 	errKeyNotAccepted        = errors.New("the live key is not the accepted key")
+	errClusterUnidentified   = errors.New("allow_new_cluster cannot identify the cluster")
 )
 
 // explain turns the error of an operation into diagnostics.
@@ -47,7 +50,37 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	case errors.Is(err, errKeyNotAccepted):
 		return report.One(keyChangedBeforeDestroy(op.state, op.state.livePrimary(), false))
 	}
-	return diagnostics(op.subject, err)
+	diags := diagnostics(op.subject, err)
+	if op.subject.accepted != "" && isUnreadable(err) {
+		last := len(diags) - 1
+		diags[last] = withParagraph(diags[last], howToTearDown(op.state))
+	}
+	return diags
+}
+
+// isUnreadable covers the ways in which a removed cluster fails: the address is dead or reused, or
+// the credential or the kubeconfig went with the cluster.
+func isUnreadable(err error) bool {
+	request, failed := errors.AsType[*cluster.RequestError](err)
+	return sent.Of(err).State() == sent.Nothing && (connection.IsUnasked(err) || failed &&
+		request.Verb == "get" && !apierrors.IsForbidden(err) && cause.Of(request) != cause.Cancelled)
+}
+
+func howToTearDown(state model) string {
+	if deletes(state) {
+		return "If the cluster is gone for good, the Secret cannot be deleted. Remove the resource " +
+			"from the configuration and run:\n\n    terraform state rm ADDRESS"
+	}
+	return "If the cluster is gone for good, remove the resource from the configuration and run:" +
+		"\n\n    terraform apply -refresh=false\n\n" + howToDestroy
+}
+
+func identityDenied(a subject, request *cluster.RequestError) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root("allow_new_cluster"),
+		"Cluster identity cannot be read", fmt.Sprintf("allow_new_cluster needs the UID of the "+
+			"namespace kube-system, and the API server denied the request.%s %s\n\nRemove the "+
+			"argument, or grant this role:\n\n    %s\nOriginal error: %s", a.through(), sent.Unwritten,
+			strings.ReplaceAll(request.Role(), "\n", "\n    "), request))
 }
 
 // subject is the context that diagnostics about one Secret need.
@@ -66,6 +99,8 @@ type subject struct {
 	keeps bool
 	// accepted is the primary key that the state has accepted; "" without one.
 	accepted string
+	// ifRebuilt explains why allow_new_cluster does not cover a missing key.
+	ifRebuilt string
 }
 
 func (op *operation) newSubject() subject {
@@ -75,7 +110,7 @@ func (op *operation) newSubject() subject {
 		own: op.config.Kubernetes, target: op.connections.Target(op.config.Kubernetes),
 		needs: []string{"get", "create", "update"}, keeps: plan.KeepPreviousKey.ValueBool(),
 		consents: op.private.Consents, consent: plan.AllowReplacingKey.ValueString(),
-		accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint),
+		accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint), ifRebuilt: op.rebuildAdvice(),
 	}
 	op.connections.Show(a.namespace, a.name, a.accepted)
 	if plan.DeletionPolicy.ValueString() == policyDelete {
@@ -135,6 +170,9 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 		return report.One(namespaceDiagnostic(a, err))
 	case errors.As(err, &request) && apierrors.IsForbidden(err) &&
 		cause.Of(request) == cause.Unauthorised: // no Role changes a quota, a webhook or a login page
+		if errors.Is(err, errClusterUnidentified) && request.Identity != kubeconfig.Anonymous {
+			return report.One(identityDenied(a, request))
+		}
 		return report.One(connection.Denied(request, wrote(err), a.role(request)))
 	case errors.As(err, &request):
 		return report.One(diag.NewErrorDiagnostic("The request to the API server failed",
@@ -150,7 +188,11 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 
 // withError ends a refusal as every other error ends.
 func withError(refusal diag.Diagnostic, err error) diag.Diagnostic {
-	detail := fmt.Sprintf("%s\n\nOriginal error: %s", refusal.Detail(), err)
+	return withParagraph(refusal, "Original error: "+err.Error())
+}
+
+func withParagraph(refusal diag.Diagnostic, paragraph string) diag.Diagnostic {
+	detail := refusal.Detail() + "\n\n" + paragraph
 	if at, ok := refusal.(diag.DiagnosticWithPath); ok {
 		return diag.NewAttributeErrorDiagnostic(at.Path(), refusal.Summary(), detail)
 	}
@@ -204,10 +246,6 @@ func requestDetail(a subject, err error, request *cluster.RequestError) string {
 		after = ""
 	case request.Verb != "get":
 		after = "Running it again is safe: it reads the Secret first, and what that holds decides."
-	}
-	if request.Verb == "get" && a.accepted != "" && cause.Of(request) == cause.Unreachable {
-		after += " If the cluster is gone for good, forget the Secret with it: terraform state rm " +
-			"ADDRESS."
 	}
 	return fmt.Sprintf("Secret %s.%s %s %s\n\nOriginal error: %s", a.where(),
 		cause.Why(request, "the API server"), wrote(err), after, request)

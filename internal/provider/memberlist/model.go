@@ -21,6 +21,7 @@ type model struct {
 	Annotations           types.Map      `tfsdk:"annotations"`
 	DeletionPolicy        types.String   `tfsdk:"deletion_policy"`
 	AllowReplacingKey     types.String   `tfsdk:"allow_replacing_key"`
+	AllowNewCluster       types.Bool     `tfsdk:"allow_new_cluster"`
 	PrimaryKeyFingerprint types.String   `tfsdk:"primary_key_fingerprint"`
 	KeysWO                types.List     `tfsdk:"keys_wo"`
 	KeysWOVersion         types.Int64    `tfsdk:"keys_wo_version"`

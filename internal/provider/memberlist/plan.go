@@ -37,11 +37,14 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 
 	live, err := op.observe(ctx)
+	if err == nil {
+		err = op.identifyCluster(ctx)
+	}
 	claim = op.configClaim(claims.Create, live)
 	if conflict := register(claim); conflict != nil {
 		return conflict
 	}
-	prior := op.claims.Prior(claim.IDs...)
+	prior := op.priorAt(claim.IDs)
 	if op.inherit(prior); prior.Accepted != "" {
 		op.claims.RecordPrior(claim.IDs, prior) // Create looks the record up without the UID
 		if !inherited {
@@ -50,6 +53,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	if err == nil {
 		err = op.decideCreate(ctx, claim, prior, live)
+	}
+	if inherited && op.mayChangeCluster() {
+		op.setPlannedPrimary("") // this apply may rebuild the cluster behind the same connection
 	}
 	if prior = op.prior(); err != nil && prior.Destroyed {
 		// Only Create can keep the accepted key in state, so the refusal is left to Create.
@@ -111,7 +117,12 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		op.plan.HoldFor = op.state.HoldFor
 	}
 
+	if err := op.identifyCluster(ctx); err != nil {
+		return err
+	}
 	switch unknown := op.connections.UnknownCluster(op.config.Kubernetes); {
+	case op.inNewCluster():
+		return op.planNewCluster(ctx)
 	case op.private.Unread:
 	case len(unknown) > 0 && op.config.Kubernetes.IsNull() && op.state.Kubernetes.IsNull():
 		op.diags.Append(nobodyLooks(unknown))

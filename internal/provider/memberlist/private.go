@@ -16,6 +16,8 @@ type privateState struct {
 	lifecycle.Private
 	// AcceptedUID is the UID of the Secret that held the accepted key. The uid attribute is live.
 	AcceptedUID string
+	// ClusterUID identifies the cluster of the last apply, if allow_new_cluster was set.
+	ClusterUID string
 	// UsedKey is the last primary key seen, if that key was never accepted. Agents use that key.
 	UsedKey string
 	// KeptKeys are the keys that keep_previous_key left behind the primary key.
@@ -39,6 +41,7 @@ type privateState struct {
 func (p *privateState) entries() lifecycle.Entries {
 	return append(p.Entries(),
 		lifecycle.Bind("accepted_uid", &p.AcceptedUID),
+		lifecycle.Bind("cluster_uid", &p.ClusterUID),
 		lifecycle.Bind("used_key", &p.UsedKey),
 		lifecycle.Bind("kept_keys", &p.KeptKeys),
 		lifecycle.Bind("obstacles", &p.Obstacles),

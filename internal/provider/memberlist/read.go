@@ -139,6 +139,7 @@ func (op *operation) deferRead(err error) error {
 	case unusable && !ends, end.Intent == claims.Forget:
 		op.diags.Append(notAsked(err))
 	default:
+		// A warning would let plan -refresh-only pass, and Read cannot tell that run from a removal.
 		if ownConnection && !errors.Is(err, keys.ErrInvalidSecret) {
 			op.diags.Append(lastApplied())
 		}

@@ -81,20 +81,35 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 		pinned = ignored
 		consenting = "remove primary_key_fingerprint, which refuses every other key, and " + consenting
 	}
-	if slices.Contains(a.needs, "delete") {
-		moved += "If a destroy of this resource was cut off, end it with terraform state rm ADDRESS. "
+	destroy := howToDestroy
+	if gone.LiveUID != "" && slices.Contains(a.needs, "delete") {
+		destroy = howToForget // a Secret without the accepted key is never deleted
 	}
 	return diag.NewAttributeErrorDiagnostic(path.Root("allow_replacing_key"),
 		"Refusing to replace a key that agents may be using", fmt.Sprintf(
-			"%s The last %s primary key is %s. If agents run, they use it, and another key partitions the "+
-				"cluster: nodes with different primary keys cannot hear each other. %s\n\n%sIf this is not "+
-				"the cluster that the resource was applied to, correct the connection: a consent would write "+
-				"a key into the wrong one. An antrea-controller that keeps running puts the Secret back with "+
-				"the same key: do not restart it, and plan again after a while. Or restore the Secret from a "+
-				"backup, with kubectl replace --force, or give that key in keys_wo, in base64. If no agent "+
-				"uses that key any more, %s:\n\n%s%s\n\n%s",
+			"%s The last %s primary key is %s, and a different key partitions running agents. %s\n\n"+
+				"%sIf this is the wrong cluster, correct the connection. A running antrea-controller "+
+				"restores the Secret: do not restart it, and plan again. Or restore the key from a backup "+
+				"or through keys_wo. If no agent uses that key, %s:\n\n    %s\n\n%s%s\n\n%s",
 			found, last, gone.Accepted, wrote(err), moved, consenting,
-			a.consents.HowToConsent(consentAttribute, a.consent, gone.Accepted), pinned, howToForget))
+			a.consents.HowToConsent(consentAttribute, a.consent, gone.Accepted), a.ifRebuilt, pinned,
+			destroy))
+}
+
+// howToDestroy skips the normal plan with which a destroy begins. The provider cannot tell that
+// plan from any other plan.
+const howToDestroy = "If you were running terraform destroy, run:\n\n" +
+	"    terraform destroy -refresh=false"
+
+func (op *operation) rebuildAdvice() string {
+	switch {
+	case op.mayChangeCluster():
+		return "allow_new_cluster does not apply, because this is the same cluster."
+	case op.plan.AllowNewCluster.ValueBool():
+		return "allow_new_cluster has recorded no cluster identity yet. Apply it before the rebuild, " +
+			"or consent once with allow_replacing_key."
+	}
+	return "To rebuild a cluster without consent, set allow_new_cluster and apply before the rebuild."
 }
 
 func sameKeysDiagnostic(a subject, err error, same *keys.SameKeysError) diag.Diagnostic {

@@ -46,6 +46,8 @@ type operation struct {
 	private             privateState
 	subject             subject
 	diags               *diag.Diagnostics
+	// clusterUID identifies the live cluster. It is empty without allow_new_cluster.
+	clusterUID string
 }
 
 func (r *secret) Metadata(

@@ -42,10 +42,13 @@ func rotationWarning(a subject, state model, offered supply, perhaps bool) diag.
 			"would leave it in the Secret, behind the new one."
 	}
 	if len(gone) > 0 {
-		kept += fmt.Sprintf(" Removed from behind it: %s.", strings.Join(gone, ", "))
+		kept += fmt.Sprintf(" Removed from behind it, permanently: %s. To return to a kept key, "+
+			"leave rotate_when_changed as last applied and set promote_key to that key's fingerprint.",
+			strings.Join(gone, ", "))
 	}
 	return diag.NewAttributeWarningDiagnostic(at, "The key will be rotated", fmt.Sprintf(
-		"%s the primary key %s of the Secret %s. %s %s",
+		"%s the primary key %s of the Secret %s. Reverting rotate_when_changed does not undo a "+
+			"rotation: it rotates again. %s %s",
 		what, state.livePrimary(), a.where(), kept, partitioned))
 }
 

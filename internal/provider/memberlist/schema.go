@@ -61,7 +61,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"keys_wo": schema.ListAttribute{
 				Optional: true, WriteOnly: true, ElementType: types.StringType,
 				MarkdownDescription: "Keys to write, the primary key first: each of 16, 24 or 32 bytes, in " +
-					"base64 with padding. They are used when the Secret is created, filled, restored or " +
+					"base64 with padding. An element may hold several lines, as Antrea's `keys` file does. " +
+					"They are used when the Secret is created, filled, restored or " +
 					"rotated, and never replace other keys on their own. Without them, one key is generated. " +
 					"The state and the plan do not have them, but a saved plan has the variables that they come " +
 					"from, unless those have `ephemeral = true`. They have to be the same in plan and apply.",
@@ -100,6 +101,13 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				MarkdownDescription: "Consent to write a new key where the one with this fingerprint is " +
 					"gone. It allows one step: if the same key comes back and is lost again, the refusal " +
 					"prints the value for another time, which ends in `#2`.",
+			},
+			"allow_new_cluster": schema.BoolAttribute{
+				Optional: true, Computed: true, Default: booldefault.StaticBool(false),
+				MarkdownDescription: "Whether to create or adopt the Secret in a rebuilt cluster without " +
+					"consent. Default `false`. Each apply records the UID of the namespace `kube-system`, " +
+					"which needs `get` on that namespace, so apply this argument before the rebuild. A key " +
+					"that is lost in the same cluster still needs `allow_replacing_key`.",
 			},
 			"keep_previous_key": schema.BoolAttribute{
 				Optional: true, Computed: true, Default: booldefault.StaticBool(false),

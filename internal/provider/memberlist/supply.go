@@ -104,7 +104,7 @@ func missing(wanted, others []string) []string {
 // key that is written there, along with it.
 func badKeys(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid keys", fmt.Sprintf(
-		"keys_wo takes one key per element, in base64 with padding, of 16, 24 or 32 bytes: %s.", err))
+		"keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes: %s.", err))
 }
 
 // supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.

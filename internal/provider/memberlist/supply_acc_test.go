@@ -135,7 +135,7 @@ func TestAccMemberlistSecret_refuses_supplied_keys_without_an_echo(t *testing.T)
 		"no-key":        {`[]`, "there is no key"},
 		"raw-bytes":     {`["` + good + `", "` + canary + `!"]`, "index 1 (counting from 0) is not standard base64"},
 		"encoded-twice": {`["` + base64.StdEncoding.EncodeToString([]byte(good)) + `"]`, "index 0 (counting from 0) decodes to 44 bytes"},
-		"two-in-one":    {`["` + good + `\n` + good + `"]`, "index 0 (counting from 0) is not standard base64"},
+		"second-line":   {`["` + good + `\n` + canary + `!"]`, "index 1 (counting from 0) is not standard base64"},
 		"empty":         {`["` + good + `", ""]`, "index 1 (counting from 0) decodes to 0 bytes"},
 		"null":          {`["` + good + `", null]`, "index 1 (counting from 0) decodes to 0 bytes"},
 	}

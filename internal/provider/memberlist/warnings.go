@@ -186,6 +186,28 @@ func checksMoveToApply(unknown []string) diag.Diagnostic {
 		connection.SettingNames("kubernetes", unknown)))
 }
 
+// rebuildWarning says what apply does if an unknown connection leads to a rebuilt cluster.
+func (op *operation) rebuildWarning() diag.Diagnostic {
+	effect := "a new key needs allow_replacing_key. " + op.subject.ifRebuilt
+	if op.mayChangeCluster() {
+		effect = "allow_new_cluster creates or adopts the Secret there."
+	}
+	return diag.NewWarningDiagnostic("Cluster may be rebuilt", fmt.Sprintf(
+		"The connection for Secret %s is unknown until apply. If it leads to a new cluster, %s",
+		op.subject.where(), effect))
+}
+
+func (op *operation) newClusterWarning(live keys.Live) diag.Diagnostic {
+	effect := "writes a first key"
+	if live.Primary() != "" {
+		effect = "adopts key " + live.Primary() + " and rotates nothing"
+	}
+	op.connections.Show(op.private.ClusterUID)
+	return diag.NewAttributeWarningDiagnostic(path.Root("allow_new_cluster"), "New cluster detected",
+		fmt.Sprintf("The cluster of Secret %s has UID %s, and the last apply recorded %s.%s Apply %s.",
+			op.subject.where(), op.clusterUID, op.private.ClusterUID, op.subject.through(), effect))
+}
+
 // nobodyLooks is for -refresh=false: Terraform asks at apply only for what the plan was to change.
 func nobodyLooks(unknown []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("The cluster is not known yet", fmt.Sprintf(
@@ -203,7 +225,7 @@ func stateKept(unknown []string) diag.Diagnostic {
 // lastApplied is said beside the failure of a refresh.
 func lastApplied() diag.Diagnostic {
 	return diag.NewWarningDiagnostic("The refresh uses the connection that was last applied",
-		"If the configuration has another one by now, plan with -refresh=false.")
+		"If the configuration has a new connection, run:\n\n    terraform apply -refresh=false")
 }
 
 // notAsked is for a refresh that went by a connection which does not work here.

@@ -1,0 +1,135 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+)
+
+func ownContext(e *harness.Endpoint) string {
+	return fmt.Sprintf(`kubernetes = { config_path = %q, config_context = "a" }`, e.Context("a"))
+}
+
+// tearDownAsPrinted runs the indented command with the verb, which must remove the resource.
+func tearDownAsPrinted(t *testing.T, s *harness.Session, output, verb string, flags ...string) {
+	t.Helper()
+	match := regexp.MustCompile(`(?m)^    terraform (` + verb + ` .*)$`).FindStringSubmatch(output)
+	if match == nil {
+		t.Fatalf("no indented terraform %s in:\n%s", verb, output)
+	}
+	command := strings.ReplaceAll(match[1], "ADDRESS", harness.SecretAddress)
+	s.Run(0, append(strings.Fields(command), flags...)...)
+	if strings.Contains(s.State(), harness.SecretResource) {
+		t.Error("the resource is still in state")
+	}
+}
+
+func TestAccMemberlistSecret_teardown_without_the_Secret(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []string{"", deletePolicy} {
+		w := harness.NewWorld(t)
+		s := harness.NewSession(t, w.Config(policy))
+		s.Apply(0)
+		w.Remove()
+		output := s.Run(harness.Refused, "destroy", "-auto-approve")
+		tearDownAsPrinted(t, s, output, "destroy", "-auto-approve")
+	}
+}
+
+func TestAccMemberlistSecret_teardown_without_the_cluster(t *testing.T) {
+	t.Parallel()
+	for verb, arguments := range map[string]string{"apply": "", "destroy": allowNew, "state": deletePolicy} {
+		t.Run(verb, func(t *testing.T) {
+			t.Parallel()
+			e := harness.NewEndpoint(t)
+			e.Account.MayReadTheCluster(t)
+			s := harness.NewSession(t, e.TestResource(arguments+ownContext(e)))
+			s.Apply(0)
+			shutDown(e.Gate)
+			output := s.Plan(harness.Refused, "-refresh-only") // a drift check must fail
+			if verb != "destroy" {
+				s.Configure("")
+			}
+			if verb == "state" {
+				tearDownAsPrinted(t, s, output, verb)
+			} else {
+				tearDownAsPrinted(t, s, output, verb, "-auto-approve")
+			}
+		})
+	}
+}
+
+// The plan during apply receives nothing from the first plan, so only Terraform sees the change.
+func TestAccMemberlistSecret_random_ephemeral_keys_fail_as_documented(t *testing.T) {
+	t.Parallel()
+	acctest.RequirePeers(t, acctest.PeerRandom)
+	w := harness.NewWorld(t)
+	s := harness.NewSession(t, w.Config("keys_wo = [ephemeral.random_bytes.k.base64]")+`
+ephemeral "random_bytes" "k" { length = 32 }`)
+	s.Run(0, "init")
+	harness.Wants(t, s.Apply(harness.Refused), "Provider produced inconsistent final plan",
+		"primary_key_fingerprint")
+	if made := w.Secrets(); made != "" {
+		t.Errorf("a Secret was created: %s", made)
+	}
+	s.Configure(w.Config(""))
+	s.Apply(0)
+}
+
+func TestAccMemberlistSecret_reverting_the_trigger_warns_of_the_lost_key(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	w.Put(harness.Line("a"))
+	config := func(n int) string {
+		return w.Config(fmt.Sprintf("keep_previous_key = true\nrotate_when_changed = { n = %d }", n))
+	}
+	s := harness.NewSession(t, config(1))
+	s.Apply(0)
+	s.Configure(config(2))
+	s.Apply(0)
+	s.Configure(config(1))
+	harness.Wants(t, s.Plan(harness.Changes), "does not undo a rotation", "permanently",
+		harness.Print("a"), "set promote_key")
+}
+
+func TestAccMemberlistSecret_a_refused_create_adopts_the_winner(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.Gate.Answers(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Method != http.MethodPost {
+			return false
+		}
+		if _, err := e.TryPut(keys.DefaultName, harness.Line("b")); err != nil {
+			t.Error(err)
+		}
+		harness.Status(http.StatusForbidden, "Forbidden", "")(w, r)
+		return true
+	})
+	s := harness.NewSession(t, e.TestResource(ownContext(e)))
+	s.Apply(0)
+	state := s.Attributes(harness.SecretAddress)
+	if state["primary_key_fingerprint"] != harness.Print("b") || state["origin"] != "adopted" ||
+		harness.Wrote(e.Gate) != 1 {
+		t.Errorf("state %v after %d writes", state, harness.Wrote(e.Gate))
+	}
+}
+
+func TestAccMemberlistSecret_takes_a_keys_file(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	s := harness.NewSession(t, w.Config(`keys_wo = [file("keys")]`))
+	s.Write("keys", harness.Line("a")+"not base64\n")
+	harness.Wants(t, s.Plan(harness.Refused), "Invalid keys", "index 1")
+	s.Write("keys", " "+harness.Line("a")+"\r\n"+harness.Line("b"))
+	s.Apply(0)
+	if err := w.HoldsKeys("ab")(nil); err != nil {
+		t.Error(err)
+	}
+	s.Plan(harness.Empty)
+}
