@@ -303,8 +303,8 @@ func TestApply_says_what_the_namespace_is(t *testing.T) {
 		f := newFixture(Options{})
 		f.fail("create", failure)
 		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
-		if !errors.Is(err, want) || !slices.Equal(f.verbs(), []string{"get", "create"}) {
-			t.Errorf("%v after %v, want %v at once", err, f.verbs(), want)
+		if !errors.Is(err, want) || !slices.Equal(f.verbs(), []string{"get", "create", "get"}) {
+			t.Errorf("%v after %v, want %v without a second create", err, f.verbs(), want)
 		}
 	}
 }

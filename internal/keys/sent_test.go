@@ -140,8 +140,12 @@ func TestApply_that_is_refused_says_so(t *testing.T) {
 			f := newWriting(test.before)
 			f.fail(test.verb, apierrors.NewForbidden(resource, DefaultName, errors.New("admission")))
 			_, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
+			want := []string{"get", test.verb}
+			if test.verb == "create" {
+				want = append(want, "get") // another writer may have won
+			}
 			if !apierrors.IsForbidden(err) || sent.Of(err).State() != sent.Refused ||
-				!slices.Equal(f.verbs(), []string{"get", test.verb}) {
+				!slices.Equal(f.verbs(), want) {
 				t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
 			}
 		})
