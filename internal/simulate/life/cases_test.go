@@ -2,6 +2,16 @@ package life_test
 
 // scripts are the cases that were found by hand, each as a life of a few steps.
 var scripts = map[string]string{
+	"allow_new_cluster: a key lost in the new cluster is not regenerated": `
+		a add secret
+		a set secret allow_new_cluster true
+		a apply
+		a cluster west
+		a apply
+		west/kube-system delete
+		a apply
+		a taint secret
+		a apply`,
 	"store-only: tainted and created first in an unknown store": `
 		a add authority
 		a unset authority state_dir

@@ -152,7 +152,7 @@ func (p *person) set(b *block, words []string) error {
 		value = map[string]any{"team": text}
 	case "state_dir":
 		value = p.world.root + "/" + text
-	case "publish_rotations", "mint_if_absent", "keep_previous_key":
+	case "publish_rotations", "mint_if_absent", "keep_previous_key", "allow_new_cluster":
 		value = text == "true"
 	case "keys_wo":
 		key := sha256.Sum256([]byte(p.world.salt + text))
