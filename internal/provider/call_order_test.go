@@ -1,8 +1,11 @@
 package provider_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -96,5 +99,65 @@ func TestUndecodablePrivateStateStopsADeletion(t *testing.T) {
 			len(w.cluster.Writes())+len(w.account.Writes()) != writes {
 			t.Errorf("%s: %s", r.Type, said)
 		}
+	}
+}
+
+func TestANewStoreOnlyAuthorityInheritsNothingFromAnotherDeployment(t *testing.T) {
+	t.Parallel()
+	for _, pick := range orders {
+		w := newTroubled(t, t.TempDir())
+		first := authorityAt("first", "", filepath.Join(w.root, "first.json"))
+		second := authorityAt("second", "", filepath.Join(w.root, "second.json"))
+		delete(first.Values, "state_dir")
+		delete(second.Values, "state_dir")
+		second.Values["deployment"] = terraform.Unknown{Value: strings.Repeat("ab", 16)}
+		state := w.applied(terraform.Config{Resources: []terraform.Resource{first}})
+		w.core.Pick = pick
+		w.ran(w.with(terraform.Config{Resources: []terraform.Resource{first, second}}), state)
+	}
+}
+
+func TestARenameByImportKeepsTheKeyInEitherApplyOrder(t *testing.T) {
+	t.Parallel()
+	for name, pick := range orders {
+		w := newTroubled(t, "")
+		r := secretBlock("")
+		state := w.applied(terraform.Config{Resources: []terraform.Resource{r}})
+		before := w.cluster.Secret("kube-system", keys.DefaultName)
+		r.Address = "billet_memberlist_secret.renamed"
+		config := w.with(terraform.Config{Resources: []terraform.Resource{r},
+			Imports: []terraform.Import{{To: r.Address, ID: "kube-system"}}})
+		config.Providers[""]["kubernetes"].(map[string]any)["host"] = terraform.Unknown{Value: "https://cluster.test"}
+		plan, said := w.core.Plan(t.Context(), config, state, terraform.Options{})
+		w.well(said)
+		w.core.Pick = pick
+		_, said = w.core.Apply(t.Context(), plan, state)
+		after := w.cluster.Secret("kube-system", keys.DefaultName)
+		if after == nil || !bytes.Equal(after.Data["keys"], before.Data["keys"]) {
+			t.Errorf("%s: the key is lost: %s", name, said)
+		}
+	}
+}
+
+func TestARenamedAndRelocatedAuthorityAppliesWithBothHalvesAtOnce(t *testing.T) {
+	t.Parallel()
+	w := newTroubled(t, t.TempDir())
+	both, serve := &walked{}, w.core.NewProvider
+	w.core.NewProvider = func() tfprotov6.ProviderServer { return amid{serve(), both} }
+	w.core.Pick = orders["first"]
+	from, to := t.TempDir(), filepath.Join(w.root, "relocated")
+	in := func(name, root string) terraform.Config {
+		return w.with(terraform.Config{Resources: []terraform.Resource{
+			authorityAt(name, filepath.Join(root, "state"), filepath.Join(root, "published.json"))}})
+	}
+	state, _ := w.ran(in("old", from), terraform.State{})
+	if err := errors.Join(os.Rename(from, to), os.Mkdir(from, 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	plan, said := w.core.Plan(t.Context(), in("renamed", to), state, terraform.Options{})
+	w.well(said)
+	both.applying = true
+	if _, said = w.core.Apply(t.Context(), plan, state); said.HasErrors() || both.answer == nil {
+		t.Errorf("halves interleaved: %t: %s", both.answer != nil, said)
 	}
 }

@@ -100,7 +100,7 @@ func generation(info wirecert.Info) string {
 // directory alone finds that instance.
 func (m *model) instanceID() string {
 	switch {
-	case m.StateDir.IsUnknown():
+	case m.StateDir.IsUnknown(), m.Deployment.IsUnknown() && m.storeOnly():
 		return ""
 	case m.Deployment.IsUnknown():
 		return m.hostID()

@@ -129,7 +129,10 @@ func (s Steps[S]) BeforeDelete(claim claims.Claim, isMissing func() bool) error 
 	if applied := s.Claims.Applied(claim); len(applied) > 0 {
 		return s.checkSuccessors(claim, applied)
 	}
-	creates := func(other claims.Claim) bool { return other.Intent == claims.Create }
+	creates := func(other claims.Claim) bool { // an authority may still exist on the new host
+		return other.Intent == claims.Create &&
+			(other.Kind == claims.GossipKey || other.Source == claims.Generate)
+	}
 	if claim.Accepted != "" && slices.ContainsFunc(s.Claims.Planned(claim), creates) && isMissing() {
 		return MissingKey(claim)
 	}

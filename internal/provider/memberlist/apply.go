@@ -109,7 +109,8 @@ func (op *operation) ensure(
 			terms.PlannedWrite, terms.Planned = false, other.Planned // a second address wrote the key
 		}
 	}
-	offered, _, _ := supplied(op.config.KeysWO) // load has reported invalid keys
+	offered, _, _ := supplied(op.config.KeysWO)            // load has reported invalid keys
+	prior.State.deletedKeys = op.prior().State.deletedKeys // an import can follow a delete too
 	var reports holdReports
 	provisioner := keys.NewProvisionerWith(cluster.Secrets(op.subject.namespace), op.subject.namespace,
 		keys.Options{

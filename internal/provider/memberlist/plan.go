@@ -46,7 +46,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	prior := op.priorAt(claim.IDs)
 	if op.inherit(prior); prior.Accepted != "" {
-		op.claims.RecordPrior(claim.IDs, prior) // Create looks the record up without the UID
+		if op.prior().Accepted == "" { // only the UID matched, and Create does not know the UID
+			op.claims.RecordPrior(claim.IDs, prior)
+		}
 		if !inherited {
 			op.private.WriteOnlyCredentials = prior.State.private.WriteOnlyCredentials
 		}

@@ -10,7 +10,7 @@ import (
 
 // Tests and their child processes must not take the lock or read the status of a billet that is
 // installed on the machine, so importing this package selects a host root that does not exist.
-func init() {
+func init() { //nolint:gochecknoinits // no test package can forget this isolation
 	if os.Getenv(wirecert.HostRootVariable) != "" {
 		return
 	}
