@@ -25,9 +25,9 @@ func deletionSkipped(label string, reason skipReason) diag.Diagnostic {
 }
 
 func successorAdoptedOtherKey(old claims.Claim, adopted string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("Replacement adopted a different key", fmt.Sprintf("The accepted "+
-		"key of %s was %s, and the replacement found %s. Agents with different primary keys cannot "+
-		"communicate.", old.Label, old.Accepted, adopted))
+	return diag.NewWarningDiagnostic("Replacement adopted a different key", fmt.Sprintf(
+		"The accepted key of %s was %s, and the replacement found %s. Agents with different primary "+
+			"keys cannot communicate.", old.Label, old.Accepted, adopted))
 }
 
 // IdentityUnknown warns that the plan assumes the object in state for unknown arguments.

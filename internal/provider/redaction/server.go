@@ -14,6 +14,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // listServer is what a provider that lists resources serves, which the protocol keeps apart for
@@ -66,7 +67,7 @@ func passedOn(texts []string) []*tfprotov6.Diagnostic {
 func (s *server) clean(diagnostics []*tfprotov6.Diagnostic) {
 	for _, one := range diagnostics {
 		one.Summary = s.known.Clean(one.Summary)
-		one.Detail = s.known.Clean(one.Detail)
+		one.Detail = paste.Tidy(s.known.Clean(one.Detail))
 		if steps := one.Attribute.Steps(); len(steps) == 1 && HoldsCredentials(steps[0]) {
 			one.Attribute = nil
 		}

@@ -1,0 +1,44 @@
+// Package golden compares rendered diagnostics with the files in
+// internal/provider/testdata/diagnostics, where a reviewer can read them together.
+package golden
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/mitchellh/go-wordwrap"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// Check compares the diagnostics, as Terraform prints them, with NAME.txt. With UPDATE_GOLDEN set,
+// Check writes the file instead.
+func Check(t *testing.T, name string, diags []diag.Diagnostic) {
+	t.Helper()
+	var text strings.Builder
+	for _, d := range diags {
+		fmt.Fprintf(&text, "%s: %s\n\n", d.Severity(), d.Summary())
+		for line := range strings.SplitSeq(paste.Tidy(d.Detail()), "\n") {
+			if !strings.HasPrefix(line, " ") {
+				line = wordwrap.WrapString(line, 77)
+			}
+			text.WriteString(line + "\n")
+		}
+		text.WriteString(strings.Repeat("-", 77) + "\n")
+	}
+	_, source, _, _ := runtime.Caller(0)
+	path := filepath.Join(filepath.Dir(source), "../../provider/testdata/diagnostics", name+".txt")
+	if os.Getenv("UPDATE_GOLDEN") != "" {
+		if err := os.WriteFile(path, []byte(text.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(path); err != nil || string(want) != text.String() {
+		t.Errorf("%s is out of date (%v). Run this test with UPDATE_GOLDEN=1 and review the diff.", path, err)
+	}
+}
