@@ -24,6 +24,9 @@ func Steps(seed uint64) []string {
 	if g.IntN(20) == 0 {
 		g.add("a log")
 	}
+	if seed/2%2 == 1 {
+		g.add("a reverse")
+	}
 	g.begin("a")
 	if g.joined {
 		g.begin("b")

@@ -69,11 +69,12 @@ func (r *run) replaces(address string) bool {
 	})
 }
 
-// moves says that the plan takes an object to another store.
+// moves says that the plan takes an object to another store, or to its first host.
 func (r *run) moves(address string) bool {
 	return slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
+		before, after := opened(c.Before), opened(c.After)
 		return c.Address == address && c.Action == terraform.Update &&
-			!opened(c.Before)["store"].Equal(opened(c.After)["store"])
+			(!before["store"].Equal(after["store"]) || before["state_dir"].IsNull() && !after["state_dir"].IsNull())
 	})
 }
 

@@ -28,6 +28,8 @@ type person struct {
 	last    terraform.Diagnostics
 	// logs says that this person runs Terraform with TF_LOG=TRACE.
 	logs bool
+	// reversed applies independent changes last to first, so that a rename deletes before it creates.
+	reversed bool
 	// faults hits the next run.
 	faults faults
 }

@@ -131,6 +131,10 @@ func (p *person) apply(from *run, lost bool) (*run, error) {
 	err := p.world.watch(r, func() {
 		ctx, cancel := context.WithCancel(p.world.ctx)
 		defer cancel()
+		if p.reversed {
+			p.core.Pick = func(ready int) int { return ready - 1 }
+			defer func() { p.core.Pick = nil }()
+		}
 		r.after, r.diags = p.core.Apply(r.listening(ctx), from.plan, p.state)
 	})
 	r.forgotten = lost || p.world.death.happened()

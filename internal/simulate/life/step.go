@@ -50,6 +50,9 @@ func (p *person) step(do string, words []string) (*Failure, error) {
 	case "refresh-first": // for both people, who share the core
 		p.core.OrphanOrder = terraform.RefreshThenPlan
 		return nil, nil
+	case "reverse":
+		p.reversed = true
+		return nil, nil
 	case "paste":
 		p.paste()
 		return nil, nil
