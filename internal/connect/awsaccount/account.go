@@ -107,8 +107,8 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 	if o.guard.active() && o.endpoints["sts"] == "" {
 		if guarded {
 			return "", &setting.Error{Attribute: "endpoints.sts",
-				Problem: "is not set, but the guard on the account needs STS and nothing but the " +
-					"endpoints set is dialled", Cure: "Set it, or take the guard away"}
+				Problem: "is required to check the account ID when other custom endpoints are set",
+				Cure:    "Set the STS endpoint, or remove allowed_account_ids and forbidden_account_ids"}
 		}
 		return "", nil
 	}
@@ -116,11 +116,11 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, o.waits.whole,
-		&WaitError{For: "STS to say whose credentials these are", After: o.waits.whole})
+		&WaitError{For: "sts:GetCallerIdentity", After: o.waits.whole})
 	defer cancel()
 	identity, err := o.sts(cfg).GetCallerIdentity(ctx, &sts.GetCallerIdentityInput{})
 	if err != nil {
-		return "", o.notIdentified(endedBy(ctx, err))
+		return "", o.identityError(endedBy(ctx, err))
 	}
 	account := aws.ToString(identity.Account)
 	o.known.Show(account)
@@ -131,7 +131,7 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 	case slices.Contains(forbidden, account):
 		return "", &AccountError{Account: account}
 	case guarded && account == "":
-		return "", &CredentialsError{Problem: "the answer of STS names no account"}
+		return "", &CredentialsError{Problem: "sts:GetCallerIdentity returned no account ID"}
 	case o.settings.SkipRequestingAccountID:
 		return "", nil
 	}

@@ -115,7 +115,7 @@ func (o *opening) sts(cfg aws.Config) *sts.Client {
 // fetch retrieves the credentials in cfg.
 func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role string) error {
 	if cfg.Credentials == nil {
-		return &CredentialsError{Problem: noCredentials}
+		return &CredentialsError{Problem: noCredentials + ". " + credentialsRemedy}
 	}
 	// The digits of its account are in the hex of some session token now and then.
 	if named, err := arn.Parse(role); err == nil {
@@ -128,11 +128,7 @@ func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role st
 	if err == nil {
 		return nil
 	}
-	err = endedBy(ctx, err)
-	if role != "" {
-		return o.explain(attribute+": role "+role+" could not be taken", err)
-	}
-	return o.explain("", err)
+	return o.credentialsError(attribute, role, endedBy(ctx, err))
 }
 
 func optional(text string) *string {

@@ -12,6 +12,7 @@ import (
 	"github.com/aws/smithy-go"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // endedBy puts what was waited for in place of the bare end of the context.
@@ -23,98 +24,102 @@ func endedBy(ctx context.Context, err error) error {
 	return errors.Join(silent, err)
 }
 
-// explain makes the error of credentials that were not found or not given. what is the step, "" for
-// the search itself.
-func (o *opening) explain(what string, err error) *CredentialsError {
-	problem, cure := o.reason(err, what == "")
-	if problem == "" {
-		problem = o.known.Clean(err.Error())
-		if what == "" {
-			what = noCredentials
-		}
-	}
-	if what != "" {
-		problem = what + ": " + problem
-	}
-	if cure != "" {
-		problem = strings.TrimSuffix(problem, ".") + ". " + cure
-	}
-	return &CredentialsError{Problem: problem, cause: err}
-}
+// The host commands print these errors too, so a remedy names a flag or an environment variable
+// beside each provider attribute.
+const (
+	noCredentials     = "no AWS credentials"
+	credentialsRemedy = "Set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or attach " +
+		"an IAM role to this machine. In Terraform, you can also set aws.profile"
+	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
+)
 
-// reason says in words of its own what the SDK reports by a type; "" for anything else. first says that
-// it was the search itself that failed. An SSO session that cannot be renewed has no type there.
-func (o *opening) reason(err error, first bool) (problem, cure string) {
-	var (
-		sso    *ssocreds.InvalidTokenError
-		kept   *EndpointError
-		answer smithy.APIError
-		own    *ProcessError
-		silent *WaitError
-	)
-	switch {
-	case errors.As(err, &silent):
-		return silent.Error(), ""
-	case o.ssoProfile != "" && (errors.As(err, &sso) || errors.Is(err, fs.ErrNotExist) ||
-		cause.Of(err) == cause.Unauthenticated ||
-		first && cause.Of(err) == cause.Anonymous && !errors.As(err, &kept) &&
-			!errors.As(err, &answer)):
-		return fmt.Sprintf("the SSO session of profile %q is missing or has expired", o.ssoProfile),
-			"Log in with: aws sso login --profile " + o.ssoProfile
-	case errors.As(err, &own):
-		return own.Error(), "Run the program by hand to see whether it needs a login"
-	}
-	return "", ""
-}
-
-// notIdentified tells an STS that refuses the credentials from one that did not answer.
-func (o *opening) notIdentified(err error) *CredentialsError {
+// credentialsError explains a failure to assume the role of an attribute or, if role is empty, to
+// retrieve the initial credentials.
+func (o *opening) credentialsError(attribute, role string, err error) *CredentialsError {
 	text := o.known.Clean(err.Error())
-	if problem, _ := o.reason(err, false); problem != "" {
-		text = problem
+	if timeout, ok := errors.AsType[*WaitError](err); ok {
+		text = timeout.Error() + ". Check the network and proxy settings"
+	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(err) {
+		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
+			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
+	} else if process, ok := errors.AsType[*ProcessError](err); ok {
+		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
+	} else if role == "" {
+		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " + credentialsRemedy
+	} else if cause.Of(err) == cause.Unauthorised {
+		text = strings.TrimSuffix(text, ".") + ". Check that the role's trust policy allows the caller"
 	}
-	text = strings.TrimSuffix(text, ".")
-	switch cause.Of(err) {
-	case cause.Unauthenticated, cause.Unauthorised:
-		text = "STS does not accept the credentials: " + text
-	case cause.Unreachable, cause.Intercepted, cause.Untrusted, cause.Slow, cause.Busy:
-		text = "STS, which says whose credentials these are, is " + cause.Of(err).String() + ": " + text +
-			". Set skip_credentials_validation if it cannot be reached from here"
-	default:
-		text = "STS does not say whose credentials these are: " + text
+	if role != "" {
+		text = attribute + ": cannot assume role " + role + ": " + text
 	}
 	return &CredentialsError{Problem: text, cause: err}
 }
 
-// loadFault explains an error of the SDK's loader.
-func (o *opening) loadFault(err error) error {
+// needsSSOLogin classifies the error of an SSO profile. The SDK has no error type for a session
+// that cannot be renewed, so an unclassified error counts too.
+func needsSSOLogin(err error) bool {
+	var (
+		invalid  *ssocreds.InvalidTokenError
+		blocked  *EndpointError
+		response smithy.APIError
+	)
+	return errors.As(err, &invalid) || errors.Is(err, fs.ErrNotExist) ||
+		cause.Of(err) == cause.Unauthenticated ||
+		cause.Of(err) == cause.Anonymous && !errors.As(err, &blocked) && !errors.As(err, &response)
+}
+
+// identityError distinguishes rejected credentials from an STS that did not respond.
+func (o *opening) identityError(err error) *CredentialsError {
+	text := strings.TrimSuffix(o.known.Clean(err.Error()), ".")
+	if timeout, ok := errors.AsType[*WaitError](err); ok {
+		text = timeout.Error()
+	}
+	switch cause.Of(err) {
+	case cause.Unauthenticated, cause.Unauthorised:
+		text = "STS does not accept the credentials: " + text + ". Renew or replace the credentials"
+	case cause.Unreachable, cause.Intercepted, cause.Untrusted, cause.Slow, cause.Busy:
+		text = "cannot validate the credentials because STS is " + cause.Of(err).String() + ": " + text
+		if len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) == 0 {
+			text += ". If this network has no access to STS, set aws.skip_credentials_validation"
+		}
+	default:
+		text = "cannot validate the credentials: " + text
+	}
+	return &CredentialsError{Problem: text, cause: err}
+}
+
+// loadError explains an error of the SDK's configuration loader.
+func (o *opening) loadError(err error) error {
 	var (
 		missing config.SharedConfigProfileNotExistError
 		source  config.SharedConfigAssumeRoleError
-		needed  config.AssumeRoleTokenProviderNotSetError
+		mfa     config.AssumeRoleTokenProviderNotSetError
 		broken  config.SharedConfigLoadError
 	)
 	switch {
 	case errors.As(err, &source):
-		return o.profileFault(err, fmt.Sprintf("profile %q takes role %s with the credentials of a source_profile "+
-			"that is missing, gives none, or leads back to it", source.Profile, source.RoleARN),
-			"Correct source_profile in the shared files")
+		return o.profileFault(err, fmt.Sprintf("source_profile %q for role %s is missing, has no "+
+			"credentials or forms a cycle", source.Profile, source.RoleARN),
+			"Correct source_profile in the AWS config file")
 	case errors.As(err, &missing):
 		return o.missingProfile(err)
-	case errors.As(err, &needed):
-		return o.profileFault(err, fmt.Sprintf("profile %q has mfa_serial: taking its role asks for a code, and there "+
-			"is nobody to ask", o.profile()), "Log in first, and give the session's credentials in the "+
-			"environment: aws sts get-session-token prints them")
+	case errors.As(err, &mfa):
+		return o.profileFault(err,
+			fmt.Sprintf("%q uses mfa_serial, but MFA prompts are not supported", o.profile()),
+			exportRemedy(o.profile()))
 	case errors.As(err, &broken):
-		return o.profileFault(err, "the shared files cannot be read: "+broken.Filename+" is not what it should be",
-			"Correct the file")
+		return o.profileFault(err, "cannot load "+broken.Filename,
+			"Check the file's syntax and permissions")
 	}
 	return &CredentialsError{
-		Problem: "the AWS configuration cannot be loaded: " + o.known.Clean(err.Error()), cause: err,
+		Problem: "cannot load the AWS configuration: " + o.known.Clean(err.Error()), cause: err,
 	}
 }
 
-// noCredentials lists the ways, because the error of the SDK names only the last one it tried.
-const noCredentials = "no AWS credentials: set access_key and secret_key, profile, assume_role_" +
-	"with_web_identity, or what the environment gives to every AWS tool (AWS_ACCESS_KEY_ID and " +
-	"AWS_SECRET_ACCESS_KEY, AWS_PROFILE, a container's or an instance's role)"
+// exportRemedy is for a profile that only the AWS CLI can resolve. The eval keeps the credentials
+// off the screen. The aws.profile attribute would take precedence over them.
+func exportRemedy(profile string) string {
+	return "Export the credentials with AWS CLI v2 and, in Terraform, leave aws.profile unset:" +
+		paste.Block(`eval "$(aws configure export-credentials --format env --profile `+
+			paste.Quote(profile)+`)"`)
+}

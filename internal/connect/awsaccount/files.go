@@ -17,7 +17,7 @@ import (
 // open, which may be a pasted secret.
 func (o *opening) readFiles(ctx context.Context) (err error) {
 	if o.sdkEnv, err = config.NewEnvConfig(); err != nil {
-		return o.loadFault(err)
+		return o.loadError(err)
 	}
 	o.configFiles, err = o.paths("shared_config_files", o.settings.SharedConfigFiles,
 		"AWS_CONFIG_FILE", cmp.Or(o.sdkEnv.SharedConfigFile, config.DefaultSharedConfigFilename()))
@@ -49,7 +49,7 @@ func (o *opening) readFiles(ctx context.Context) (err error) {
 	if missing, ok := errors.AsType[config.SharedConfigProfileNotExistError](err); ok {
 		name = missing.Profile // LoadDefaultConfig decides later whether the profile may be missing
 	} else if err != nil {
-		return o.loadFault(err)
+		return o.loadError(err)
 	}
 	return cmp.Or(o.checkIgnoredLines(name),
 		checkSize(attrBundle,
@@ -78,10 +78,10 @@ func (o *opening) paths(
 			return nil, &setting.Error{Attribute: attribute, Problem: found.Problem, Cure: found.Cure}
 		case err != nil:
 			return nil, &setting.Error{Attribute: attribute, Problem: "cannot be used: " + err.Error(),
-				Cure: "Correct the path or leave it out", Cause: err}
+				Cure: "Correct or remove the path", Cause: err}
 		case info.IsDir():
 			return nil, &setting.Error{Attribute: attribute, Problem: path + " is a directory",
-				Cure: "Give the path of a file"}
+				Cure: "Use the path of a file"}
 		}
 		if err := checkSize(attribute, path); err != nil {
 			return nil, err

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
@@ -18,20 +19,23 @@ import (
 type EndpointError struct {
 	Host    string
 	Allowed []string
+
+	profile string
 }
 
-// Error names the host, the hosts set, and the cure.
+// Error names the blocked host, the allowed hosts and the remedy.
 func (e *EndpointError) Error() string {
-	cure := "Set the endpoint of this service, too"
+	remedy := "Set this service's endpoint too, in AWS_ENDPOINT_URL_<SERVICE> or, in Terraform, " +
+		"aws.endpoints"
 	switch service, _, _ := strings.Cut(e.Host, "."); {
 	case strings.HasPrefix(e.Host, machineRole):
-		cure = "To use the role of this machine, set AWS_EC2_METADATA_SERVICE_ENDPOINT=http://" + machineRole
-	case slices.Contains([]string{"portal", "oidc", "signin"}, service): // none of them can be set
-		cure = "To use an SSO session, put its credentials into the environment: " +
-			"aws configure export-credentials --format env prints them"
+		remedy = "To use the EC2 instance role, run:" +
+			paste.Block("export AWS_EC2_METADATA_SERVICE_ENDPOINT=http://"+machineRole)
+	case slices.Contains([]string{"portal", "oidc", "signin"}, service): // not in aws.endpoints
+		remedy = exportRemedy(e.profile)
 	}
-	return fmt.Sprintf("endpoints are set, so only %s is dialled, and not %s. %s",
-		strings.Join(e.Allowed, ", "), e.Host, cure)
+	return fmt.Sprintf("the request to %s was blocked because custom endpoints allow only %s. %s",
+		e.Host, strings.Join(e.Allowed, ", "), remedy)
 }
 
 // machineRole is where a virtual machine of EC2 is told the credentials of its role.
@@ -45,6 +49,8 @@ func (e *EndpointError) Sent() sent.State { return sent.Nothing }
 
 // hostGuard refuses requests to other hosts than those given, once any is given.
 type hostGuard struct {
+	profile string // for the remedy
+
 	mu    sync.Mutex
 	hosts map[string]bool
 }
@@ -77,7 +83,7 @@ func (g *hostGuard) check(request *http.Request) error {
 		return nil
 	}
 	return &EndpointError{
-		Host: request.URL.Host, Allowed: slices.Sorted(maps.Keys(g.hosts)),
+		Host: request.URL.Host, Allowed: slices.Sorted(maps.Keys(g.hosts)), profile: g.profile,
 	}
 }
 

@@ -36,7 +36,7 @@ func (o *opening) checkIgnoredLines(name string) error {
 	for _, path := range slices.Concat(o.configFiles, o.credentialsFiles) {
 		content, err := peek(path)
 		if err != nil {
-			return o.profileFault(err, "a shared file cannot be read: "+err.Error(),
+			return o.profileFault(err, "cannot read an AWS config or credentials file: "+err.Error(),
 				"Correct the path or the permissions")
 		}
 		if problem := o.findIgnoredLine(string(content), loaded); problem != "" {

@@ -45,7 +45,7 @@ func (l *Lazy) Unknown() []string { return l.settings.Unknown }
 // DefaultTags are the configured tags of every secret that is created.
 func (l *Lazy) DefaultTags() map[string]string { return l.settings.DefaultTags }
 
-// Open returns the Account, as Settings.Open does. That the account is not allowed is kept, since
+// Open returns the Account, as Settings.open does. That the account is not allowed is kept, since
 // asking STS once more does not change it. Any other error is believed for as long as it took to
 // come: each object asks several times, and a silent STS would hold a run for the sum of all its
 // silences.

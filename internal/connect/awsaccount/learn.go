@@ -11,7 +11,6 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
-	ssmtypes "github.com/aws/aws-sdk-go-v2/service/ssm/types"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 	ststypes "github.com/aws/aws-sdk-go-v2/service/sts/types"
 
@@ -92,8 +91,6 @@ func (o *opening) learnInput(parameters any) {
 		o.learnValue(in.SecretString, in.SecretBinary)
 	case *secretsmanager.PutSecretValueInput:
 		o.learnValue(in.SecretString, in.SecretBinary)
-	case *secretsmanager.UpdateSecretInput:
-		o.learnValue(in.SecretString, in.SecretBinary)
 	case *ssm.PutParameterInput:
 		o.learnValue(in.Value, nil)
 	}
@@ -111,14 +108,6 @@ func (o *opening) learnOutput(result any) {
 	case *ssm.GetParameterOutput:
 		if out.Parameter != nil {
 			o.learnValue(out.Parameter.Value, nil)
-		}
-	case *ssm.GetParametersOutput:
-		o.learnParameters(out.Parameters)
-	case *ssm.GetParametersByPathOutput:
-		o.learnParameters(out.Parameters)
-	case *ssm.GetParameterHistoryOutput:
-		for _, version := range out.Parameters {
-			o.learnValue(version.Value, nil)
 		}
 	}
 }
@@ -147,12 +136,6 @@ func (o *opening) learnQuoted(text string) {
 func (o *opening) learnSession(found *ststypes.Credentials) {
 	if found != nil {
 		o.known.Add(aws.ToString(found.SecretAccessKey), aws.ToString(found.SessionToken))
-	}
-}
-
-func (o *opening) learnParameters(parameters []ssmtypes.Parameter) {
-	for _, parameter := range parameters {
-		o.learnValue(parameter.Value, nil)
 	}
 }
 

@@ -18,18 +18,11 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 )
 
-// Open loads the settings, the environment and the shared files, finds credentials, takes the
-// roles and, unless that is left out, asks STS once who the caller is. It is the first moment at
-// which anything of AWS is looked for; the provider calls it when a resource first needs AWS, and
-// once. Faults are setting.Errors, a *setting.Error, a *CredentialsError or an *AccountError. An
-// Account that comes beside a fault knows its region and is good for nothing else.
+// open loads the configuration, retrieves credentials, assumes the roles and validates the result
+// with STS. Errors are setting.Errors, *setting.Error, *CredentialsError or *AccountError. An
+// Account returned with an error is valid only for Region.
 //
-// The environment of the process is for the variables that this package judges itself. The SDK reads
-// the process's own environment besides.
-func (a Settings) Open(ctx context.Context, process setting.Process) (*Account, error) {
-	return a.open(ctx, process, nil)
-}
-
+// The SDK reads the real environment, whatever process.Env returns.
 func (a Settings) open(
 	ctx context.Context, process setting.Process, fallback regionSource,
 ) (*Account, error) {
@@ -54,20 +47,19 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 	}
 	if len(o.settings.Unknown) > 0 {
 		return nil, &setting.Error{Attribute: o.settings.Unknown[0],
-			Problem: "is not known yet", Cure: "Apply what it depends on first"}
+			Problem: "is not known yet", Cure: "Apply the resources that this value depends on first"}
 	}
-	o.guard = &hostGuard{}
 	if err := cmp.Or(o.checkEnvironmentKeys(), o.readFiles(ctx)); err != nil {
 		return nil, err
 	}
+	o.guard = &hostGuard{profile: o.profile()}
 	cfg, err := o.load(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if cfg.Region == "" {
 		return nil, &setting.Error{Attribute: "region",
-			Problem: "no region: neither the attribute nor AWS_REGION, AWS_DEFAULT_REGION or the " +
-				"profile gives one", Cure: "Set region", Cause: errNoRegion}
+			Problem: errNoRegion.Error(), Cure: regionRemedy, Cause: errNoRegion}
 	}
 	err = o.takeRoles(ctx, &cfg)
 	found := &Account{config: cfg, endpoints: o.endpoints, clients: map[string]*regional{},
@@ -82,8 +74,13 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 // and the profile say about addresses and retries; the second time with clients for credentials
 // that keep to it.
 func (o *opening) load(ctx context.Context) (aws.Config, error) {
-	first, err := o.loadWith(ctx, append(o.retryOptions(),
-		config.WithCredentialsProvider(aws.AnonymousCredentials{}))...)
+	attempts := 0 // the SDK treats zero values as unset
+	if o.settings.MaxRetries != nil {
+		attempts = *o.settings.MaxRetries + 1
+	}
+	first, err := o.loadWith(ctx, config.WithRetryMaxAttempts(attempts),
+		config.WithRetryMode(aws.RetryMode(o.settings.RetryMode)),
+		config.WithCredentialsProvider(aws.AnonymousCredentials{}))
 	if err != nil {
 		return aws.Config{}, err
 	}
@@ -168,7 +165,7 @@ func (o *opening) loadWith(
 	}
 	cfg, err := config.LoadDefaultConfig(ctx, append(options, more...)...)
 	if err != nil {
-		return aws.Config{}, o.loadFault(err)
+		return aws.Config{}, o.loadError(err)
 	}
 	return cfg, nil
 }

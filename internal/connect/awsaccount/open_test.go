@@ -491,7 +491,7 @@ func TestTheMetadataServiceIsNotDialledBesideEndpoints(t *testing.T) {
 func TestOpenIsTheExportedWay(t *testing.T) {
 	bareMachine(t)
 	proxy := awsProxy(t)
-	account, err := static(proxy.URL).Open(t.Context(), setting.Process{Env: os.LookupEnv, UserAgent: testUserAgent})
+	account, err := NewLazy(static(proxy.URL), setting.Process{Env: os.LookupEnv, UserAgent: testUserAgent}).Open(t.Context())
 	if err != nil || account.ID() != "123456789012" {
 		t.Errorf("got %v", err)
 	}

@@ -10,13 +10,13 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
-	"strings"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/program"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // replaceProcess replaces the SDK's credential_process provider, and returns any other unchanged.
@@ -44,7 +44,7 @@ func restoreQuotes(command string) string {
 		return quote + command + quote
 	}
 	if _, err := exec.LookPath(command); err == nil && runtime.GOOS != "windows" {
-		return "'" + strings.ReplaceAll(command, "'", `'\''`) + "'"
+		return paste.Quote(command)
 	}
 	return command
 }
@@ -111,15 +111,15 @@ func (p *process) failed(ctx context.Context, err error, output *program.Output)
 	var exit *exec.ExitError
 	switch _, over := output.Printed(); {
 	case over:
-		failure.Problem = "its standard output " + errOutputTooLarge.Error()
+		failure.Problem = "standard output " + errOutputTooLarge.Error()
 	case ctx.Err() != nil:
-		failure.Problem, failure.cause = "it was ended before it answered", ctx.Err()
+		failure.Problem, failure.cause = "interrupted before returning credentials", ctx.Err()
 	case errors.As(err, &exit) && exit.ExitCode() < 0:
-		failure.Problem = "it was ended, or gave no answer within " + processcreds.DefaultTimeout.String()
+		failure.Problem = "killed by a signal, or timed out after " + processcreds.DefaultTimeout.String()
 	case errors.As(err, &exit):
 		failure.Problem = exit.ProcessState.String()
 	default:
-		failure.Problem = "its standard output is not the JSON object that is asked for, with Version " +
+		failure.Problem = "standard output is not a JSON object with Version " +
 			"1, AccessKeyId and SecretAccessKey"
 	}
 	failure.Stderr = output.Said(func(text string) string {
@@ -140,7 +140,7 @@ type ProcessError struct {
 
 // Error shows the program's standard error, never its standard output.
 func (e *ProcessError) Error() string {
-	text := fmt.Sprintf("the credential_process of profile %q: %s", e.Profile, e.Problem)
+	text := fmt.Sprintf("the credential_process of profile %q failed: %s", e.Profile, e.Problem)
 	if e.Stderr != "" {
 		text += "\nIts standard error: " + e.Stderr
 	}

@@ -56,8 +56,9 @@ func (o *opening) profileFault(err error, problem, cure string) error {
 }
 
 func (o *opening) missingProfile(err error) error {
-	return o.profileFault(err, fmt.Sprintf("there is no profile %q in the shared files", o.profile()),
-		"No other profile is taken in its place")
+	return o.profileFault(err,
+		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
+		"Check the profile name and the paths of those files")
 }
 
 // checkFallback refuses the machine's role in place of a named profile or credentials file. The SDK
@@ -71,8 +72,8 @@ func (o *opening) checkFallback(cfg aws.Config) error {
 		o.sourceProfile().CredentialSource == "" &&
 		(o.settings.Profile != "" || len(o.settings.SharedCredentialsFiles) > 0):
 		return o.profileFault(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
-			"Those of this machine are not taken in their place. To use them, leave profile and "+
-				"shared_credentials_files out, and set region")
+			"Add credentials to the profile. To use this machine's IAM role instead, remove "+
+				"aws.profile and aws.shared_credentials_files")
 	}
 	return nil
 }

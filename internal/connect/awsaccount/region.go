@@ -46,7 +46,5 @@ func instanceRegion(ctx context.Context, metadata *imds.Client) (string, error) 
 		return output.Region, nil
 	}
 	return "", &setting.Error{Attribute: "region", Cause: err,
-		Problem: "no region: none is set here, in the store, in AWS_REGION or AWS_DEFAULT_REGION " +
-			"or in the profile, and none could be read from the EC2 instance metadata",
-		Cure: "Set region"}
+		Problem: "no region is configured or available from EC2 instance metadata", Cure: regionRemedy}
 }

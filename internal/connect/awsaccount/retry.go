@@ -11,7 +11,6 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/ratelimit"
 	"github.com/aws/aws-sdk-go-v2/aws/retry"
-	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/smithy-go"
 	"github.com/aws/smithy-go/middleware"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
@@ -19,19 +18,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
-
-// retryOptions hand the configured retries to the SDK, which reads the environment's and the
-// profile's where they are not set.
-func (o *opening) retryOptions() []func(*config.LoadOptions) error {
-	var options []func(*config.LoadOptions) error
-	if o.settings.MaxRetries != nil {
-		options = append(options, config.WithRetryMaxAttempts(*o.settings.MaxRetries+1))
-	}
-	if o.settings.RetryMode != "" {
-		options = append(options, config.WithRetryMode(aws.RetryMode(o.settings.RetryMode)))
-	}
-	return options
-}
 
 // retryer returns what makes a retryer for each client, by what the SDK found out about retries.
 // Its own retryer would overlook Retry-After.
@@ -103,7 +89,7 @@ type LastAnswerError struct {
 
 // Error names the end of the call, the attempts and what the last one ended with.
 func (e *LastAnswerError) Error() string {
-	return fmt.Sprintf("%v (after %d attempts, the last of which ended with: %v)",
+	return fmt.Sprintf("%v (after %d attempts; last error: %v)",
 		e.err, e.Attempts, e.Last)
 }
 

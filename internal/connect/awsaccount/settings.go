@@ -132,10 +132,10 @@ type AccountError struct {
 func (e *AccountError) Error() string {
 	if e.Allowed == nil {
 		return fmt.Sprintf("the credentials belong to account %s, which is one of "+
-			"forbidden_account_ids", e.Account)
+			"forbidden_account_ids. Use credentials for another account", e.Account)
 	}
 	return fmt.Sprintf("the credentials belong to account %s, which is not one of "+
-		"allowed_account_ids %v", e.Account, e.Allowed)
+		"allowed_account_ids %v. Use credentials for an allowed account", e.Account, e.Allowed)
 }
 
 // Sent implements sent.Teller: the guard stands before the clients.

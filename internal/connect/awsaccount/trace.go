@@ -70,14 +70,10 @@ func objectOf(parameters any) string {
 		return aws.ToString(in.Name)
 	case *secretsmanager.PutSecretValueInput:
 		return aws.ToString(in.SecretId)
-	case *secretsmanager.UpdateSecretInput:
-		return aws.ToString(in.SecretId)
 	case *secretsmanager.DeleteSecretInput:
 		return aws.ToString(in.SecretId)
 	case *ssm.GetParameterInput:
 		return aws.ToString(in.Name)
-	case *ssm.GetParametersByPathInput:
-		return aws.ToString(in.Path)
 	case *ssm.PutParameterInput:
 		return aws.ToString(in.Name)
 	case *ssm.DeleteParameterInput:

@@ -28,10 +28,10 @@ func TestEachAttemptIsTracedWithoutWhatItCarries(t *testing.T) {
 	settings := static(server.URL)
 	settings.SkipCredentialsValidation = true
 	var lines []string
-	account, err := settings.Open(t.Context(), setting.Process{Env: os.LookupEnv, UserAgent: testUserAgent,
+	account, err := NewLazy(settings, setting.Process{Env: os.LookupEnv, UserAgent: testUserAgent,
 		Trace: func(_ context.Context, e setting.Event) {
 			lines = append(lines, fmt.Sprintf("%s|%s|%s|%d|%d", e.Where, e.Verb, e.Object, e.Status, e.Attempt))
-		}})
+		}}).Open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -111,7 +111,7 @@ func (o *opening) caBundle() (io.Reader, error) {
 	wrong := func(problem string, cause error) error {
 		return &setting.Error{
 			Attribute: "custom_ca_bundle", Variable: variable, Problem: problem,
-			Cure: "It is the path of a file with certificates in PEM", Cause: cause,
+			Cure: "Use the path of a PEM file of CA certificates", Cause: cause,
 		}
 	}
 	if found := setting.CheckPath(path); found.Found() {
@@ -126,7 +126,7 @@ func (o *opening) caBundle() (io.Reader, error) {
 		return nil, wrong("cannot be read: "+err.Error(), err)
 	}
 	if !x509.NewCertPool().AppendCertsFromPEM(bundle) {
-		return nil, wrong(path+" holds no certificate", nil)
+		return nil, wrong(path+" contains no certificate", nil)
 	}
 	return bytes.NewReader(bundle), nil
 }

@@ -90,16 +90,16 @@ func (v *validation) who() {
 	if v.State(attrToken) == setting.Set &&
 		(v.State(attrAccess) == setting.Unset || v.State(attrSecret) == setting.Unset) {
 		v.add(attrToken, "is set without access_key and secret_key",
-			"A session token belongs to a pair of keys")
+			"Set both keys, or remove token")
 	}
-	const cure = "A web identity takes the place of keys"
+	const cure = "Use either access keys or a web identity"
 	if v.State(attrAccess) == setting.Set {
 		v.Exclude(attrAccess, attrWeb, cure)
 	} else {
 		v.Exclude(attrSecret, attrWeb, cure)
 	}
 	if v.a.Region != "" && !IsRegion(v.a.Region) {
-		v.add("region", "is not the name of a region", RegionCure)
+		v.add("region", "is not a valid region name", RegionCure)
 	}
 	v.files("shared_config_files", v.a.SharedConfigFiles)
 	v.files("shared_credentials_files", v.a.SharedCredentialsFiles)
@@ -107,7 +107,7 @@ func (v *validation) who() {
 
 func (v *validation) files(attribute string, paths []string) {
 	if slices.Contains(paths, "") {
-		v.add(attribute, "has an empty path", "Leave it out")
+		v.add(attribute, "has an empty path", "Remove the empty element")
 	}
 	for _, path := range paths {
 		v.Path(attribute, path)
@@ -126,8 +126,8 @@ func (v *validation) roles() {
 	v.Path(attrWebFile, web.TokenFile)
 	token, file := v.State(attrWebToken), v.State(attrWebFile)
 	if token == file && token != setting.Unknown {
-		v.add(attrWeb, "takes exactly one of web_identity_token and web_identity_token_file",
-			"Give the file if something renews the token")
+		v.add(attrWeb, "requires exactly one of web_identity_token and web_identity_token_file",
+			"Use the file if the token is rotated")
 	}
 }
 
@@ -137,41 +137,41 @@ func (v *validation) role(attribute, arn, session string, duration time.Duration
 	case arn == "" && v.State(at) == setting.Unset:
 		v.add(at, "is not set", roleForm)
 	case arn != "" && !roleRule.MatchString(arn):
-		v.add(at, "is not the ARN of a role", roleForm)
+		v.add(at, "is not an IAM role ARN", roleForm)
 	}
 	if session != "" && !sessionRule.MatchString(session) {
-		v.add(attribute+".session_name", "is not a session name",
-			"It has 2 to 64 letters, digits and _+=,.@-")
+		v.add(attribute+".session_name", "is not a valid session name",
+			"Use 2 to 64 letters, digits or characters from _+=,.@-")
 	}
 	if duration != 0 && (duration < leastSession || duration > mostSession) {
 		v.add(attribute+".duration", fmt.Sprintf("%s is out of range", duration),
-			"STS takes 15 minutes to 12 hours")
+			"Use a duration from 15m to 12h")
 	}
 }
 
-const roleForm = "The form is arn:aws:iam::ACCOUNT:role/NAME"
+const roleForm = "Use the form arn:aws:iam::ACCOUNT:role/NAME"
 
 // accounts checks the guards on the account. Guard refuses one that is set and empty, since whoever
 // wrote it takes the account for guarded.
 func (v *validation) accounts() {
-	const cure = "Name the accounts, or leave the attribute out"
+	const cure = "List account IDs, or remove the attribute"
 	v.Guard(attrAllowed, v.a.AllowedAccountIDs, cure, checkAccount)
 	v.Guard(attrForbidden, v.a.ForbiddenAccountIDs, cure, checkAccount)
-	v.Exclude(attrAllowed, attrNoAccount, "The guard needs to know the account")
-	v.Exclude(attrForbidden, attrNoAccount, "The guard needs to know the account")
-	v.Exclude(attrAllowed, attrForbidden, "Keep one of them")
+	v.Exclude(attrAllowed, attrNoAccount, "Remove "+attrNoAccount)
+	v.Exclude(attrForbidden, attrNoAccount, "Remove "+attrNoAccount)
+	v.Exclude(attrAllowed, attrForbidden, "Set only one of the two")
 }
 
 func checkAccount(id string) setting.Fault {
 	if !accountRule.MatchString(id) {
-		return setting.Wrong("holds something that is no account id",
-			"An account id has 12 digits; keep leading zeros by quoting it")
+		return setting.Wrong("contains an invalid account ID",
+			"Use 12 digits, in quotes to keep leading zeros")
 	}
 	return setting.Fault{}
 }
 
 func (v *validation) where() {
-	const cure = "It chooses among the addresses of AWS; give the address you mean"
+	const cure = "Remove this attribute, and put the FIPS or dual-stack URLs in endpoints"
 	set := false
 	for _, service := range services {
 		attribute, address := "endpoints."+service.name, service.attribute(v.a.Endpoints)
@@ -193,12 +193,12 @@ func (v *validation) transport() {
 	v.Path(attrBundle, v.a.CustomCABundle)
 	v.proxy("http_proxy", v.a.HTTPProxy)
 	v.proxy("https_proxy", v.a.HTTPSProxy)
-	v.Exclude(attrBundle, attrInsecure, "Either the certificates are checked or they are not")
+	v.Exclude(attrBundle, attrInsecure, "Remove insecure to verify certificates with the bundle")
 	for _, product := range v.a.UserAgent {
 		if product == "" || strings.ContainsFunc(product, func(r rune) bool {
 			return r < ' ' || r > '~'
 		}) {
-			v.add("user_agent", "has a product that cannot stand in a header",
+			v.add("user_agent", "has an element that is empty or invalid in an HTTP header",
 				"Use printable ASCII")
 		}
 	}
@@ -213,12 +213,11 @@ func (v *validation) proxy(attribute, address string) {
 
 func (v *validation) retries() {
 	if v.a.MaxRetries != nil && *v.a.MaxRetries < 0 {
-		v.add("max_retries", "is negative", "0 sends each request once")
+		v.add("max_retries", "is negative", "Use 0 to disable retries")
 	}
 	switch v.a.RetryMode {
 	case "", "standard", "adaptive":
 	default:
-		v.add("retry_mode", "is no retry mode",
-			"It is standard or adaptive")
+		v.add("retry_mode", "is not a valid retry mode", `Use "standard" or "adaptive"`)
 	}
 }

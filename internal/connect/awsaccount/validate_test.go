@@ -127,7 +127,7 @@ func TestValidateOfAWSJudgesNoUnknownAttribute(t *testing.T) {
 		if got := faultsOf(settings); got != "" {
 			t.Errorf("%s: faults of %s", name, got)
 		}
-		if _, err := settings.Open(t.Context(), setting.Process{Env: os.LookupEnv, UserAgent: "test"}); err == nil {
+		if _, err := NewLazy(settings, setting.Process{Env: os.LookupEnv, UserAgent: "test"}).Open(t.Context()); err == nil {
 			t.Errorf("%s: Open went on without a value that is not known", name)
 		}
 	}
@@ -145,7 +145,7 @@ func TestValidateOfAWSRefusesAGuardThatGuardsNothing(t *testing.T) {
 			t.Errorf("forbidden %q: faults of %q", ids, got)
 		}
 		var faults setting.Errors
-		if _, err := settings.Open(t.Context(), setting.Process{Env: os.LookupEnv, UserAgent: "test"}); !errors.As(err, &faults) {
+		if _, err := NewLazy(settings, setting.Process{Env: os.LookupEnv, UserAgent: "test"}).Open(t.Context()); !errors.As(err, &faults) {
 			t.Errorf("%q was opened: %v", ids, err)
 		}
 	}

@@ -27,7 +27,7 @@ type WaitError struct {
 
 // Error names both.
 func (e *WaitError) Error() string {
-	return fmt.Sprintf("waited %s for %s, which did not come", e.After, e.For)
+	return fmt.Sprintf("timed out after %s waiting for %s", e.After, e.For)
 }
 
 // Unwrap gives the error of the context, if that ended the wait.
@@ -73,7 +73,7 @@ func (o *opening) addWaits(stack *middleware.Stack) error {
 		w.next(o.waits.connect, &WaitError{For: "a connection to " + way})
 		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 			GotConn: func(httptrace.GotConnInfo) {
-				w.next(o.waits.answer, &WaitError{For: "an answer of " + way, connected: true})
+				w.next(o.waits.answer, &WaitError{For: "a response from " + way, connected: true})
 			},
 		})
 		out, metadata, err := next.HandleDeserialize(ctx, in)

@@ -46,7 +46,7 @@ func TestASilentPeerIsGivenUpAndNamedWithWhatWasWaitedFor(t *testing.T) {
 		waited   string
 		became   sent.State
 	}{
-		"plain":       {static("http://" + address), "an answer of " + address, sent.Unknown},
+		"plain":       {static("http://" + address), "a response from " + address, sent.Unknown},
 		"tls":         {tls, "a connection to " + address, sent.Nothing},
 		"socks proxy": {proxied, "through the proxy " + address, sent.Nothing},
 	} {
@@ -54,7 +54,7 @@ func TestASilentPeerIsGivenUpAndNamedWithWhatWasWaitedFor(t *testing.T) {
 			start := time.Now()
 			_, err := opened(t, c.settings)
 			if err == nil || !strings.Contains(err.Error(), c.waited) ||
-				!strings.Contains(err.Error(), "STS, which says whose credentials these are, is ") {
+				!strings.Contains(err.Error(), "cannot validate the credentials because STS is ") {
 				t.Errorf("opening: %v", err)
 			}
 			c.settings.SkipCredentialsValidation = true
@@ -112,7 +112,7 @@ func TestAnSTSThatIsNotReachedIsNotOneThatRefuses(t *testing.T) {
 	} {
 		settings.MaxRetries = new(int)
 		_, err := opened(t, settings)
-		if err == nil || !strings.Contains(err.Error(), "STS, which says whose credentials these are, "+
+		if err == nil || !strings.Contains(err.Error(), "cannot validate the credentials because STS "+
 			"is not reachable") || strings.Contains(err.Error(), "accept") {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -124,16 +124,16 @@ func TestWhatIsWrongWithAProfileIsSaidWithItsCure(t *testing.T) {
 	for name, c := range map[string]struct{ config, problem, cure string }{
 		"source_profile missing": {
 			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = absent\n",
-			"source_profile that is missing", "Correct source_profile"},
+			`source_profile "absent" for role`, "Correct source_profile"},
 		"circular": {
 			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
 				"[profile y]\nrole_arn = arn:aws:iam::123456789012:role/s\nsource_profile = x\n",
-			"leads back to it", "Correct source_profile"},
+			"forms a cycle", "Correct source_profile"},
 		"mfa": {
 			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
 				"mfa_serial = arn:aws:iam::123456789012:mfa/u\n" +
 				"[profile y]\naws_access_key_id = AKIDY\naws_secret_access_key = Zk3vQ8mTx1Wp9rLc2yHd\n",
-			"mfa_serial", "aws sts get-session-token"},
+			"mfa_serial", "export-credentials --format env --profile x"},
 		"sso": {
 			"[profile x]\nsso_session = s\nsso_account_id = 123456789012\nsso_role_name = r\n" +
 				"[sso-session s]\nsso_region = eu-west-1\nsso_start_url = https://example.test/start\n",
@@ -143,11 +143,11 @@ func TestWhatIsWrongWithAProfileIsSaidWithItsCure(t *testing.T) {
 			"exit status 3\nIts standard error: please log in", "by hand"},
 		"process prints garbage": {
 			"[profile x]\ncredential_process = echo 'key Zk3vQ8mTx1Wp9rLc2yHd'\n",
-			"its standard output is not the JSON object", "by hand"},
+			"standard output is not a JSON object", "by hand"},
 		"process of another profile prints garbage": {
 			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
 				"[profile y]\ncredential_process = echo 'key Zk3vQ8mTx1Wp9rLc2yHd'\n",
-			`profile "y": its standard output is not the JSON object`, "by hand"},
+			`profile "y" failed: standard output is not a JSON object`, "by hand"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			home := bareMachine(t)

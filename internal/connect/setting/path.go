@@ -31,7 +31,8 @@ func CheckPath(text string) Fault {
 }
 
 var isContent = Fault{
-	Problem: "holds content where a path belongs", Cure: "Give the path of the file itself", Content: true,
+	Problem: "holds content where a path belongs", Cure: "Use the path of the file",
+	Content: true,
 }
 
 // CheckPaths is CheckPath for each path of a list in a variable, which as a whole may be longer than any
@@ -61,7 +62,7 @@ func ExpandHome(path string, env Environment) (string, Fault) {
 	home := env.Get(variable)
 	if home == "" {
 		return "", Wrong(`the path starts with "~" and `+variable+" is not set",
-			"Write the path in full")
+			"Use an absolute path")
 	}
 	return filepath.Join(home, rest), Fault{}
 }

@@ -18,20 +18,18 @@ func unreadablePEM(text string) Fault {
 	decoded, err := base64.StdEncoding.DecodeString(compact)
 	switch {
 	case err == nil && bytes.Contains(decoded, []byte(pemBegin)):
-		return Wrong("is base64 of a PEM text, not the PEM text",
-			"base64decode(...) gives the PEM text")
+		return Wrong("is base64-encoded PEM", "Decode the value with base64decode(...)")
 	case strings.Contains(text, pemBegin) && strings.Contains(text, `\n`):
-		return Wrong(`is a PEM text with a backslash and an "n" where the lines should end`,
-			`replace(..., "\\n", "\n") gives the PEM text`)
+		return Wrong(`is PEM with a literal \n in place of each line break`,
+			`Convert the value with replace(..., "\\n", "\n")`)
 	case strings.Contains(text, pemBegin):
-		return Wrong("is a broken PEM text",
-			"A block is a BEGIN line, lines of base64 and an END line, none of them indented")
+		return Wrong("is malformed PEM",
+			"Check that each block has a BEGIN line, base64 lines and an END line, all unindented")
 	case len(text) < 1024 && !strings.ContainsAny(strings.TrimSpace(text), " \n") &&
 		strings.ContainsAny(text, `/\.`):
-		return Wrong("is not a PEM text, and looks like the path of a file",
-			"file(...) gives the content of a file")
+		return Wrong("looks like a file path, not PEM", "Read the file with file(...)")
 	}
-	return Wrong("is not a PEM text", `It starts with a line "-----BEGIN ...-----"`)
+	return Wrong("is not PEM", `Use a value that starts with "-----BEGIN ...-----"`)
 }
 
 // ParseCertificates checks that text is one or more PEM certificates. CR LF line ends are fine.
@@ -67,7 +65,7 @@ func certificates(text string) (found []*x509.Certificate, unparsed int, wrong F
 		}
 		if block.Type != "CERTIFICATE" {
 			return nil, 0, Wrong("has a PEM block that is not a CERTIFICATE",
-				"Only certificates belong here")
+				"Remove keys and other blocks")
 		}
 		certificate, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
@@ -101,7 +99,7 @@ func CheckPrivateKey(text string) Fault {
 			break
 		}
 		if strings.HasPrefix(block.Type, "ENCRYPTED") || block.Headers["DEK-Info"] != "" {
-			return Wrong("is an encrypted private key", "Decrypt it first: no passphrase is asked")
+			return Wrong("is an encrypted private key", "Decrypt the key first")
 		}
 		if strings.HasSuffix(block.Type, "PRIVATE KEY") {
 			return Fault{}
@@ -111,7 +109,7 @@ func CheckPrivateKey(text string) Fault {
 	if len(types) == 0 {
 		return unreadablePEM(text)
 	}
-	return Wrong("has no PEM block of a private key", "")
+	return Wrong("has no PRIVATE KEY block", "Use a PEM private key")
 }
 
 // ClientPair checks a client certificate and its key. The first fault is of the certificate, the
@@ -126,7 +124,7 @@ func ClientPair(cert, key string) (pair *tls.Certificate, ofCert, ofKey Fault) {
 	parsed, err := tls.X509KeyPair([]byte(cert), []byte(key))
 	if err != nil {
 		return nil, Fault{}, Wrong("is not the private key of the client certificate, "+
-			"or of a kind that TLS cannot use", "Give the two files of one pair")
+			"or has an unsupported type", "Use a matching certificate and key")
 	}
 	return &parsed, Fault{}, Fault{}
 }

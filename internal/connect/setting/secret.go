@@ -3,7 +3,6 @@ package setting
 import (
 	"fmt"
 	"io"
-	"log/slog"
 )
 
 // redacted is what every printer shows in place of a Secret, whether it is set or not: the length
@@ -42,14 +41,5 @@ func (s Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redacted)
 // String implements fmt.Stringer.
 func (s Secret) String() string { return redacted }
 
-// GoString implements fmt.GoStringer.
-func (s Secret) GoString() string { return redacted }
-
-// MarshalText implements encoding.TextMarshaler, which also covers JSON, YAML and XML encoders.
+// MarshalText implements encoding.TextMarshaler, which also covers JSON, YAML, XML and slog.
 func (s Secret) MarshalText() ([]byte, error) { return []byte(redacted), nil }
-
-// MarshalJSON implements json.Marshaler.
-func (s Secret) MarshalJSON() ([]byte, error) { return []byte(`"` + redacted + `"`), nil }
-
-// LogValue implements slog.LogValuer.
-func (s Secret) LogValue() slog.Value { return slog.StringValue(redacted) }

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-const hostCure = `Write it as "https://HOST[:PORT][/PATH]"`
+const hostCure = `Use the form "https://HOST[:PORT][/PATH]"`
 
 // ParseServer reads the address of an API server. An address without a scheme is https: plain
 // http has to be asked for, since credentials travel with each request.
@@ -27,19 +27,19 @@ func ParseAddress(text string) (*url.URL, Fault) {
 	case address.Scheme != "https" && address.Scheme != "http":
 		return nil, Wrong("has a scheme that is neither https nor http", hostCure)
 	case IsToken(address.Host):
-		return nil, Wrong("holds a token where an address belongs", hostCure)
+		return nil, Wrong("holds a token instead of a URL", hostCure)
 	case address.User != nil:
 		return nil, Wrong("has a user or password inside the URL",
-			"Take it out of the URL and use a credential of its own")
+			"Remove the credentials from the URL and configure them separately")
 	case address.Hostname() == "" || !validPort(address):
-		return nil, Wrong("names no host, or has an invalid port", hostCure)
+		return nil, Wrong("has no host or an invalid port", hostCure)
 	case strings.ContainsAny(text, "?#"):
 		return nil, Wrong("has a query or a fragment", hostCure)
 	}
 	return address, Fault{}
 }
 
-const proxyCure = `Write it as "http://HOST:PORT", "https://HOST:PORT" or "socks5://HOST:PORT"`
+const proxyCure = `Use the form "http://HOST:PORT", "https://HOST:PORT" or "socks5://HOST:PORT"`
 
 // ParseProxy reads the address of a proxy, which may carry the proxy's own user and password.
 func ParseProxy(text string) (*url.URL, Fault) {
@@ -50,7 +50,7 @@ func ParseProxy(text string) (*url.URL, Fault) {
 	case proxy.Scheme != "http" && proxy.Scheme != "https" && proxy.Scheme != "socks5":
 		return nil, Wrong("has a scheme that is not http, https or socks5", proxyCure)
 	case proxy.Hostname() == "" || !validPort(proxy):
-		return nil, Wrong("names no host, or has an invalid port", proxyCure)
+		return nil, Wrong("has no host or an invalid port", proxyCure)
 	}
 	return proxy, Fault{}
 }

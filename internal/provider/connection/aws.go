@@ -70,77 +70,67 @@ type endpointsModel struct {
 // AWSField is the provider's aws object, with the names of the hashicorp/aws provider.
 func AWSField() attrs.Field {
 	session := map[string]attrs.Field{
-		"role_arn":     {Required: true, Description: "ARN of the role."},
-		"session_name": text("Name of the session."),
-		"duration":     text("How long the credentials are valid, such as `1h`: 15 minutes to 12 hours."),
-		"policy":       text("Policy, JSON, that narrows what the session may do."),
-		"policy_arns":  {Kind: attrs.TextSet, Description: "ARNs of policies that narrow it."},
+		"role_arn":     {Required: true, Description: "IAM role ARN."},
+		"session_name": text("Session name."),
+		"duration":     text("Session duration, from `15m` to `12h`."),
+		"policy":       text("JSON policy that restricts the session."),
+		"policy_arns":  {Kind: attrs.TextSet, Description: "Managed policies that restrict the session."},
 	}
 	role := attrs.With(session, map[string]attrs.Field{
-		"external_id":     hidden("External id that the role asks for."),
-		"source_identity": text("Source identity of the session."),
+		"external_id":     hidden("External ID."),
+		"source_identity": text("Source identity."),
 		"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
-			Description: "Tags of the session."},
-		"transitive_tag_keys": {Kind: attrs.TextSet, Description: "Keys of tags that later roles inherit."},
+			Description: "Session tags."},
+		"transitive_tag_keys": {Kind: attrs.TextSet, Description: "Tag keys that later roles inherit."},
 	})
 	web := attrs.With(session, map[string]attrs.Field{
-		"web_identity_token": hidden("Token of the identity provider."),
-		"web_identity_token_file": text("File with the token, read again whenever the credentials are " +
-			"renewed."),
+		"web_identity_token":      hidden("OIDC or OAuth token."),
+		"web_identity_token_file": text("Token file, reread whenever credentials are renewed."),
 	})
-	return attrs.Field{Kind: attrs.Object, Description: "How to reach AWS. The names are those of the " +
-		"hashicorp/aws provider. These settings take precedence over the environment, and that over " +
-		"the shared files. No credentials are looked for unless an authority is in a store on " +
-		"AWS.", Fields: map[string]attrs.Field{
-		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile). Without one, a " +
-			"store uses its own `region` or ARN, or else the region of the EC2 instance."),
-		"profile": text("Profile in the shared files (`AWS_PROFILE`, `AWS_DEFAULT_PROFILE`). If it is " +
-			"missing there, that is an error."),
-		"access_key": text("Access key id (`AWS_ACCESS_KEY_ID`)."),
+	const description = "AWS connection, used only by AWS stores. Names follow hashicorp/aws. " +
+		"Attributes override environment variables, which override the shared files."
+	return attrs.Field{Kind: attrs.Object, Description: description, Fields: map[string]attrs.Field{
+		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile). Defaults to the " +
+			"store's `region` or ARN, then the EC2 instance's region."),
+		"profile":    text("Name of an existing profile (`AWS_PROFILE`, `AWS_DEFAULT_PROFILE`)."),
+		"access_key": text("Access key ID (`AWS_ACCESS_KEY_ID`)."),
 		"secret_key": hidden("Secret access key (`AWS_SECRET_ACCESS_KEY`)."),
 		"token":      hidden("Session token (`AWS_SESSION_TOKEN`)."),
 		"shared_config_files": {Kind: attrs.Texts,
-			Description: "Paths of config files, instead of `~/.aws/config`."},
+			Description: "Config files. Default `~/.aws/config`."},
 		"shared_credentials_files": {Kind: attrs.Texts,
-			Description: "Paths of credentials files, instead of `~/.aws/credentials`."},
+			Description: "Credentials files. Default `~/.aws/credentials`."},
 		"assume_role": {Kind: attrs.Objects, Fields: role,
-			Description: "Roles to assume one after another, each with the credentials of the one " +
-				"before."},
+			Description: "Chain of roles to assume, in order."},
 		"assume_role_with_web_identity": {Kind: attrs.Object, Fields: web,
-			Description: "Role to assume with a token of an identity provider. Set exactly one of " +
-				"`web_identity_token` and `web_identity_token_file`."},
+			Description: "Role to assume with either `web_identity_token` or `web_identity_token_file`."},
 		"allowed_account_ids": {Kind: attrs.TextSet,
-			Description: "Accounts that may be used, as a guard against a wrong profile."},
-		"forbidden_account_ids": {Kind: attrs.TextSet, Description: "Accounts that may not be used."},
-		"endpoints": {Kind: attrs.Object, Description: "Addresses of the services, also from " +
-			"`AWS_ENDPOINT_URL_SECRETS_MANAGER`, `AWS_ENDPOINT_URL_SSM`, `AWS_ENDPOINT_URL_STS`, " +
-			"`AWS_ENDPOINT_URL` or the profile. As soon as one is set, no other address is contacted.",
+			Description: "Refuse credentials from any other account."},
+		"forbidden_account_ids": {Kind: attrs.TextSet, Description: "Accounts to refuse."},
+		"endpoints": {Kind: attrs.Object, Description: "Custom endpoints (`AWS_ENDPOINT_URL`, the " +
+			"profile). Setting any endpoint blocks requests to all other hosts.",
 			Fields: map[string]attrs.Field{
-				"secretsmanager": text("Address of Secrets Manager."),
-				"ssm":            text("Address of Systems Manager."),
-				"sts":            text("Address of STS."),
+				"secretsmanager": text("Secrets Manager URL (`AWS_ENDPOINT_URL_SECRETS_MANAGER`)."),
+				"ssm":            text("Systems Manager URL (`AWS_ENDPOINT_URL_SSM`)."),
+				"sts":            text("STS URL (`AWS_ENDPOINT_URL_STS`)."),
 			}},
-		"custom_ca_bundle": text("Path of a PEM file with the authorities to trust, instead of the " +
-			"system's (`AWS_CA_BUNDLE`)."),
+		"custom_ca_bundle": text("Path of a PEM file that replaces the system CAs (`AWS_CA_BUNDLE`)."),
 		"http_proxy": hidden("Proxy for `http://` endpoints only (`HTTP_PROXY`). AWS itself needs " +
 			"`https_proxy`."),
-		"https_proxy": hidden("Proxy for https addresses (`HTTPS_PROXY`)."),
-		"no_proxy":    text("Hosts to reach without a proxy (`NO_PROXY`)."),
-		"insecure":    flag("Do not verify the services' certificates."),
+		"https_proxy": hidden("Proxy for HTTPS requests (`HTTPS_PROXY`)."),
+		"no_proxy":    text("Hosts that bypass the proxy (`NO_PROXY`)."),
+		"insecure":    flag("Skip TLS certificate verification."),
 		"max_retries": {Kind: attrs.Number,
-			Description: "How many times a failed request is repeated (`AWS_MAX_ATTEMPTS` minus one). " +
-				"Default 5."},
+			Description: "Retries per request (`AWS_MAX_ATTEMPTS` minus one). Default 5."},
 		"retry_mode":                  text("`standard` or `adaptive` (`AWS_RETRY_MODE`)."),
 		"use_fips_endpoint":           flag("Use FIPS endpoints (`AWS_USE_FIPS_ENDPOINT`)."),
 		"use_dualstack_endpoint":      flag("Use dual-stack endpoints (`AWS_USE_DUALSTACK_ENDPOINT`)."),
-		"skip_credentials_validation": flag("Skip the call to STS that checks the credentials."),
-		"skip_metadata_api_check": flag("Never ask the instance metadata service " +
-			"(`AWS_EC2_METADATA_DISABLED`)."),
-		"skip_requesting_account_id": flag("Do not keep the account. STS is still asked, unless " +
-			"`skip_credentials_validation` is set. It excludes the guards on the account."),
+		"skip_credentials_validation": flag("Skip validating credentials with STS."),
+		"skip_metadata_api_check":     flag("Disable EC2 metadata (`AWS_EC2_METADATA_DISABLED`)."),
+		"skip_requesting_account_id": flag("Do not record the account ID. Does not skip STS " +
+			"validation. Conflicts with `allowed_account_ids` and `forbidden_account_ids`."),
 		"default_tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
-			Description: "Tags for every secret that is created. Those of the secret itself take " +
-				"precedence."},
+			Description: "Tags for new secrets. The store's tags take precedence."},
 		"user_agent": {Kind: attrs.Texts, Description: "Products to append to the user agent."},
 	}}
 }
@@ -166,8 +156,9 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 		AllowedAccountIDs:      guardOf(model.AllowedAccountIDs),
 		ForbiddenAccountIDs:    guardOf(model.ForbiddenAccountIDs),
 		CustomCABundle:         model.CustomCABundle.ValueString(),
-		HTTPProxy:              model.HTTPProxy.ValueString(), HTTPSProxy: model.HTTPSProxy.ValueString(),
-		NoProxy: model.NoProxy.ValueString(), Insecure: model.Insecure.ValueBool(),
+		HTTPProxy:              model.HTTPProxy.ValueString(),
+		HTTPSProxy:             model.HTTPSProxy.ValueString(),
+		NoProxy:                model.NoProxy.ValueString(), Insecure: model.Insecure.ValueBool(),
 		RetryMode:                 model.RetryMode.ValueString(),
 		UseFIPSEndpoint:           model.UseFIPSEndpoint.ValueBoolPointer(),
 		UseDualStackEndpoint:      model.UseDualStackEndpoint.ValueBoolPointer(),
@@ -176,8 +167,7 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 		SkipRequestingAccountID:   model.SkipRequestingAccountID.ValueBool(),
 		DefaultTags:               attrs.TextsOf(model.DefaultTags),
 		UserAgent:                 found.Texts("user_agent", model.UserAgent.Elements()),
-		// Tags are sent with a new secret alone, and nothing else hangs on them. One with the time of the
-		// run is never known in a plan.
+		// Tags are used only to create a secret, so an unknown tag must not defer the checks.
 		Unknown: slices.DeleteFunc(attrs.UnknownLeaves("", value), func(name string) bool {
 			return name == "default_tags"
 		}),

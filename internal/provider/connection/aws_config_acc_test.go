@@ -129,7 +129,7 @@ provider "billet" {
     assume_role = [{ role_arn = "arn:aws:iam::123456789012:role/writer" }]
   }
 }`, harness.TestRegion, harness.TestSecretKey, c.Proxy.URL)+c.Authority(c.Secret(), c.Host(), ""), variables...)
-	harness.Wants(t, s.Plan(harness.Refused), "sts."+harness.TestRegion+".amazonaws.com", "Set the endpoint of this service")
+	harness.Wants(t, s.Plan(harness.Refused), "sts."+harness.TestRegion+".amazonaws.com", "Set this service's endpoint")
 	c.Asked()
 }
 
