@@ -36,12 +36,12 @@ func Check(text string) *Problem {
 			Cure: `Give the path of the file itself, without file(...)`}
 	case strings.TrimSpace(text) != text:
 		return &Problem{What: "has white space around it",
-			Cure: "Take it out, as with trimspace(...) around a file(...)"}
+			Cure: "Remove the white space, for example with trimspace(...)"}
 	}
 	for i, r := range text {
 		// Such as the spaces without a width that a web page has, which name another directory.
 		if !unicode.IsPrint(r) || r == unicode.ReplacementChar {
-			return &Problem{What: fmt.Sprintf("has a character that cannot be seen at byte %d", i),
+			return &Problem{What: fmt.Sprintf("has a non-printable character at byte %d", i),
 				Cure: "Give a path of printable characters"}
 		}
 	}

@@ -8,7 +8,7 @@ func checkComplete(files Files, place func(string) string) error {
 	for name := range files {
 		if !allowed(name) {
 			return &FileError{Place: "the published files", Err: ErrUnknownFile,
-				Detail: "a newer version wrote it; upgrade this one"}
+				Detail: "a newer provider version wrote the file; upgrade the provider"}
 		}
 	}
 	if err := checkBoth(files, KeyName, CertificateName, place); err != nil {
@@ -23,7 +23,7 @@ func checkComplete(files Files, place func(string) string) error {
 	}
 	if _, ok := files[MarkerName]; !ok {
 		return &FileError{Place: place(MarkerName), Err: ErrNoMarker,
-			Detail: "check that this authority belongs here, then write the deployment id into it"}
+			Detail: "check that this authority belongs here, then write the deployment id to this file"}
 	}
 	return nil
 }
@@ -39,6 +39,6 @@ func checkBoth(files Files, a, b string, place func(string) string) error {
 		present, missing = b, a
 	}
 	return &FileError{Place: place(missing), Err: ErrIncomplete,
-		Detail: fmt.Sprintf("it is missing while %s is there; restore both from one copy",
+		Detail: fmt.Sprintf("it is missing although %s exists; restore both files from the same backup",
 			place(present))}
 }

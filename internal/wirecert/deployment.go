@@ -10,7 +10,7 @@ import (
 func CheckDeployment(id string) error {
 	if trimmed := strings.TrimSpace(id); trimmed != id && CheckDeployment(trimmed) == nil {
 		return fmt.Errorf("%w: there is white space around the id, as when it comes from a file; "+
-			"trimspace() takes it off", ErrDeployment)
+			"remove it with trimspace()", ErrDeployment)
 	}
 	if len(id) != 32 || strings.Trim(id, "0123456789abcdef") != "" {
 		return fmt.Errorf("%w: a deployment id is 32 lower-case hexadecimal characters",
@@ -23,12 +23,12 @@ func CheckDeployment(id string) error {
 // text is repeated only when it is an id: it comes from a file that may hold anything.
 func checkSameDeployment(place, found, want string) error {
 	if CheckDeployment(found) != nil {
-		return &FileError{Place: place, Err: ErrDeployment, Detail: "it names no deployment id, " +
-			"want " + want}
+		return &FileError{Place: place, Err: ErrDeployment, Detail: "it contains no valid deployment " +
+			"id; expected " + want}
 	}
 	if found != want {
 		return &FileError{Place: place, Err: ErrDeployment,
-			Detail: fmt.Sprintf("it names %s, the configuration %s", found, want)}
+			Detail: fmt.Sprintf("it names %s, but the configured deployment is %s", found, want)}
 	}
 	return nil
 }

@@ -24,14 +24,14 @@ type WrongDirectoryError struct {
 
 // Error names both and the cure.
 func (e *WrongDirectoryError) Error() string {
-	return e.StateDir + " has no " + idName + ", and billet lives in " + e.Found + ". " +
+	return e.StateDir + " has no " + idName + ", but billet's state was found in " + e.Found + ". " +
 		CureOfWrongDirectory
 }
 
 // CureOfWrongDirectory is for whoever knows which of the two billet uses.
-const CureOfWrongDirectory = "If billet uses that one, set state_dir to it. If what is there belongs " +
-	"here, as after a mount in the wrong place, bring it here. Only if the two have nothing to do with " +
-	"each other, write the id of the deployment into deployment-id here"
+const CureOfWrongDirectory = "If billet uses that directory, set state_dir to it. If a volume " +
+	"is mounted at the wrong path, correct the mount. Only if the directories are " +
+	"unrelated, write the deployment id to the file deployment-id in state_dir"
 
 // Unwrap gives ErrWrongDirectory.
 func (e *WrongDirectoryError) Unwrap() error { return ErrWrongDirectory }

@@ -11,13 +11,13 @@ import (
 // *FileError where one file is at fault.
 var (
 	// ErrKeyExposed says that group or other may reach a private key.
-	ErrKeyExposed = errors.New("group or other may access this private key")
+	ErrKeyExposed = errors.New("the private key is accessible to group or others")
 	// ErrPEM says that a file is not exactly one PEM block of the right type.
 	ErrPEM = errors.New("it must be exactly one PEM block of the right type")
 	// ErrKeyFormat says that a private key is not a SEC1 EC key, the only form billet reads.
 	ErrKeyFormat = errors.New("it must be a SEC1 \"EC PRIVATE KEY\"")
 	// ErrKeyMismatch says that a key and a certificate do not belong together.
-	ErrKeyMismatch = errors.New("it is not the key of the certificate beside it")
+	ErrKeyMismatch = errors.New("the private key does not match its certificate")
 	// ErrNotAuthority says that a certificate is not a node-wire authority.
 	ErrNotAuthority = errors.New("it is not a node-wire authority")
 	// ErrNotSelfSigned says that a certificate was signed by another key, or badly.
@@ -26,17 +26,17 @@ var (
 	// malformed.
 	ErrDeployment = errors.New("wrong deployment")
 	// ErrIncomplete says that one of two files that belong together is missing.
-	ErrIncomplete = errors.New("half of a pair is missing")
+	ErrIncomplete = errors.New("incomplete key pair")
 	// ErrNoMarker says that a complete authority lacks its marker.
-	ErrNoMarker = errors.New("a complete authority without its marker " + MarkerName)
+	ErrNoMarker = errors.New("the authority is missing its marker file " + MarkerName)
 	// ErrNotDirectory says that something that must be a directory is not.
 	ErrNotDirectory = errors.New("it is not a directory")
 	// ErrUnknownFile says that a file outside the allowlist was handed over, by a newer version.
-	ErrUnknownFile = errors.New("a file this version does not know")
+	ErrUnknownFile = errors.New("unrecognized file")
 	// ErrChanging says that two reads never agreed: a writer is at work.
 	ErrChanging = errors.New("the authority is changing; try again when the other writer is done")
 	// ErrExists says that an authority is there where one was to be created.
-	ErrExists = errors.New("an authority is already there")
+	ErrExists = errors.New("an authority already exists")
 	// ErrReadBack says that what was installed does not read back as it was written.
 	ErrReadBack = errors.New("the installed authority does not read back as it was written")
 	// ErrFingerprint says that a text is not a fingerprint.
@@ -77,9 +77,9 @@ func statErr(path string, err error) error {
 	if inner, ok := errors.AsType[*fs.PathError](err); ok {
 		err = inner.Err
 	}
-	cure := "check the path, and that its disk or share is mounted and well"
+	cure := "check the path, and that its disk or share is mounted and healthy"
 	if errors.Is(err, fs.ErrPermission) {
 		cure = "run as a user who may read it"
 	}
-	return &FileError{Place: path, Err: err, Detail: "what is there is unknown; " + cure}
+	return &FileError{Place: path, Err: err, Detail: "the path could not be read; " + cure}
 }

@@ -187,7 +187,7 @@ func TestAnIDThatBilletMadeUpBesideALivingAuthorityIsToBeCorrected(t *testing.T)
 	must(t, installed(dir, a))
 	must(t, os.WriteFile(filepath.Join(dir, "deployment-id"), []byte(strings.Repeat("e", 32)+"\n"), 0o600))
 	_, err := wirecert.Read(dir, deployment)
-	if err == nil || !strings.Contains(err.Error(), "write "+deployment+" into deployment-id, and leave everything") ||
+	if err == nil || !strings.Contains(err.Error(), "write "+deployment+" into deployment-id, and change nothing") ||
 		strings.Contains(err.Error(), "aside") {
 		t.Error(err)
 	}

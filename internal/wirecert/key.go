@@ -7,6 +7,8 @@ import (
 	"crypto/x509"
 	"encoding/asn1"
 	"path/filepath"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 const (
@@ -39,7 +41,7 @@ func parseKey(place string, data []byte) (*ecdsa.PrivateKey, error) {
 	if key, err := x509.ParseECPrivateKey(b.der); err == nil {
 		return key, nil
 	}
-	return nil, form("under that label there is " + describeDER(b.der, convert(place)))
+	return nil, form("the block contains " + describeDER(b.der, convert(place)))
 }
 
 // firstType is the type of the first PEM block in data, if its BEGIN line is where it must be.
@@ -59,11 +61,11 @@ func explainKey(kind string, der []byte, convert string) string {
 	case "ENCRYPTED PRIVATE KEY":
 		return "it is an encrypted PKCS#8 key" + convert
 	case "EC PARAMETERS":
-		return "an EC PARAMETERS block stands before the key" + convert
+		return "an EC PARAMETERS block precedes the key" + convert
 	case "RSA PRIVATE KEY":
 		return "it is an RSA key" + notECDSA
 	case "OPENSSH PRIVATE KEY":
-		return "it is an OpenSSH key" + convert
+		return "it is an OpenSSH key. Export the key in PEM format with ssh-keygen"
 	case certificateType:
 		return "it is a certificate"
 	}
@@ -89,7 +91,7 @@ func describeDER(der []byte, convert string) string {
 	if _, err := x509.ParsePKCS1PrivateKey(der); err == nil {
 		return "an RSA key" + notECDSA
 	}
-	return "something damaged or unknown"
+	return "damaged or unrecognized data"
 }
 
 // convert is the command that writes the form billet reads beside the file.
@@ -97,5 +99,6 @@ func convert(place string) string {
 	if !filepath.IsAbs(place) {
 		place = KeyName
 	}
-	return "; convert it with `openssl ec -in " + place + " -out NEW` and put NEW in its place"
+	return ". Convert the key, then replace the file with the result, keeping its owner:" +
+		paste.Block(paste.Command("openssl", "ec", "-in", place, "-out", place+".sec1"))
 }

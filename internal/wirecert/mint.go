@@ -30,7 +30,7 @@ func Mint(deployment string, now time.Time) (*Authority, error) {
 	// 128 random bits: no two authorities share a serial number.
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 128))
 	if err != nil {
-		return nil, fmt.Errorf("draw a serial number: %w", err)
+		return nil, fmt.Errorf("generate a serial number: %w", err)
 	}
 	template := &x509.Certificate{
 		SerialNumber: serial,

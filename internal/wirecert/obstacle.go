@@ -13,7 +13,7 @@ import (
 )
 
 // ErrObstacle says that something stands where a file has to be written. Nothing was written.
-var ErrObstacle = errors.New("it is in the way")
+var ErrObstacle = errors.New("cannot write to this path")
 
 // obstacle is the first thing that would stop an installation halfway: a temporary name that is
 // taken by something which is not this code's own, or a directory in which nothing can be made. An
@@ -23,17 +23,18 @@ func obstacle(stateDir string) error {
 		path := filepath.Join(stateDir, name)
 		_, err := safefile.CheckRegular(path)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return &FileError{Place: path, Err: ErrObstacle, Detail: "a file of this name is written " +
-				"for a moment, and what is there is none; move it away"}
+			return &FileError{Place: path, Err: ErrObstacle, Detail: "the name is needed for a " +
+				"temporary file, but is taken by something other than a regular file; move it away"}
 		}
 	}
 	// An installation gives ca/ its name, and moves an old one away: a mount point allows neither.
 	if dir := filepath.Join(stateDir, dirName); safefile.IsMountPoint(dir) {
-		return &FileError{Place: dir, Err: ErrObstacle, Detail: "it is a mount point of its own, and " +
-			"cannot be renamed; mount the whole state directory instead"}
+		return &FileError{Place: dir, Err: ErrObstacle, Detail: "it is a mount point and cannot be " +
+			"renamed; mount the whole state directory instead"}
 	}
 	if dir := filepath.Join(stateDir, dirName); errors.Is(safefile.CheckWritable(dir), syscall.EPERM) {
-		return &FileError{Place: dir, Err: ErrObstacle, Detail: "nobody may change it, as after chattr +i"}
+		return &FileError{Place: dir, Err: ErrObstacle, Detail: "the directory is immutable; clear " +
+			"the attribute with chattr"}
 	}
 	if err := unwritable(stateDir); err != nil {
 		return err
@@ -68,8 +69,9 @@ func foreign(dir string) error {
 	if self <= 0 || owner <= 0 || owner == self || info.Mode()&0o022 == 0 {
 		return nil
 	}
-	return &FileError{Place: dir, Err: ErrObstacle, Detail: fmt.Sprintf("it belongs to user %d, who "+
-		"could not read the keys that this user, %d, would write; run as that user, or as root", owner,
+	return &FileError{Place: dir, Err: ErrObstacle, Detail: fmt.Sprintf("it belongs to user %d, "+
+		"who could not read keys written by the current user (%d); run as the owner or as "+
+		"root", owner,
 		self)}
 }
 
@@ -127,7 +129,7 @@ func unlockable(stateDir string, exists bool) error {
 func unwritable(dir string) error {
 	if err := safefile.CheckWritable(dir); err != nil {
 		return &FileError{Place: dir, Err: ErrObstacle,
-			Detail: "nothing can be written there: " + errors.Unwrap(err).Error()}
+			Detail: "the directory is not writable: " + errors.Unwrap(err).Error()}
 	}
 	return nil
 }

@@ -31,7 +31,7 @@ func TestALockThatThisUserCannotOpenIsFoundAtPlan(t *testing.T) {
 	as := nobody(t, dir)
 	must(t, os.WriteFile(dir+"/ca.lock", nil, 0o600))
 	out, err := runChild(t, "obstacles", dir, nil, as)
-	want := fmt.Sprintf("chown %d:%d '%s/ca.lock'", as.Uid, as.Gid, dir)
+	want := fmt.Sprintf("chown %d:%d %s/ca.lock\n", as.Uid, as.Gid, dir)
 	if err != nil || !strings.Contains(out, want) {
 		t.Errorf("%v, %s", err, out)
 	}
@@ -41,6 +41,24 @@ func TestALockThatThisUserCannotOpenIsFoundAtPlan(t *testing.T) {
 	out, err = runChild(t, "obstacles", dir, nil, as)
 	if err != nil || out != "lock: <nil>\ninstallation: <nil>\n" {
 		t.Errorf("after root has locked it: %v, %s", err, out)
+	}
+}
+
+func TestThePrintedChownMakesTheLockUsable(t *testing.T) {
+	onlyRoot(t)
+	dir := filepath.Join(openDir(t), "it's two  words")
+	must(t, os.Mkdir(dir, 0o700))
+	as := nobody(t, dir)
+	must(t, os.WriteFile(dir+"/ca.lock", nil, 0o600))
+	out, err := runChild(t, "obstacles", dir, nil, as)
+	paragraphs := strings.Split(out, "\n\n")
+	if err != nil || len(paragraphs) < 2 {
+		t.Fatalf("no command: %v, %s", err, out)
+	}
+	must(t, exec.Command("sh", "-c", paragraphs[1]).Run())
+	out, err = runChild(t, "obstacles", dir, nil, as)
+	if err != nil || out != "lock: <nil>\ninstallation: <nil>\n" {
+		t.Errorf("after chown: %v, %s", err, out)
 	}
 }
 

@@ -22,7 +22,7 @@ const pemHeaders = "it carries PEM headers"
 // refusal says what is wrong and quotes nothing.
 func strictPEM(data []byte) (block, string) {
 	if bytes.HasPrefix(data, []byte("\xef\xbb\xbf")) {
-		return block{}, "it starts with a byte order mark; save it without"
+		return block{}, "it starts with a byte order mark; save the file as plain UTF-8"
 	}
 	lines := pemLines(data)
 	if len(lines) == 0 {
@@ -112,5 +112,5 @@ func explainFirstLine(line string) string {
 	case strings.HasPrefix(strings.TrimSpace(line), "-----BEGIN "):
 		return "its lines are indented"
 	}
-	return "something stands before the BEGIN line, or it is not PEM"
+	return "there is text before the BEGIN line, or it is not PEM"
 }

@@ -37,17 +37,19 @@ func (s snapshot) conclude(stateDir, deployment string) (State, error) {
 		}
 		err := checkSameDeployment(where, markerID(s.id), deployment)
 		if marker, ok := s.files[MarkerName]; err != nil && ok && markerID(marker) == deployment {
-			return State{}, fmt.Errorf("%w; the authority is of %s, so billet has made that up: stop it, write "+
-				"%s into deployment-id, and leave everything else as it is", err, deployment, deployment)
+			return State{}, fmt.Errorf("%w. The authority belongs to %s, so billet generated the other "+
+				"id. Stop billet, write %s into deployment-id, and change nothing "+
+				"else", err, deployment, deployment)
 		}
 		if err != nil && s.isOf(deployment, place) {
-			return State{}, fmt.Errorf("%w; the certificate is of %s, so billet has made that up: stop it, "+
-				"write %s into deployment-id and authority-created, and leave everything else as it is", err,
+			return State{}, fmt.Errorf("%w. The certificate belongs to %s, so billet generated the "+
+				"other id. Stop billet, write %s into deployment-id and authority-created, and change "+
+				"nothing else", err,
 				deployment, deployment)
 		}
 		if err != nil {
-			return State{}, fmt.Errorf("%w; if billet made that up by itself, stop it and move what is in "+
-				"the directory aside, otherwise correct the configuration", err)
+			return State{}, fmt.Errorf("%w. Correct the configuration or, if billet generated that id "+
+				"on its first start, stop billet and move the directory's contents aside", err)
 		}
 	}
 	state := State{
@@ -76,9 +78,7 @@ func (s snapshot) conclude(stateDir, deployment string) (State, error) {
 	}
 	authority, err := CheckFiles(s.files, deployment, place)
 	if errors.Is(err, ErrIncomplete) || errors.Is(err, ErrKeyMismatch) {
-		_, lost := checkPair(s.files, PreviousKeyName, PreviousCertificateName, deployment, place)
-		err = fmt.Errorf("%w; without one, %s", err,
-			withoutCopy(err, filepath.Join(stateDir, dirName), lost == nil))
+		err = fmt.Errorf("%w. Without a backup, %s", err, s.pairRemedy(err, stateDir, deployment))
 	}
 	if err != nil {
 		return State{}, err
@@ -93,22 +93,23 @@ func (s snapshot) isOf(deployment string, place func(string) string) bool {
 	return err == nil && checkAuthority(place(CertificateName), cert, deployment) == nil
 }
 
-// withoutCopy is what to do about half a pair, or two halves of two, that nobody has a copy of. The
-// current pair stays in use if only the previous one is damaged; and the previous one is in use if a
-// rotation was cut off before the current one was whole.
-func withoutCopy(err error, dir string, previous bool) string {
+// pairRemedy says how to recover from an incomplete or mismatched pair without a backup.
+func (s snapshot) pairRemedy(err error, stateDir, deployment string) string {
+	dir := filepath.Join(stateDir, dirName)
+	place := func(name string) string { return Path(stateDir, name) }
 	var fault *FileError
 	if errors.As(err, &fault) && slices.Contains([]string{PreviousKeyName, PreviousCertificateName},
 		filepath.Base(fault.Place)) {
-		return "move " + dir + " aside and apply, if the published copy has the previous authority as well: " +
-			"that adopts both. Only if it has not, move ca-previous.key and ca-previous.crt aside, and leave " +
-			"the rest: nodes that trust only that authority are cut off then"
+		return "move " + dir + " aside and apply, provided that the published copy includes the " +
+			"previous authority. Otherwise move only ca-previous.key and ca-previous.crt aside, " +
+			"which disconnects nodes that trust only the previous authority"
 	}
-	adopt := "move " + dir + " aside, and adopt what is published, if that is what the nodes trust"
-	if previous {
-		return "see whether billet was cut off in a rotation: the authority in use is whole then, in " +
-			"ca-previous.key and ca-previous.crt, and these two belong in the place of ca.key and ca.crt. " +
-			"Otherwise " + adopt
+	adopt := "move " + dir + " aside and adopt the published authority, provided that the nodes " +
+		"trust it"
+	_, err = checkPair(s.files, PreviousKeyName, PreviousCertificateName, deployment, place)
+	if err == nil {
+		return "check whether a rotation was interrupted. If so, ca-previous.key and ca-previous.crt " +
+			"hold the authority in use: rename them to ca.key and ca.crt. Otherwise " + adopt
 	}
 	return adopt
 }

@@ -104,7 +104,7 @@ func TestANewKeyBesideAnOldCertificateIsAMismatch(t *testing.T) {
 
 // A rotation that is cut off leaves what the nodes trust as the previous pair.
 func TestACutOffRotationIsUndoneFromThePreviousPair(t *testing.T) {
-	const advice = "belong in the place of ca.key and ca.crt"
+	const advice = "rename them to ca.key and ca.crt"
 	path := func(dir, name string) string { return filepath.Join(dir, "ca", name) }
 	for name, cut := range map[string]func(dir string) error{
 		"before the new key":         func(d string) error { return os.Remove(path(d, "ca.key")) },

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -113,7 +114,7 @@ func checkStateDir(stateDir string) (bool, error) {
 		if _, err := os.Lstat(dir); err == nil {
 			if _, err := os.Stat(dir); err != nil {
 				return false, &FileError{Place: dir, Err: ErrNotDirectory,
-					Detail: "it is a link that leads nowhere"}
+					Detail: "it is a dangling symbolic link"}
 			}
 			return false, nil
 		}
@@ -192,7 +193,8 @@ func readOne(s *snapshot, path, name string) error {
 	}
 	if private(name) && runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0 {
 		return &FileError{Place: path, Err: ErrKeyExposed,
-			Detail: fmt.Sprintf("its mode is %04o; chmod 600 %s", info.Mode().Perm(), path)}
+			Detail: fmt.Sprintf("its mode is %04o. Run:%s", info.Mode().Perm(),
+				paste.Block(paste.Command("chmod", "600", path)))}
 	}
 	s.files[name] = data
 	return nil

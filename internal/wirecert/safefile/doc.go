@@ -19,7 +19,7 @@ const MaxSize = 1 << 20
 
 var (
 	// ErrSymlink says that the named file itself is a symbolic link.
-	ErrSymlink = errors.New("it is a symbolic link; put the file itself there")
+	ErrSymlink = errors.New("it is a symbolic link; replace the link with its target")
 	// ErrNotRegular says that something other than a regular file is there. It was not opened.
 	ErrNotRegular = errors.New("it is not a regular file")
 	// ErrTooLarge says that the file has more than MaxSize bytes.

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/pause"
 )
 
@@ -186,10 +187,11 @@ func CheckLock(path string) error {
 	why := reason(err)
 	uid, gid, oerr := Owner(filepath.Dir(path))
 	if errors.Is(err, fs.ErrPermission) && oerr == nil && uid == os.Geteuid() {
-		why = fmt.Errorf("%w. As root, give it to the owner of its directory: chown %d:%d '%s'", why, uid,
-			gid, path)
+		why = fmt.Errorf("%w. To give the lock to the directory's owner, run as root:%s",
+			fs.ErrPermission,
+			paste.Block(paste.Command("chown", fmt.Sprintf("%d:%d", uid, gid), path)))
 	} else if errors.Is(err, fs.ErrPermission) {
-		why = fmt.Errorf("%w. Run as the user who owns it, or as root", why)
+		why = fmt.Errorf("%w. Run as the user who owns it, or as root", fs.ErrPermission)
 	}
 	return &PathError{Path: path, Err: why}
 }

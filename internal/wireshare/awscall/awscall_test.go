@@ -68,7 +68,7 @@ func TestTheTextNamesCallSubjectAnswerAttemptsAndPermission(t *testing.T) {
 	failure := site.Fail("Get", &retry.MaxAttemptsError{
 		Attempt: 6, Err: answer(400, "AccessDeniedException", "no"),
 	})
-	want := `Get on secret "x": AccessDeniedException: no (the answer to the last of 6 ` +
+	want := `Get on secret "x": AccessDeniedException: no (after 6 ` +
 		`attempts). The call needs x:Get`
 	if failure.Error() != want {
 		t.Errorf("the text is %q", failure.Error())

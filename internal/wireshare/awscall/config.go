@@ -38,6 +38,7 @@ func CheckSize(subject string, size, limit int, cure string) error {
 
 // Error names both sizes and the cure.
 func (e *SizeError) Error() string {
-	return fmt.Sprintf("the document of %d bytes does not fit %s, which takes %d. %s", e.Size,
+	return fmt.Sprintf("the document of %d bytes does not fit %s, whose limit is %d bytes. "+
+		"%s", e.Size,
 		e.Subject, e.Limit, e.Cure)
 }

@@ -69,12 +69,12 @@ func (e *Error) Error() string {
 	}
 	text.WriteString(e.Message)
 	if e.Attempts > 1 {
-		fmt.Fprintf(&text, " (the answer to the last of %d attempts)", e.Attempts)
+		fmt.Fprintf(&text, " (after %d attempts)", e.Attempts)
 	}
 	if e.Needs != "" && (e.Kind == Denied || e.Kind == Key) {
 		fmt.Fprintf(&text, ". The call needs %s", e.Needs)
 		if e.All != "" {
-			text.WriteString(". All that a host needs which publishes: " + e.All)
+			text.WriteString(". A publishing host needs " + e.All)
 		}
 	}
 	return text.String()

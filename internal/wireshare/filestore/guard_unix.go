@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -34,13 +35,14 @@ func guarded(file string) error {
 		}
 		if path == file && info.Mode().IsRegular() && !trusted(info, dir) {
 			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: it belongs to another user, and "+
-				"everybody can make files in %s; use a directory of billet's own", ErrWritable, dir)}
+				"other users can create files in %s; use a directory that only billet's user can write "+
+				"to", ErrWritable, dir)}
 		}
 		// A link has no mode of its own, and a device is refused by whoever reads it: its mode stays.
 		open := info.Mode().Perm()&writableByOthers != 0 && (info.Mode().IsRegular() || info.IsDir())
 		if open && (!info.IsDir() || info.Mode()&fs.ModeSticky == 0) {
-			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o; chmod %s %s",
-				ErrWritable, info.Mode().Perm(), mode, path)}
+			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o. Run:%s",
+				ErrWritable, info.Mode().Perm(), paste.Block(paste.Command("chmod", mode, path)))}
 		}
 	}
 	return nil

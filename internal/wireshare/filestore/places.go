@@ -18,7 +18,8 @@ var ErrInside = errors.New("the store's file is inside state_dir")
 func CheckPlaces(stateDir, path string) error {
 	for _, form := range []func(string) string{filepath.Clean, safefile.Resolve} {
 		if pathname.Inside(form(stateDir), form(path)) {
-			return fmt.Errorf("%w: %s is inside %s; put it elsewhere, on a disk that the hosts share",
+			return fmt.Errorf("%w: %s is inside %s; choose a path outside state_dir, on a disk that the "+
+				"hosts share",
 				ErrInside, path, stateDir)
 		}
 	}

@@ -19,18 +19,18 @@ func (s *Store) CheckPublish(ctx context.Context, _ int) error {
 func (s *Store) publishable() error {
 	dir := filepath.Dir(s.path)
 	if err := safefile.CheckWritable(dir); err != nil {
-		return fmt.Errorf("nothing can be published to %s: %w", dir, err)
+		return fmt.Errorf("cannot publish to %s: %w", dir, err)
 	}
 	if safefile.IsMountPoint(s.path) {
-		return fmt.Errorf("nothing can be published to %s: it is a mount point of its own, and "+
-			"cannot be replaced; mount its directory instead", s.path)
+		return fmt.Errorf("cannot publish to %s: it is a mount point and cannot be replaced; mount "+
+			"its directory instead", s.path)
 	}
 	err := safefile.CheckLock(s.path + ".lock")
 	if errors.Is(err, safefile.ErrSymlink) || errors.Is(err, safefile.ErrNotRegular) {
 		err = fmt.Errorf("%w; move it away", err)
 	}
 	if err != nil {
-		return fmt.Errorf("the lock beside the published authority: %w", err)
+		return fmt.Errorf("open the store's lock file: %w", err)
 	}
 	return nil
 }

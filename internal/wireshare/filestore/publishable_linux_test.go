@@ -47,7 +47,7 @@ func TestForeignLockChild(t *testing.T) {
 		return
 	}
 	err := filestore.New(path).CheckPublish(t.Context(), 1)
-	if err == nil || !strings.Contains(err.Error(), "chown 65534:65534 '"+path+".lock'") {
+	if err == nil || !strings.Contains(err.Error(), "chown 65534:65534 "+path+".lock\n") {
 		t.Error(err)
 	}
 }

@@ -49,7 +49,7 @@ func (s *Store) temporaries() ([]string, error) {
 	dir := filepath.Dir(s.path)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, fmt.Errorf("look for what killed runs left: %w", err)
+		return nil, fmt.Errorf("list temporary files of interrupted runs: %w", err)
 	}
 	var paths []string
 	for _, entry := range entries {

@@ -48,24 +48,24 @@ func (c Config) Validate() error {
 	case c.Prefix == "":
 		return fault("it is empty", "Give the path that billet uses, such as /billet")
 	case strings.HasPrefix(c.Prefix, "arn:"):
-		return fault("an ARN", "Give the path alone, such as /billet, and set region to that of the ARN. "+
-			"A parameter of another account takes credentials of that account")
+		return fault("an ARN", "Give the path alone, such as /billet, and set region to that of the "+
+			"ARN. A parameter of another account requires credentials for that account")
 	case strings.HasSuffix(strings.TrimSuffix(c.Prefix, "/"), Leaf):
-		return fault("it ends with "+Leaf+", which is added", "Give the path above it")
+		return fault("it ends with "+Leaf+", which the provider appends", "Remove that suffix")
 	case !prefixRule.MatchString(c.Prefix):
-		return fault("an empty level, or a character the service refuses",
+		return fault("an empty level, or a character that AWS does not allow",
 			"Levels are made of ASCII letters, digits and _.- with one slash before each")
 	case reservedRule.MatchString(c.Prefix):
-		return fault("the service keeps names that begin with aws or ssm to itself",
-			"Begin with another word")
+		return fault("AWS reserves names that begin with aws or ssm",
+			"Choose a different prefix")
 	case !strings.HasPrefix(c.Prefix, "/"):
-		return fault("it does not begin with a slash", "Begin with one, as in /billet")
+		return fault("it does not begin with a slash", "Add a leading slash, as in /billet")
 	case len(c.Name()) > nameLimit:
 		return fault(fmt.Sprintf("a parameter name of %d characters", len(c.Name())),
-			fmt.Sprintf("The service takes %d at most", nameLimit))
+			fmt.Sprintf("AWS allows at most %d", nameLimit))
 	case strings.Count(c.Name(), "/") > levelLimit:
 		return fault(fmt.Sprintf("a parameter name of %d levels", strings.Count(c.Name(), "/")),
-			fmt.Sprintf("The service takes %d at most", levelLimit))
+			fmt.Sprintf("AWS allows at most %d", levelLimit))
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func TestThePrefix(t *testing.T) {
 // "Write /x y" was refused as well, and repeated what may have been pasted by mistake.
 func TestTheCureOfAWrongPrefixLeadsOnWithoutRepeatingIt(t *testing.T) {
 	for prefix, cure := range map[string]string{
-		"x y": "ASCII letters", "pasted/value": "Begin with one", "aws/x": "another word",
+		"x y": "ASCII letters", "pasted/value": "leading slash", "aws/x": "different prefix",
 	} {
 		text := Config{Prefix: prefix}.Validate().Error()
 		if !strings.Contains(text, cure) || strings.Contains(text, prefix) {

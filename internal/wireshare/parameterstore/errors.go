@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -17,10 +18,9 @@ const (
 
 // permissions names what each call takes, for the error that says one is missing.
 var permissions = map[string]string{
-	"GetParameter": "ssm:GetParameter on the parameter, and kms:Decrypt on its key if that is a " +
-		"customer managed one",
+	"GetParameter": "ssm:GetParameter on the parameter, and kms:Decrypt on a customer managed key",
 	"PutParameter": "ssm:PutParameter on the parameter, and kms:Encrypt and kms:GenerateDataKey " +
-		"on its key if that is a customer managed one",
+		"on a customer managed key",
 	"DeleteParameter": "ssm:DeleteParameter on the parameter",
 }
 
@@ -41,10 +41,10 @@ type TypeError struct{ Subject, Type string }
 
 // Error names the type and the cure.
 func (e *TypeError) Error() string {
-	return fmt.Sprintf("%s is of type %s, not SecureString, and was left alone. If it holds an "+
-		"authority, its keys were readable to everybody who could read parameters. A "+
-		"type cannot be changed: on a host that holds the same authority, delete the parameter and apply "+
-		"there. If no host does, save its value first", e.Subject, e.Type)
+	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. Any keys in the "+
+		"parameter are stored unencrypted. To change the type, delete the parameter and apply "+
+		"on a host that holds the same authority. If no host does, save the value "+
+		"first", e.Subject, e.Type)
 }
 
 // OverwrittenError says that this publish went over another writer's, or the other way round: the
@@ -63,29 +63,32 @@ type OverwrittenError struct {
 func (e *OverwrittenError) Error() string {
 	if e.Theirs == 0 {
 		return fmt.Sprintf("%v: parameter %q was deleted by another writer, history included, and "+
-			"made anew as version %d by this publish at the same moment. Only the other "+
-			"writer's host can still have what it held",
+			"recreated as version %d by this publish. The deleted authority can be recovered only "+
+			"from the other writer's host",
 			wireshare.ErrOverwritten, e.Parameter, e.Ours)
 	}
-	what := "another writer published version %[2]d, and this publish went over it as version %[3]d"
+	what := fmt.Sprintf("this publish, stored as version %d, overwrote another writer's version %d",
+		e.Ours, e.Theirs)
 	if e.Ours < e.Theirs {
-		what = "another writer's version %[2]d went over version %[3]d of this publish"
+		what = fmt.Sprintf("another writer's version %d overwrote version %d of this publish",
+			e.Theirs, e.Ours)
 	}
-	region := ""
-	if e.Region != "" {
-		region = " --region " + e.Region
+	lost := min(e.Ours, e.Theirs)
+	history := awscall.Command(e.Region, "ssm", "get-parameter-history", "--name", e.Parameter,
+		"--query", "Parameters[].[Version,LastModifiedDate,LastModifiedUser]")
+	get := awscall.Command(e.Region, "ssm", "get-parameter",
+		"--name", fmt.Sprintf("%s:%d", e.Parameter, lost),
+		"--with-decryption", "--query", "Parameter.Value", "--output", "text")
+	put := awscall.Command(e.Region, "ssm", "put-parameter", "--name", e.Parameter,
+		"--type", "SecureString", "--tier", "Intelligent-Tiering", "--overwrite",
+		"--value", "file:///dev/stdin")
+	if e.KMSKeyID != "" { // Without --key-id, AWS would use the account's default key.
+		put += " --key-id " + paste.Quote(e.KMSKeyID)
 	}
-	key := ""
-	if e.KMSKeyID != "" { // the service would take the account's own
-		key = " --key-id '" + e.KMSKeyID + "'"
-	}
-	return fmt.Sprintf("%[1]v: on parameter %[5]q "+what+". Version %[4]d is kept in the history. Who "+
-		"wrote each, without the keys: aws ssm get-parameter-history --name '%[5]s'%[6]s --query "+
-		"'Parameters[].[Version,LastModifiedDate,LastModifiedUser]'. To put the lost one back, without "+
-		"showing it: aws ssm get-parameter --name '%[5]s:%[4]d'%[6]s --with-decryption --query "+
-		"Parameter.Value --output text | aws ssm put-parameter --name '%[5]s'%[6]s --type SecureString%[7]s "+
-		"--tier Intelligent-Tiering --overwrite --value file:///dev/stdin",
-		wireshare.ErrOverwritten, e.Theirs, e.Ours, min(e.Ours, e.Theirs), e.Parameter, region, key)
+	return fmt.Sprintf("%v: on parameter %q, %s. Version %d is kept in the history. "+
+		"To see who wrote each version, run:%sTo restore version %d without printing its keys, run:%s",
+		wireshare.ErrOverwritten, e.Parameter, what, lost, paste.Block(history),
+		lost, paste.Block(get+" | "+put))
 }
 
 // Unwrap gives wireshare.ErrOverwritten.

@@ -26,7 +26,7 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 		return err
 	}
 	if len(body) == 0 || !utf8.Valid(body) {
-		return fmt.Errorf("%s takes text only: the document is empty or not UTF-8",
+		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8",
 			s.site.Subject)
 	}
 	p := &publication{Store: s, body: string(body)}
@@ -86,7 +86,7 @@ func (p *publication) first(ctx context.Context) error {
 		return fmt.Errorf("%w: %w", wireshare.ErrChanged, plain)
 	case err != nil:
 		p.requests.Settle(failure.Unsettled())
-		return fmt.Errorf("%w; whether it took effect could not be found out: %w", failure, err)
+		return fmt.Errorf("%w; could not determine whether the write took effect: %w", failure, err)
 	case found == nil:
 		p.requests.Settle(failure.Unsettled()) // reads may be old
 		return failure
@@ -94,7 +94,7 @@ func (p *publication) first(ctx context.Context) error {
 		return nil
 	}
 	return p.passed(settling, 0, found, failure, fmt.Errorf(
-		"%w: there was no %s, now it is at version %d",
+		"%w: %s was created since it was read, and is at version %d",
 		wireshare.ErrChanged, p.site.Subject, found.number))
 }
 
@@ -138,7 +138,7 @@ func withLost(err error, lost *awscall.Error) error {
 	if err == nil || lost == nil {
 		return err
 	}
-	return fmt.Errorf("%w (the attempt before had no answer: %s)", err, lost.Message)
+	return fmt.Errorf("%w (the previous attempt got no response: %s)", err, lost.Message)
 }
 
 // settle asks, after a failed overwrite, what the parameter holds. done means that it holds body.
@@ -153,7 +153,7 @@ func (p *publication) settle(
 	switch {
 	case err != nil:
 		p.requests.Settle(failure.Unsettled())
-		return false, fmt.Errorf("%w; whether it took effect could not be found out: %w",
+		return false, fmt.Errorf("%w; could not determine whether the write took effect: %w",
 			failure, err)
 	case found != nil && found.body == p.body && found.version() != before.version():
 		return true, p.between(ctx, before, found.number)
@@ -216,7 +216,7 @@ func (p *publication) passed(
 		switch {
 		case err != nil:
 			p.requests.Settle(failure.Unsettled())
-			return fmt.Errorf("%w; whether it took effect could not be found out: %w",
+			return fmt.Errorf("%w; could not determine whether the write took effect: %w",
 				failure, err)
 		case earlier != nil && earlier.body == p.body:
 			return p.overwritten(number, found.number)
@@ -235,7 +235,7 @@ func (p *publication) overwritten(ours, theirs int64) error {
 // moved says that another writer was faster and nothing was written.
 func (p *publication) moved(read wireshare.Version, now *parameter) error {
 	if now == nil {
-		return fmt.Errorf("%w: %s is gone, it was at version %s",
+		return fmt.Errorf("%w: %s was deleted after version %s was read",
 			wireshare.ErrChanged, p.site.Subject, read)
 	}
 	return fmt.Errorf("%w: %s was at version %s, now it is at %s",
@@ -245,7 +245,7 @@ func (p *publication) moved(read wireshare.Version, now *parameter) error {
 // confirm reads until the version with that number is shown. A smaller number, or nothing yet, is
 // an old answer and no drift.
 func (p *publication) confirm(ctx context.Context, number int64) error {
-	last := errors.New("it is not shown yet")
+	last := errors.New("reads do not return the parameter yet")
 	for _, delay := range append(awscall.Delays(), -1) {
 		found, err := p.get(ctx, 0)
 		switch {
@@ -258,7 +258,7 @@ func (p *publication) confirm(ctx context.Context, number int64) error {
 		case found != nil && found.number == number:
 			return p.unconfirmed(number, errors.New("the version holds another document"))
 		case found != nil:
-			last = fmt.Errorf("version %d is still shown", found.number)
+			last = fmt.Errorf("reads still return version %d", found.number)
 		}
 		if delay < 0 {
 			break
@@ -271,7 +271,7 @@ func (p *publication) confirm(ctx context.Context, number int64) error {
 }
 
 func (p *publication) unconfirmed(number int64, cause error) error {
-	return fmt.Errorf("%w: version %d of %s was written, and need not be published again; "+
-		"plan again, and apply what is left to note in the state: %w",
+	return fmt.Errorf("%w: version %d of %s was written, and need not be published again; plan "+
+		"and apply again to update the state: %w",
 		wireshare.ErrNotConfirmed, number, p.site.Subject, cause)
 }

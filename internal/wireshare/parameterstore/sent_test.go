@@ -50,7 +50,7 @@ func TestARefusalAfterALostAnswerTellsOfBoth(t *testing.T) {
 	err := store.SwapAuthority(t.Context(), document("B"), read)
 	if err == nil || sent.Of(err).State() != sent.Unknown ||
 		!strings.Contains(err.Error(), "AccessDeniedException") ||
-		!strings.Contains(err.Error(), "the attempt before had no answer: ") {
+		!strings.Contains(err.Error(), "the previous attempt got no response: ") {
 		t.Error(err)
 	}
 }

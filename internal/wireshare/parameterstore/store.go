@@ -116,7 +116,7 @@ func (s *Store) get(ctx context.Context, number int64) (*parameter, error) {
 	switch {
 	case found == nil || found.Value == nil || found.Version < 1 ||
 		!strings.EqualFold(aws.ToString(found.Name), s.name):
-		return nil, fmt.Errorf("GetParameter on %s: the answer is not about this parameter",
+		return nil, fmt.Errorf("GetParameter on %s: the response does not describe this parameter",
 			s.site.Subject)
 	case found.Type != types.ParameterTypeSecureString:
 		return nil, &TypeError{Subject: s.site.Subject, Type: string(found.Type)}
@@ -134,7 +134,6 @@ func (s *Store) CheckPublish(_ context.Context, size int) error {
 	if err := s.config.Validate(); err != nil {
 		return err
 	}
-	return awscall.CheckSize(s.site.Subject, size, SizeLimit, "That is its largest tier. Have all "+
-		"hosts of the deployment use Secrets Manager, which takes 65,536: store = { secrets_manager = "+
-		"{ secret_id = ... } }")
+	return awscall.CheckSize(s.site.Subject, size, SizeLimit, "No Parameter Store tier is larger. "+
+		"Switch all hosts to Secrets Manager (store.secrets_manager), which allows 65,536 bytes")
 }

@@ -126,9 +126,9 @@ func (c Config) validateID() error {
 		case len(c.SecretID) > nameLimit:
 			return awscall.Fault("secret_id",
 				fmt.Sprintf("a name of %d characters", len(c.SecretID)),
-				fmt.Sprintf("The service takes %d at most", nameLimit))
+				fmt.Sprintf("AWS allows at most %d", nameLimit))
 		case !nameRule.MatchString(c.SecretID):
-			return awscall.Fault("secret_id", "a name with a character the service refuses",
+			return awscall.Fault("secret_id", "a name with a character that AWS does not allow",
 				"Names are made of ASCII letters, digits and /_+=.@-")
 		}
 		return nil
@@ -136,7 +136,7 @@ func (c Config) validateID() error {
 	parsed, ok := parseARN(c.SecretID)
 	switch {
 	case !ok || !nameRule.MatchString(parsed.resource):
-		return awscall.Fault("secret_id", "it begins like an ARN but is not one of a secret",
+		return awscall.Fault("secret_id", "not a valid Secrets Manager secret ARN",
 			"The form is arn:PARTITION:secretsmanager:REGION:ACCOUNT:secret:NAME-SUFFIX")
 	case !suffixRule.MatchString(parsed.resource):
 		return awscall.Fault("secret_id", "a partial ARN: the hyphen and six characters that "+
@@ -157,8 +157,8 @@ func (c Config) validateKey() error {
 		parsed.account == c.CallerAccount {
 		return nil
 	}
-	return awscall.Fault("kms_key_id", fmt.Sprintf("a key without its account beside a secret of "+
-		"account %s: it would be looked for in account %s", parsed.account, c.CallerAccount),
+	return awscall.Fault("kms_key_id", fmt.Sprintf("the secret is in account %s, but AWS would "+
+		"look for this key in account %s", parsed.account, c.CallerAccount),
 		"Give the full ARN of the key")
 }
 
@@ -166,7 +166,7 @@ func (c Config) validateTags() error {
 	tags := c.tags()
 	if len(tags) > tagLimit {
 		return awscall.Fault("tags", fmt.Sprintf("%d tags", len(tags)),
-			fmt.Sprintf("The service takes %d at most", tagLimit))
+			fmt.Sprintf("AWS allows at most %d", tagLimit))
 	}
 	for key, value := range tags {
 		if key == "" || utf8.RuneCountInString(key) > tagKeyLimit ||
@@ -176,7 +176,7 @@ func (c Config) validateTags() error {
 		}
 		if strings.HasPrefix(strings.ToLower(key), "aws:") {
 			return awscall.Fault("tags", fmt.Sprintf("the tag %q is reserved", key),
-				"Tags that begin with aws: are the service's own")
+				"Tags that begin with aws: are reserved for AWS")
 		}
 	}
 	return nil

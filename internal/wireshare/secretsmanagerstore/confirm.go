@@ -34,10 +34,10 @@ func (p *publication) confirm(ctx context.Context) error {
 		case err == nil && version == p.version:
 			return nil
 		case err == nil && version == p.from:
-			last = fmt.Errorf("version %s is still shown", version)
+			last = fmt.Errorf("reads still return version %s", version)
 		case err == nil:
 			strangers++
-			last = fmt.Errorf("version %s is shown", version)
+			last = fmt.Errorf("reads return version %s", version)
 			if strangers < strangerLimit {
 				break
 			}
@@ -47,8 +47,9 @@ func (p *publication) confirm(ctx context.Context) error {
 				return p.unconfirmed(err)
 			}
 			if found.current != p.version && found.current != "" {
-				return fmt.Errorf("%w: version %s of %s was published, and somebody has put version %s in "+
-					"its place since: %s", wireshare.ErrOverwritten, p.version, p.site.Subject, found.current,
+				return fmt.Errorf("%w: version %s of %s was published, but another writer replaced it with "+
+					"version %s. To undo that, "+
+					"%s", wireshare.ErrOverwritten, p.version, p.site.Subject, found.current,
 					p.HowToRestore())
 			}
 		case isNotFound(err):
@@ -67,8 +68,8 @@ func (p *publication) confirm(ctx context.Context) error {
 }
 
 func (p *publication) unconfirmed(cause error) error {
-	return fmt.Errorf("%w: version %s of %s was written, and need not be published again; "+
-		"plan again, and apply what is left to note in the state: %w",
+	return fmt.Errorf("%w: version %s of %s was written, and need not be published again; plan "+
+		"and apply again to update the state: %w",
 		wireshare.ErrNotConfirmed, p.version, p.site.Subject, cause)
 }
 
@@ -106,7 +107,7 @@ func (p *publication) settle(ctx context.Context, failure *awscall.Error) (state
 	switch {
 	case err != nil:
 		p.requests.Settle(failure.Unsettled())
-		return state{}, fmt.Errorf("%w; whether it took effect could not be found out: %w",
+		return state{}, fmt.Errorf("%w; could not determine whether the write took effect: %w",
 			failure, err)
 	case found.current == p.version:
 		p.requests.Settle(sent.Written)

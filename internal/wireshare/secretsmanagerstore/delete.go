@@ -71,7 +71,8 @@ func (s *Store) deletable(ctx context.Context, expected string) (state, error) {
 	case len(found.replicaRegions) > 0:
 		return found, s.replicated(found)
 	case found.current == "" || found.current != expected:
-		return found, fmt.Errorf("%w: the current version of %s is %q, not %q, so the secret stays",
+		return found, fmt.Errorf("%w: the current version of %s is %q, not %q, so the secret was not "+
+			"deleted",
 			wireshare.ErrChanged, s.site.Subject, found.current, expected)
 	}
 	return found, nil
@@ -84,8 +85,9 @@ func (s *Store) overtaken(ctx context.Context, expected string) error {
 	if found.scheduled == nil || found.current == expected {
 		return nil
 	}
-	return fmt.Errorf("%w: version %s came into %s while that was being deleted, and goes with it. To "+
-		"keep it: %s", wireshare.ErrOverwritten, found.current, s.site.Subject, found.scheduled.restore())
+	return fmt.Errorf("%w: version %s was written to %s during deletion and will be deleted too. "+
+		"To restore the secret, "+
+		"run:%s", wireshare.ErrOverwritten, found.current, s.site.Subject, found.scheduled.restore())
 }
 
 // markWithdrawn puts a stage of this package's own on the current version. It shows also while the

@@ -97,8 +97,8 @@ func (s *Store) CheckPublish(ctx context.Context, size int) error {
 }
 
 func (s *Store) checkSize(size int) error {
-	return awscall.CheckSize(s.site.Subject, size, SizeLimit, "One that billet has made takes "+
-		"about 3,000, even during a rotation: see what else is in its certificates")
+	return awscall.CheckSize(s.site.Subject, size, SizeLimit, "A normal authority needs about "+
+		"3,000 bytes, even during a rotation. Check the certificates for extra content")
 }
 
 // checkARN refuses an ARN without the letters that the service adds: it finds the secret by it, and may
@@ -108,6 +108,6 @@ func (s *Store) checkARN(found *string) error {
 		return nil
 	}
 	return awscall.Fault("secret_id", fmt.Sprintf(
-		"a partial ARN: the service found %s by it", aws.ToString(found)),
+		"a partial ARN: AWS resolved it to %s", aws.ToString(found)),
 		"Give that full ARN, or the plain name")
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -20,13 +21,13 @@ const (
 // permissions names what each call takes, for the error that says one is missing. A key of the
 // account's own (aws/secretsmanager) needs none of its own.
 var permissions = map[string]string{
-	"GetSecretValue": "secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its key " +
-		"if that is a customer managed one, which it has to be to be read from another account",
+	"GetSecretValue": "secretsmanager:GetSecretValue on the secret, and kms:Decrypt on a customer " +
+		"managed key (cross-account reads require such a key)",
 	"DescribeSecret": "secretsmanager:DescribeSecret on the secret",
 	"CreateSecret": "secretsmanager:CreateSecret, secretsmanager:TagResource if tags are set, " +
 		"and kms:GenerateDataKey and kms:Decrypt on a customer managed key",
 	"PutSecretValue": "secretsmanager:PutSecretValue on the secret, and kms:GenerateDataKey and " +
-		"kms:Decrypt on its key if that is a customer managed one",
+		"kms:Decrypt on a customer managed key",
 	"UpdateSecretVersionStage": "secretsmanager:UpdateSecretVersionStage on the secret",
 	"DeleteSecret":             "secretsmanager:DeleteSecret on the secret",
 }
@@ -56,17 +57,15 @@ type ScheduledError struct {
 
 // Error names the date and the call that restores the secret.
 func (e *ScheduledError) Error() string {
-	return fmt.Sprintf("%s is scheduled for deletion (%s) and was left alone. To keep it: %s",
+	return fmt.Sprintf("%s is scheduled for deletion (%s) and was not changed. To restore the "+
+		"secret, run:%s",
 		e.Subject, e.Date.UTC().Format(time.RFC3339), e.restore())
 }
 
 // restore is the command that takes the deletion back.
 func (e *ScheduledError) restore() string {
-	region := ""
-	if e.Region != "" {
-		region = " --region " + e.Region
-	}
-	return fmt.Sprintf("aws secretsmanager restore-secret --secret-id '%s'%s", e.SecretID, region)
+	return paste.Block(awscall.Command(e.Region,
+		"secretsmanager", "restore-secret", "--secret-id", e.SecretID))
 }
 
 // DeletionDate gives Date. The service does not promise whether it is that of the request or that of
@@ -81,8 +80,8 @@ type BinaryError struct{ Subject string }
 
 // Error names the secret and the cure.
 func (e *BinaryError) Error() string {
-	return e.Subject + " is stored as binary (SecretBinary) and was left alone. Publish to " +
-		"another secret, or have the value stored as text (SecretString)"
+	return e.Subject + " is stored as binary (SecretBinary) and was not changed. Publish to " +
+		"another secret, or store the value as text (SecretString)"
 }
 
 // ReplicaError says that the secret here is a replica, which answers reads only.
@@ -90,8 +89,8 @@ type ReplicaError struct{ Subject, PrimaryRegion string }
 
 // Error names the region to publish in.
 func (e *ReplicaError) Error() string {
-	return fmt.Sprintf("%s is a replica: it can be adopted from, and takes no writes. Publish and "+
-		"delete it in its primary region %s; if it is named by its ARN, by the one that it has there",
+	return fmt.Sprintf("%s is a replica and is read-only. Publish or delete the secret in its "+
+		"primary region %s; if secret_id is an ARN, use the primary secret's ARN",
 		e.Subject, e.PrimaryRegion)
 }
 
@@ -101,9 +100,9 @@ type AbsentError struct{ Subject string }
 
 // Error names the cure.
 func (e *AbsentError) Error() string {
-	return e.Subject + " does not exist, and a secret cannot be created by its ARN. Compare it with " +
-		"what describe-secret prints, with its suffix of six characters; or take the " +
-		"resource out of the state, and give the plain name to have it created"
+	return e.Subject + " does not exist, and a secret cannot be created by its ARN. Check the " +
+		"ARN, including its six-character suffix. To create the secret, remove the resource " +
+		"from state and set secret_id to a plain name"
 }
 
 // Unwrap gives wireshare.ErrNoPlace.

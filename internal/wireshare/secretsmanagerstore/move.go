@@ -84,7 +84,8 @@ func (p *publication) settleMove(
 		case found.current == p.version:
 			return false, nil
 		case became > sent.Refused && slices.Contains(found.versions[p.version], previousStage):
-			return false, p.mayBeReplaced(became, "AWSCURRENT was at it, and was put back")
+			return false, p.mayBeReplaced(became, "the new version became AWSCURRENT, but the stage was "+
+				"moved back")
 		case failure.Sent() > sent.Refused:
 			return ctx.Err() == nil, stays
 		case failure.Code != codeInvalidParameter || delay < 0:

@@ -7,6 +7,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -35,7 +36,7 @@ func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, e
 		switch {
 		case describeErr != nil:
 			// The cure is for the second one: the first one is what an empty secret answers.
-			return nil, "", fmt.Errorf("%s; what it means could not be found out: %w",
+			return nil, "", fmt.Errorf("%s; could not determine the secret's status: %w",
 				err.Error(), describeErr)
 		case found.scheduled != nil:
 			return nil, "", found.scheduled
@@ -71,7 +72,7 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 	case output.SecretString == nil:
 		return nil, "", &BinaryError{Subject: s.site.Subject}
 	case aws.ToString(output.VersionId) == "":
-		return nil, "", fmt.Errorf("GetSecretValue on %s: the answer names no version",
+		return nil, "", fmt.Errorf("GetSecretValue on %s: the response has no version id",
 			s.site.Subject)
 	}
 	return []byte(*output.SecretString), *output.VersionId, nil
@@ -80,12 +81,8 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 // HowToRestore implements the part of wireshare that asks for it. Deleting the secret would lead
 // nowhere: its name stays taken for the whole recovery window.
 func (s *Store) HowToRestore() string {
-	region := ""
-	if s.config.Region != "" {
-		region = " --region " + s.config.Region
-	}
-	return fmt.Sprintf("aws secretsmanager list-secret-version-ids --include-deprecated --secret-id "+
-		"'%s'%s lists the earlier versions, and update-secret-version-stage makes a good one AWSCURRENT "+
-		"again. If there is none, name another secret, and apply on the host that has the authority",
-		s.config.SecretID, region)
+	return "make a valid version AWSCURRENT with update-secret-version-stage. If no version is " +
+		"valid, configure a new secret and apply on a host that has the authority. " +
+		"To list the versions, run:" + paste.Block(awscall.Command(s.config.Region, "secretsmanager",
+		"list-secret-version-ids", "--include-deprecated", "--secret-id", s.config.SecretID))
 }

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // ErrReplicated says that the secret has replicas in other regions.
@@ -25,7 +28,10 @@ func (s *Store) CheckReplication(ctx context.Context) error {
 }
 
 func (s *Store) replicated(found state) error {
-	return fmt.Errorf("%w: %s is replicated to %s. Remove the replicas with aws secretsmanager "+
-		`remove-regions-from-replication, or apply deletion_policy = "retain" first`,
-		ErrReplicated, s.site.Subject, strings.Join(found.replicaRegions, ", "))
+	remove := append([]string{"secretsmanager", "remove-regions-from-replication",
+		"--secret-id", s.config.SecretID, "--remove-replica-regions"}, found.replicaRegions...)
+	return fmt.Errorf(`%w: %s is replicated to %s. Apply deletion_policy = "retain" first, `+
+		"or delete the replicas:%s", ErrReplicated, s.site.Subject,
+		strings.Join(found.replicaRegions, ", "),
+		paste.Block(awscall.Command(s.config.Region, remove...)))
 }

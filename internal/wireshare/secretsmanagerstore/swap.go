@@ -24,7 +24,7 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 		return err
 	}
 	if len(body) == 0 || !utf8.Valid(body) {
-		return fmt.Errorf("%s takes text only: the document is empty or not UTF-8",
+		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8",
 			s.site.Subject)
 	}
 	p := &publication{
