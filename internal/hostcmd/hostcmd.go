@@ -102,7 +102,7 @@ func (o options) transfer(ctx context.Context, store wireshare.ConditionalStore)
 	result, err := wireshare.NewEngine(store, o.stateDir, o.deployment).Run(ctx, wireshare.Command{
 		Action: wireshare.Action(o.command), Expected: o.fingerprint, Consent: o.consent,
 	})
-	r := newReport(result.Observation, result.Decision.Warnings)
+	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
 	r.Changed = result.Sent.State() > sent.Refused
 	if err == nil && r.Changed && o.command == adopt {
@@ -123,7 +123,7 @@ func (o options) compare(ctx context.Context, store wireshare.ConditionalStore) 
 		return report{}, err
 	}
 	decision, refusal := wireshare.Decide(seen, "", wireshare.Settings{}, time.Now())
-	r := newReport(seen, decision.Warnings)
+	r := o.newReport(seen, decision.Warnings)
 	r.Outcome = outcomeDiffer
 	switch {
 	case seen.Local.Err() != nil || seen.Published.Err() != nil:

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -24,11 +25,16 @@ var remedies = map[error]string{
 	wireshare.ErrNothingToPublish:  "Check --state-dir, or run adopt.",
 	wireshare.ErrLocalAhead:        "Run publish on this host to publish the rotation.",
 	wireshare.ErrPublishedPresents: "If the previous authority was retired, run publish on this host.",
+	wireshare.ErrExpired:           "Rotate the authority with billet on the host that has it.",
+	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
+		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
+	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run:" +
+		wireshare.HowToRetire,
 }
 
 // commandWording adapts the remedies in errors that the commands share with the resource.
-var commandWording = strings.NewReplacer("plan again", "run status", "apply there", "run adopt there",
-	"apply on the host", "run publish on the host")
+var commandWording = strings.NewReplacer("plan again", "run status", "set state_dir",
+	"set --state-dir")
 
 // errorText explains a failure, with flags where a refusal's own text has Terraform arguments.
 func errorText(err error) string {
@@ -41,30 +47,30 @@ func errorText(err error) string {
 	case !refused:
 		return commandWording.Replace(err.Error())
 	}
-	finding := *refusal
-	finding.Consents, finding.Stray = nil, nil
-	text := commandWording.Replace(finding.Error())
+	text := refusal.Finding()
+	if refusal.Cause != nil {
+		text += ": " + refusal.Cause.Error()
+	}
+	text = commandWording.Replace(text) + refusal.Fingerprints()
 	if len(refusal.Stray) > 0 {
-		text += "\nThe consent that was given names neither side."
+		text += "The consent that was given names neither side. "
 	}
-	if remedy := remedies[refusal.Err]; remedy != "" {
-		text += "\n" + remedy
-	}
+	text += remedies[refusal.Err]
 	for _, consent := range refusal.Consents {
 		switch consent.Attribute {
 		case wireshare.AllowReplacingLocal:
-			text += fmt.Sprintf("\n\nTo move this host's copy aside, run adopt with:\n\n"+
-				"    --allow-replacing-local %s", consent.Value)
+			text += "\n\nTo move this host's copy aside, run adopt with:" +
+				paste.Block(paste.Command("--allow-replacing-local", consent.Value))
 		case wireshare.AllowReplacingPublished:
-			text += fmt.Sprintf("\n\nTo overwrite the published copy, run publish with:\n\n"+
-				"    --allow-replacing-published %s", consent.Value)
+			text += "\n\nTo overwrite the published copy, run publish with:" +
+				paste.Block(paste.Command("--allow-replacing-published", consent.Value))
 		}
 	}
 	return text
 }
 
 // warningText returns "" for the warnings that only announce a plan's action.
-func warningText(w wireshare.Warning) string {
+func warningText(w wireshare.Warning, stateDir string) string {
 	names, date := strings.Join(w.Names, ", "), w.Time.Format(time.RFC3339)
 	switch w.Kind {
 	case wireshare.WarnExpired:
@@ -76,11 +82,12 @@ func warningText(w wireshare.Warning) string {
 	case wireshare.WarnLeftovers:
 		return "Leftover files may hold private keys. Check each before removing it: " + names
 	case wireshare.WarnMisowned:
-		return "billet cannot read these paths. Give them to the state directory's owner: " + names
+		return "The state directory's owner cannot read the authority. Run:" + w.Command(stateDir)
 	case wireshare.WarnStateDirOfRoot:
-		return names + " belongs to root. If billet runs as another user, chown it recursively."
+		return names + " belongs to root. If billet runs as the user billet, run:" +
+			w.Command(stateDir)
 	case wireshare.WarnStoreExposed:
-		return "Other users can access the private keys in " + names + ". Set its mode to 600."
+		return "Other users can access the private keys in the store. Run:" + w.Command(stateDir)
 	case wireshare.WarnStandingConsent:
 		return "The consent names " + w.Fingerprint + ", which is in use. Remove the flag, or a later " +
 			"run may replace that authority."

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -61,21 +62,21 @@ func (s side) String() string {
 	return text
 }
 
-func newReport(seen wireshare.Observation, warnings []wireshare.Warning) report {
+func (o options) newReport(seen wireshare.Observation, warnings []wireshare.Warning) report {
 	r := report{Local: newSide(seen.Local), Published: newSide(seen.Published)}
 	for _, warning := range warnings {
-		if text := warningText(warning); text != "" {
+		if text := warningText(warning, o.stateDir); text != "" {
 			r.Warnings = append(r.Warnings, text)
 		}
 	}
 	return r
 }
 
-// redact cleans the fields that can quote a service, a program or a file.
+// redact cleans and tidies the fields that can quote a service, a program or a file.
 func (r *report) redact(redactor *mask.Mask) {
-	r.Error, r.Message = redactor.Clean(r.Error), redactor.Clean(r.Message)
+	r.Error, r.Message = paste.Tidy(redactor.Clean(r.Error)), paste.Tidy(redactor.Clean(r.Message))
 	for i, warning := range r.Warnings {
-		r.Warnings[i] = redactor.Clean(warning)
+		r.Warnings[i] = paste.Tidy(redactor.Clean(warning))
 	}
 }
 
@@ -91,7 +92,7 @@ func (r *report) exitStatus() int {
 
 func (r *report) printProblems(w io.Writer) {
 	for _, warning := range r.Warnings {
-		fmt.Fprintln(w, "Warning:", warning)
+		fmt.Fprintf(w, "Warning: %s\n\n", warning)
 	}
 	if r.Error == "" {
 		return

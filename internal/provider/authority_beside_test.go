@@ -120,7 +120,7 @@ func TestANewHostThatTakesWhatAnotherBringsIsToldSo(t *testing.T) {
 	_, said := w.core.Run(t.Context(), w.with(config), terraform.State{}, terraform.Options{})
 	w.well(said)
 	if text := said.String(); strings.Contains(text, "A new authority will be made") ||
-		!strings.Contains(text, "The authority of another resource is taken") || f.Local(standby) != held {
+		!strings.Contains(text, "Authority will come from another resource") || f.Local(standby) != held {
 		t.Error(text)
 	}
 }
@@ -163,7 +163,7 @@ func TestAnUpdateThatCannotLockItsHostIsRefusedInThePlan(t *testing.T) {
 		r.Values["deletion_policy"] = policy
 		_, said := w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state,
 			terraform.Options{SkipRefresh: true})
-		if refused := strings.Contains(said.String(), "The state directory cannot be locked"); refused != (policy != "retain") {
+		if refused := strings.Contains(said.String(), "Authority cannot be locked"); refused != (policy != "retain") {
 			t.Errorf("%s: %s", policy, said)
 		}
 	}

@@ -161,7 +161,7 @@ func TestTheCredentialsOfTheShellMoveNoAuthority(t *testing.T) {
 		Lookup: func(string) (string, bool) { return "", false }, Transport: inAnotherAccount{w.net},
 	})}
 	_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state, terraform.Options{})
-	if !strings.Contains(said.String(), "Refusing this AWS account") || !strings.Contains(said.String(), awssim.AccountID) ||
+	if !strings.Contains(said.String(), "AWS account changed since") || !strings.Contains(said.String(), awssim.AccountID) ||
 		len(w.account.Writes()) != 0 {
 		t.Errorf("%d writes: %s", len(w.account.Writes()), said)
 	}
@@ -179,7 +179,7 @@ func TestAnArgumentOfTheSecretThatChangesNothingSaysSo(t *testing.T) {
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state, terraform.Options{})
 		w.well(said)
 		if text := said.String(); len(w.account.Writes()) != wrote ||
-			!strings.Contains(text, "stays as it is") && !strings.Contains(text, "of the next publish") {
+			!strings.Contains(text, "is not updated") && !strings.Contains(text, "at the next publish") {
 			t.Errorf("%s: %s", store, said)
 		}
 	}

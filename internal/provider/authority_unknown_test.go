@@ -29,7 +29,7 @@ func TestAStoreOfAnotherKindIsTakenWhenItIsThere(t *testing.T) {
 	r.Values["store"] = map[string]any{"secrets_manager": map[string]any{"secret_id": terraform.Unknown{Value: "fleet"}}}
 	config := w.with(terraform.Config{Resources: []terraform.Resource{r}})
 	state, said := w.ran(config, state)
-	if len(w.account.Writes()) == 0 || !strings.Contains(said, "The store is another one") {
+	if len(w.account.Writes()) == 0 || !strings.Contains(said, "Store will change") {
 		t.Errorf("nothing is published: %s", said)
 	}
 	if plan, said := w.core.Plan(t.Context(), config, state, terraform.Options{}); said.HasErrors() {

@@ -82,7 +82,7 @@ func TestAVariableMayChooseTheStore(t *testing.T) {
 	r.Values["store"] = map[string]any{}
 	_, said := w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 		terraform.Options{})
-	if !strings.Contains(said.String(), "Exactly one store has to be set") {
+	if !strings.Contains(said.String(), "Exactly one store must be set") {
 		t.Error(said)
 	}
 }

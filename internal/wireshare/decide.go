@@ -54,8 +54,8 @@ func refusePlace(o Observation, d Decision, prior string) error {
 }
 
 func wrongDirectory(o Observation) *Refusal {
-	return &Refusal{Err: wirecert.ErrWrongDirectory, Detail: "this one has no deployment-id, " +
-		"and billet lives in " + o.Local.Elsewhere + ". " + wirecert.CureOfWrongDirectory}
+	return &Refusal{Err: wirecert.ErrWrongDirectory, Detail: "it has no deployment-id, and " +
+		"billet's files are in " + o.Local.Elsewhere + ". " + wirecert.CureOfWrongDirectory}
 }
 
 // refuseExpired stops an expired authority from travelling. One that both sides hold only warns.
@@ -65,7 +65,7 @@ func refuseExpired(o Observation, d Decision, now time.Time) error {
 		return nil
 	}
 	_, err := refuse(o, &Refusal{Err: ErrExpired, Detail: fmt.Sprintf(
-		"%s expired on %s, and the clock of this host says %s", side.Info.Fingerprint,
+		"%s expired on %s, and this host's clock reads %s", side.Info.Fingerprint,
 		side.Info.NotAfter.Format(time.RFC3339), now.UTC().Format(time.RFC3339))})
 	return err
 }
@@ -99,7 +99,7 @@ func chooseNothing(o Observation, prior string, s Settings) (Decision, error) {
 	case o.Local.Marker:
 		return refuse(o, &Refusal{Err: ErrLost})
 	case prior != "":
-		return refuse(o, &Refusal{Err: ErrGone, Detail: "accepted is " + prior + ", a hash of its public key"})
+		return refuse(o, &Refusal{Err: ErrGone, Accepted: prior})
 	case !s.MintIfAbsent && o.Local.Elsewhere != "": // nearer to the cure than that nothing is here
 		return refuse(o, wrongDirectory(o))
 	case !s.MintIfAbsent:
@@ -131,7 +131,8 @@ func chooseAdoption(
 		}
 		return d, nil
 	}
-	return given.decide(o, &Refusal{Err: ErrAcceptedGone}, step{AllowReplacingLocal, prior, d})
+	return given.decide(o, &Refusal{Err: ErrAcceptedGone, Accepted: prior},
+		step{AllowReplacingLocal, prior, d})
 }
 
 // choosePublication is the rows of an empty store. What the host holds has to be what was accepted, or
@@ -142,7 +143,7 @@ func choosePublication(
 	local := o.Local.Info
 	d := Decision{Action: ActionPublish, Fingerprint: local.Fingerprint}
 	if earlier := o.overtaken(prior, s); earlier != "" {
-		return given.decide(o, &Refusal{Err: ErrOvertaken, Detail: "that was " + earlier},
+		return given.decide(o, &Refusal{Err: ErrOvertaken, Detail: earlier},
 			step{AllowReplacingPublished, earlier, d})
 	}
 	if prior != "" && !s.NewStore {
@@ -152,7 +153,8 @@ func choosePublication(
 	if prior == "" || prior == local.Fingerprint || succeeds && !s.letGo(local) {
 		return d, nil
 	}
-	return given.decide(o, &Refusal{Err: ErrAcceptedGone}, step{AllowReplacingPublished, prior, d})
+	return given.decide(o, &Refusal{Err: ErrAcceptedGone, Accepted: prior},
+		step{AllowReplacingPublished, prior, d})
 }
 
 // chooseSame is the rows with one key on both sides.
@@ -168,7 +170,7 @@ func chooseSame(o Observation, prior string, s Settings, given consents) (Decisi
 	case reissued(local, published):
 		// One fingerprint names both, so the dates have to tell them apart.
 		return given.decide(o, &Refusal{Err: ErrReissued, Detail: fmt.Sprintf(
-			"that of this host is valid from %s, the published one from %s",
+			"this host's certificate is valid from %s, the published certificate from %s",
 			local.NotBefore.Format(time.RFC3339), published.NotBefore.Format(time.RFC3339))},
 			eitherCertificate(o, prior, s)...)
 	case lp == pp:
@@ -227,10 +229,10 @@ func (s Settings) keepsBack(o Observation, prior string) string {
 	switch {
 	case prior == o.Local.Info.Fingerprint && !s.NewStore, s.takenBack(o, prior),
 		s.letGo(o.Local.Info):
-		return "the state has accepted it already: if it was published, somebody has taken it back"
+		return "this rotation was accepted before, so the store may have been rolled back on purpose"
 	case previous != "" && previous != o.Local.Info.Fingerprint &&
 		previous != o.Local.Info.PreviousFingerprint && !s.hadHere(prior, previous):
-		return "the published copy carries " + previous + " as well, which would go"
+		return "the published copy carries " + previous + ", which publishing would drop"
 	}
 	return ""
 }

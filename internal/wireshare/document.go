@@ -67,7 +67,7 @@ func DecodeDocument(body []byte, deployment string) (*Document, error) {
 		return nil, err
 	}
 	if doc.Fingerprint != authority.Info().Fingerprint {
-		return nil, malformed("its fingerprint is not that of the certificate it carries")
+		return nil, malformed("its fingerprint does not match its certificate")
 	}
 	return &Document{Authority: authority, PublishedAt: published.UTC()}, nil
 }
@@ -87,8 +87,8 @@ func checkDocumentDeployment(found, want string) error {
 		return fmt.Errorf("published deployment: %w", err)
 	}
 	if found != want {
-		return fmt.Errorf("the published authority: %w: it belongs to %s, the configuration to %s; each "+
-			"needs a place of its own", wirecert.ErrDeployment, found, want)
+		return fmt.Errorf("the published authority: %w: it belongs to %s, not to %s",
+			wirecert.ErrDeployment, found, want)
 	}
 	return nil
 }

@@ -91,7 +91,7 @@ func (e *Engine) Apply(ctx context.Context, req Request) (res Result, err error)
 	_, there := os.Stat(e.stateDir)
 	made := errors.Is(missing, fs.ErrNotExist) && there == nil // also where the lock in it failed
 	if made {
-		e.sent = sent.Record{{What: "making of " + e.stateDir, State: sent.Written}}
+		e.sent = sent.Record{{What: "creation of " + e.stateDir, State: sent.Written}}
 	}
 	defer func() { res.Decision.warn(ownerWarnings(e.stateDir, made, res.Outcome)...) }()
 	if err != nil {
@@ -226,9 +226,9 @@ func (e *Engine) onDisk(do func(*wirecert.Writer) error) error {
 			return e.step.Before(name)
 		})))
 	// The step at which it failed, if it did, left nothing.
-	what := "writing to " + e.stateDir
+	what := "write to " + e.stateDir
 	if err != nil {
-		what = "beginning of the " + what
+		what = "first part of the " + what
 	}
 	if begun > 1 || begun == 1 && err == nil {
 		e.sent = append(e.sent, sent.Request{What: what, State: sent.Written})

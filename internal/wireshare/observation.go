@@ -173,14 +173,15 @@ func readPublished(ctx context.Context, store ConditionalStore, deployment strin
 	}
 	doc, err := DecodeDocument(body, deployment)
 	if errors.Is(err, wirecert.ErrDeployment) {
-		err = fmt.Errorf("%w; nothing is written over it, and it is not to be moved: name another store "+
-			"for this deployment", err)
+		err = fmt.Errorf("%w. Leave that authority in place, and use a separate store for this "+
+			"deployment", err)
 	} else if err != nil {
-		how := "put an earlier version back, or move it away and apply on the host that has the authority"
+		how := "restore an earlier version, or move the document away and publish from a host that " +
+			"has the authority"
 		if r, ok := store.(restorer); ok {
 			how = r.HowToRestore()
 		}
-		err = fmt.Errorf("%w; nothing is written over it: %s", err, how)
+		err = fmt.Errorf("%w. To recover, %s", err, how)
 	}
 	if err != nil {
 		return published{side: unreadable(err), version: version, body: body}

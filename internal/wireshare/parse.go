@@ -47,7 +47,7 @@ func parseDocument(body []byte) (wireDocument, error) {
 		case "files":
 			return parseFiles(dec, &doc)
 		}
-		return malformed("it has a field this version does not know; upgrade this version")
+		return malformed("it has an unknown field (if billet wrote the field, upgrade the provider)")
 	})
 	if err != nil {
 		return wireDocument{}, err
@@ -57,7 +57,7 @@ func parseDocument(body []byte) (wireDocument, error) {
 			"it lacks one of the fields deployment, fingerprint, published_at and files")
 	}
 	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
-		return wireDocument{}, malformed("something follows the object")
+		return wireDocument{}, malformed("data follows the JSON object")
 	}
 	return doc, nil
 }
@@ -79,7 +79,7 @@ func parseFiles(dec *json.Decoder, doc *wireDocument) error {
 // returns the number of keys.
 func parseObject(dec *json.Decoder, value func(key string) error) (int, error) {
 	if token, err := dec.Token(); err != nil || token != json.Delim('{') {
-		return 0, malformed("it is not a JSON object where one must be")
+		return 0, malformed("a JSON object was expected")
 	}
 	seen := map[string]bool{}
 	for dec.More() {

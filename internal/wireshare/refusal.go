@@ -6,49 +6,44 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// restore is how an authority comes back to a host, in whole. Nothing has to be lost where none is found:
-// the place may be another one than before.
-const restore = "if state_dir, the store, its region or its account was changed, or a disk is not " +
-	"mounted, put that right first, and plan again. Otherwise restore ca/, authority-created and " +
-	"deployment-id in the state directory from a backup, or from a host that has them. "
+// HowToRetire follows any advice to retire a previous authority. Without --force billet changes
+// nothing and exits with status 0, and a running server keeps the authority until it restarts.
+var HowToRetire = paste.Block(
+	"sudo -u billet billet ca retire --force --config /etc/billet/billet.yaml",
+	"sudo systemctl restart billet-server")
 
-// Reasons for which nothing is done. Match them with errors.Is; the error around them is a
-// *Refusal.
+// Reasons for a *Refusal, to match with errors.Is. Callers add the remedy, which differs between
+// Terraform and the host commands.
 var (
 	// ErrLost says that the host had an authority and has none, and that none is published.
-	ErrLost = errors.New("this host had an authority and lost it, and none is published; " + restore +
-		"To begin anew on purpose, and enroll every node again, remove authority-created there, and take " +
-		"the resource out of the state if it is in it: terraform state rm ADDRESS")
+	ErrLost = errors.New("this host lost its authority, and no authority is published")
 	// ErrGone says that an accepted authority is gone from both sides. A new one is never minted
 	// in its place.
-	ErrGone = errors.New("the accepted authority is neither in this state directory nor in this " +
-		"store; " + restore + "To begin anew on purpose, and enroll every node again, take the resource " +
-		"out of the state: terraform state rm ADDRESS")
+	ErrGone = errors.New("neither the state directory nor the store holds an authority")
 	// ErrNothingToAdopt says that there is none anywhere and none may be minted.
-	ErrNothingToAdopt = errors.New("there is nothing to adopt: no authority is published, and " +
-		"none may be made here, for mint_if_absent is false, or this resource was imported or moved; " +
-		"apply first on the host that has the authority, or is to make it, and " +
-		"name the same store here")
+	ErrNothingToAdopt = errors.New("no authority is published, and this resource may not mint: " +
+		"mint_if_absent is false, or the resource was imported or moved")
 	// ErrNothingToPublish says that the host holds no authority.
 	ErrNothingToPublish = errors.New("this host holds no authority to publish")
 	// ErrDiffer says that two unrelated authorities meet.
 	ErrDiffer = errors.New("this host and the store hold different authorities")
 	// ErrLocalAhead says that the local authority provably replaced the published one.
-	ErrLocalAhead = errors.New("the authority of this host replaced the published one")
+	ErrLocalAhead = errors.New("this host's authority was rotated, and the store holds its " +
+		"predecessor")
 	// ErrLocalBehind says that the published authority replaced the local one.
-	ErrLocalBehind = errors.New("this host is behind: the published authority replaced its own")
+	ErrLocalBehind = errors.New("the published authority was rotated, and this host holds its " +
+		"predecessor")
 	// ErrReissued says that both sides have the same key under different certificates.
-	ErrReissued = errors.New("this host and the store hold different certificates of one key")
+	ErrReissued = errors.New("this host and the store hold different certificates for the same key")
 	// ErrPreviousDiffer says that the generations being retired differ.
-	ErrPreviousDiffer = errors.New("this host and the store retire different previous " +
-		"authorities; finish the rotation on the host whose previous authority the nodes still trust, " +
-		"then move ca/ aside on the other, and apply there")
+	ErrPreviousDiffer = errors.New("this host and the store hold different previous authorities")
 	// ErrRetiredElsewhere says that this host still presents a previous authority which the published
 	// copy has retired: nodes that renewed elsewhere no longer trust what it signs.
 	ErrRetiredElsewhere = errors.New("this host still presents a previous authority that the " +
-		"published copy has retired; run `billet ca retire` on this host")
+		"published copy has retired")
 	// ErrPublishedPresents says that the published copy carries a previous authority which this host
 	// does not have, and is not known to have retired: publishing from here would drop its key, which
 	// nodes may still need.
@@ -56,26 +51,25 @@ var (
 		"host does not have")
 	// ErrOlderCopy says that a host which lost its authority would get it back from a copy that carries
 	// a previous one, which this host had retired.
-	ErrOlderCopy = errors.New("the published copy carries a previous authority that this host did not " +
-		"have when this was applied last")
+	ErrOlderCopy = errors.New("the published copy carries a previous authority that this host did " +
+		"not have at the last apply")
 	// ErrAcceptedGone says that the accepted authority is no longer on this host, and that what is
 	// there or published in its place is another one.
-	ErrAcceptedGone = errors.New("the accepted authority is no longer on this host, and another " +
-		"one would take its place")
+	ErrAcceptedGone = errors.New("this host no longer holds the accepted authority")
 	// ErrOvertaken says that the store is empty, and had another authority that the local one did not
 	// replace.
-	ErrOvertaken = errors.New("another authority was published when the store was last seen")
+	ErrOvertaken = errors.New("the store is empty, and last held a different authority than this host")
 	// ErrExpired says that an expired authority would have been published or adopted.
-	ErrExpired = errors.New("an expired authority is neither published nor adopted; " +
-		"rotate it with billet on the host that has it")
+	ErrExpired = errors.New("an expired authority cannot be published or adopted")
 	// ErrContradiction says that the consents allow both directions at once.
-	ErrContradiction = errors.New("the consents allow replacing either side; leave one of them")
+	ErrContradiction = errors.New("the consents allow replacing both this host's authority and the " +
+		"published authority")
 	// ErrLocalUnreadable and ErrPublishedUnreadable say that a side could not be read, so nothing
 	// is written over it.
 	ErrLocalUnreadable     = errors.New("the authority of this host cannot be read")
 	ErrPublishedUnreadable = errors.New("the published authority cannot be read")
 	// ErrPlanChanged says that what was found under the lock is not what was reviewed.
-	ErrPlanChanged = errors.New("something changed since the plan")
+	ErrPlanChanged = errors.New("the authority changed since the plan")
 	// ErrConsent says that a consent is not a fingerprint.
 	ErrConsent = errors.New("this consent is not a fingerprint")
 	// ErrNotPublished says that a publish failed and that what was published still is. A store that
@@ -86,7 +80,7 @@ var (
 	ErrPublishUnknown = errors.New("the authority may not have been published; plan again to " +
 		"see what the store holds")
 	// ErrNotConfirmed says that a store accepted a publish and still shows the state before it.
-	ErrNotConfirmed = errors.New("the store accepted the authority and does not show it yet; " +
+	ErrNotConfirmed = errors.New("the store accepted the authority but does not return it yet; " +
 		"plan again in a moment")
 )
 
@@ -106,14 +100,14 @@ type Consent struct {
 	Value string
 }
 
-// Refusal is a decision to do nothing. Its text names both sides and the cure, never content.
+// Refusal is a decision to write nothing. Its text names fingerprints, never key material.
 type Refusal struct {
 	// Err is one of the reasons above.
 	Err error
 	// Fingerprints as they were found; empty where there is none.
 	Local, LocalPrevious         string
 	Published, PublishedPrevious string
-	// Accepted is the fingerprint in the state; it is set in store-only mode.
+	// Accepted is the fingerprint in the state, if the refusal depends on that fingerprint.
 	Accepted string
 	// Consents lists what would allow the step; empty when nothing does.
 	Consents []Consent
@@ -127,13 +121,40 @@ type Refusal struct {
 	Cause error
 }
 
+// Finding returns the reason with its detail.
+func (r *Refusal) Finding() string {
+	switch reason := r.Err.Error(); {
+	case r.Detail == "":
+		return reason
+	case strings.Contains(r.Detail, reason):
+		return r.Detail
+	default:
+		return reason + ": " + r.Detail
+	}
+}
+
+// Fingerprints returns the fingerprints as an indented table, or only a paragraph break.
+func (r *Refusal) Fingerprints() string {
+	var lines []string
+	for _, row := range []struct{ label, fingerprint string }{
+		{"Accepted:   ", r.Accepted},
+		{"This host:  ", r.Local}, {"  previous: ", r.LocalPrevious},
+		{"Published:  ", r.Published}, {"  previous: ", r.PublishedPrevious},
+	} {
+		if row.fingerprint != "" {
+			lines = append(lines, row.label+row.fingerprint)
+		}
+	}
+	if len(lines) == 0 {
+		return "\n\n"
+	}
+	return paste.Block(lines...)
+}
+
 // Error returns the reason, both sides and the consents.
 func (r *Refusal) Error() string {
 	var b strings.Builder
-	b.WriteString(r.Err.Error())
-	if r.Detail != "" {
-		b.WriteString(" (" + r.Detail + ")")
-	}
+	b.WriteString(r.Finding())
 	if r.Cause != nil {
 		b.WriteString(": " + r.Cause.Error())
 	}
@@ -149,7 +170,7 @@ func (r *Refusal) Error() string {
 	}
 	for _, used := range r.Used {
 		b.WriteString("; the consent in " + used.Attribute + " was used on " +
-			used.Last.Format(time.DateOnly) + ", or overtaken by another change then")
+			used.Last.Format(time.DateOnly) + ", or superseded then")
 	}
 	for _, attribute := range r.Stray {
 		b.WriteString("; " + attribute + " names neither side")

@@ -139,19 +139,19 @@ func factsOf(i wirecert.Info) facts {
 }
 
 func describePlan(r *Reviewed) string {
-	what := string(r.Action)
-	if what == "" {
-		what = "a step"
-	}
+	text := "the plan showed " + cmp.Or(string(r.Action), "a change")
 	if r.Fingerprint != "" {
-		what = fmt.Sprintf("%s for %s", what, r.Fingerprint)
+		text += " for " + r.Fingerprint
 	}
-	if r.Observation == nil {
-		return "the plan was " + what
+	switch was := r.Observation; {
+	case was == nil:
+		return text
+	case was.Local.State == NoHost:
+		return fmt.Sprintf("%s (published: %s)", text, sideText(was.Published))
+	default:
+		return fmt.Sprintf("%s (this host: %s, published: %s)", text, sideText(was.Local),
+			sideText(was.Published))
 	}
-	was := r.Observation
-	return fmt.Sprintf("the plan was %s, with this host at %s and the store at %s", what,
-		sideText(was.Local), sideText(was.Published))
 }
 
 func sideText(s Side) string {

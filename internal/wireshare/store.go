@@ -15,7 +15,7 @@ var ErrNoAuthority = errors.New("no authority is published")
 
 // ErrNoPlace says that the store finds nothing by an identity that only the service gives, such as an
 // ARN. It never counts as "nothing published"; only a withdrawal has nothing left to do then.
-var ErrNoPlace = errors.New("the store does not exist under this identity")
+var ErrNoPlace = errors.New("the store does not exist")
 
 // ErrChanged says that what is published is no longer what the caller read, so that nothing was
 // written. The caller reads again to say what is there now.

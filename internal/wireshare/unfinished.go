@@ -2,21 +2,21 @@ package wireshare
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"slices"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// unfinished says what may be in the directory of an installation that did not end: it has all its
-// files just before it gets its name. With -T mv does not move it into a ca/ that is there.
+// unfinished says how to complete an interrupted installation. With -T, mv does not move the
+// staging directory into an existing ca/.
 func unfinished(local Side) string {
 	staging := cmp.Or(local.Staging, wirecert.StagingName)
-	return fmt.Sprintf("an unfinished installation is left, %[1]s, and may hold the only copy of the "+
-		"authority: do not remove it. If ca.key and ca.crt are whole in it, and during a rotation "+
-		"ca-previous.key and ca-previous.crt, too, give it its name: mv -T '%[1]s' '%[2]s'. "+
-		"To begin anew, move it out of the state directory, and keep it", staging, filepath.Join(filepath.Dir(staging), "ca"))
+	return "an unfinished installation may hold the only copy. Do not delete " + staging +
+		". If ca.key and ca.crt in that directory are complete (during a rotation, also " +
+		"ca-previous.key and ca-previous.crt), run:" +
+		paste.Block(paste.Command("mv", "-T", staging, filepath.Join(filepath.Dir(staging), "ca")))
 }
 
 // removable are the leftovers that somebody may look at and remove. An unfinished installation is

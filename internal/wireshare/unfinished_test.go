@@ -61,7 +61,7 @@ func TestTheLastCopyInAnUnfinishedInstallationComesBack(t *testing.T) {
 		if !errors.Is(err, wireshare.ErrLost) {
 			t.Fatal(err)
 		}
-		command := regexp.MustCompile(`mv -T '[^']+' '[^']+'`).FindString(err.Error())
+		command := regexp.MustCompile(`mv -T .+`).FindString(err.Error())
 		if out, err := exec.Command("sh", "-c", command).CombinedOutput(); command == "" || err != nil {
 			t.Fatalf("%q: %v, %s", command, err, out)
 		}

@@ -3,6 +3,7 @@ package wireshare
 import (
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -70,6 +71,22 @@ type Warning struct {
 	Drops bool `json:"drops,omitempty"`
 	// Along is for WarnReplaces: what Other was retiring, and what goes with it.
 	Along string `json:"along,omitempty"`
+}
+
+// Command returns the command that fixes a warning about ownership or permissions, ready to paste.
+func (w Warning) Command(stateDir string) string {
+	var words []string
+	switch w.Kind {
+	case WarnMisowned:
+		words = []string{"chown", "--reference", stateDir}
+	case WarnStateDirMade, WarnStateDirOfRoot:
+		words = []string{"chown", "-R", "billet:"}
+	case WarnStoreExposed:
+		words = []string{"chmod", "600"}
+	default:
+		return ""
+	}
+	return paste.Block(paste.Command(append(words, w.Names...)...))
 }
 
 // Bounds of the warnings about validity.

@@ -69,7 +69,7 @@ func TestTwoCertificatesOfOneKeyAreToldApartByTheirDates(t *testing.T) {
 	_, err := wireshare.Decide(wireshare.Observation{Deployment: deployment, Local: holds("F"),
 		Published: holds("F", reissuedAs("another"), from(-48*time.Hour))}, "", settings{}, now())
 	refusal, ok := errors.AsType[*wireshare.Refusal](err)
-	if !ok || !strings.Contains(refusal.Detail, "this host is valid from 2026-11-30T11:00:00Z") ||
+	if !ok || !strings.Contains(refusal.Detail, "this host's certificate is valid from 2026-11-30T11:00:00Z") ||
 		!strings.Contains(refusal.Detail, "published one from 2026-11-28T12:00:00Z") {
 		t.Errorf("%v", err)
 	}

@@ -71,7 +71,7 @@ func Withdraw(
 	case now.side.State == Unreadable:
 		return underway(err, &Refusal{Err: ErrPublishedUnreadable, Cause: err})
 	case now.side.Info.Fingerprint != fingerprint:
-		return Withdrawn{}, fmt.Errorf("%w: published is %s, not %s", ErrChanged,
+		return Withdrawn{}, fmt.Errorf("%w: the store holds %s, not %s", ErrChanged,
 			now.side.Info.Fingerprint, fingerprint)
 	}
 	deleted, err := store.Delete(ctx, now.version)

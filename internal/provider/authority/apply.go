@@ -69,7 +69,7 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 		}
 		reviewed = &wireshare.Reviewed{
 			Action: decision.Action, Observation: seen, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)}
-		for _, other := range op.claims.Applied(claims.Claim{IDs: t.place.ids()}) {
+		for _, other := range op.claims.Applied(claims.Claim{IDs: t.storeID.ids()}) {
 			if decision.Action == wireshare.ActionHold && !t.newStore &&
 				other.Planned != reviewed.Fingerprint {
 				op.plan.fillUnknown(op.state) // a different host has just published; the next plan says so
@@ -94,7 +94,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 		Prior: t.accepted, Settings: t.settings, Reviewed: reviewed,
 	})
 	op.logDecision(ctx, connection.InApply, t, result.Observation, result.Decision, err)
-	op.diags.Append(remarksOf(op.plan, result, err)...)
+	op.diags.Append(applyWarnings(op.plan, result, err)...)
 	spent := &op.private.Consents
 	if use := result.Decision.Spends; use != nil &&
 		(err == nil || sent.Of(err).State() >= sent.Written) {
@@ -119,7 +119,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 		Private: op.private.Private, Observation: &result.Observation,
 		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
 	}
-	op.recordHome(ctx, t.store, store)
+	op.recordScope(ctx, t.store, store)
 	return nil
 }
 

@@ -27,7 +27,8 @@ func TestAccWireAuthority_deletes_a_secret_only_with_its_recovery_window(t *test
 	s := harness.NewSession(t, c.In(p, dir, policy))
 	s.Apply(0)
 	printed := s.Plan(harness.Changes, "-destroy")
-	harness.Wants(t, printed, "The published authority will be deleted", c.Local(dir), filepath.Base(dir), "stays as it is")
+	harness.Wants(t, printed, "The published authority will be deleted", c.Local(dir), "keys stay in",
+		filepath.Base(dir))
 	local := harness.Tree(t, dir)
 	s.ApplySaved(0)
 	if len(requests.All()) != 1 || !strings.Contains(requests.All()[0], `"RecoveryWindowInDays":30`) ||
@@ -50,7 +51,7 @@ func TestAccWireAuthority_deletes_nothing_that_another_host_published(t *testing
 		s.Plan(harness.Changes, "-destroy")
 		y := c.Mint(other, wirecerttest.Options{})
 		c.PublishTo(p, other)
-		harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to delete another authority",
+		harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to delete an authority that was not accepted",
 			"Nothing was written.", y)
 		if c.PublishedPrint(p) != y {
 			t.Error("the other host's authority is gone")
@@ -182,7 +183,7 @@ func TestAccWireAuthority_a_host_can_be_destroyed_after_its_store(t *testing.T) 
 	standby := harness.NewSession(t, c.In(c.Secret(), c.Host(), ""))
 	standby.Apply(0)
 	s.Run(0, "destroy", "-auto-approve")
-	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), "terraform state rm ADDRESS")
+	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), "terraform destroy -refresh=false")
 	standby.Run(0, "destroy", "-auto-approve", "-refresh=false")
 	if standby.Attributes(harness.Authority) != nil {
 		t.Error("the state stays")

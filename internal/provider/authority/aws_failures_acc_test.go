@@ -246,7 +246,7 @@ func TestAccWireAuthority_another_region_of_the_provider_is_another_store(t *tes
 		s.Apply(0)
 		s.Plan(harness.Empty)
 		s.Configure(there)
-		harness.Wants(t, s.Plan(harness.Changes), "The store is another one", "in region us-east-1",
+		harness.Wants(t, s.Plan(harness.Changes), "Store will change", "in region us-east-1",
 			"in region "+harness.TestRegion)
 		s.Run(0, "destroy", "-auto-approve")
 		if p.Kind == harness.InSecretsManager && c.Described().DeletedDate == nil ||

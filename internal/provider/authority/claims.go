@@ -16,9 +16,9 @@ type PriorState struct{ model model }
 
 type priorRecord = claims.Prior[PriorState]
 
-func claimOn(m model, at place, intent claims.Intent) claims.Claim {
+func claimOn(m model, at storeID, intent claims.Intent) claims.Claim {
 	return claims.Claim{
-		Kind: claims.Authority, Intent: intent, IDs: at.ids(), Label: "the copy at " + m.in().String(),
+		Kind: claims.Authority, Intent: intent, IDs: at.ids(), Label: "the copy at " + m.store().String(),
 		Name: m.Deployment.ValueString(), StateDir: m.resolvedDir(),
 	}
 }
@@ -26,9 +26,10 @@ func claimOn(m model, at place, intent claims.Intent) claims.Claim {
 // stateClaim describes the instance in state.
 func (op *operation) stateClaim(ctx context.Context, intent claims.Intent) claims.Claim {
 	state := op.state
-	var at place
+	var at storeID
 	if state.deletesPublished() || !op.private.Replacement.IsZero() {
-		at = placeOf(ctx, op.connections, state.in()) // calls STS, which a plain destroy must not need
+		// This calls STS, which a plain destroy must not need.
+		at = resolveStoreID(ctx, op.connections, state.store())
 	}
 	claim := claimOn(state, at, intent)
 	claim.Accepted = attrs.Fingerprint(state.Fingerprint)
@@ -44,7 +45,7 @@ func (op *operation) stateClaim(ctx context.Context, intent claims.Intent) claim
 func (op *operation) decisionClaim(
 	t target, seen wireshare.Observation, d wireshare.Decision,
 ) claims.Claim {
-	claim := claimOn(op.assumed, t.place, claims.Keep)
+	claim := claimOn(op.assumed, t.storeID, claims.Keep)
 	if claim.Planned = d.Fingerprint; t.creates {
 		claim.Intent = claims.Create
 	}
@@ -64,16 +65,16 @@ func (op *operation) decisionClaim(
 	switch local := seen.Local.Info; d.Action {
 	case wireshare.ActionMint:
 		claim.Source = claims.Generate
-		needs("deployment", t.place.String(), t.deployment)
+		needs("deployment", t.storeID.String(), t.deployment)
 	case wireshare.ActionPublish:
 		claim.Source = claims.Host
-		needs("deployment", t.place.String(), t.deployment)
-		needs("authority", t.place.String(), generation(local))
+		needs("deployment", t.storeID.String(), t.deployment)
+		needs("authority", t.storeID.String(), generation(local))
 		if given, _ := consent.Parse(t.settings.AllowReplacingPublished); unconsented {
 			claim.Succeeds = []string{d.Fingerprint, wireshare.Predecessor(local), given.Fingerprint}
 		}
 	case wireshare.ActionAdopt:
-		needs("authority", t.place.String(), generation(seen.Published.Info))
+		needs("authority", t.storeID.String(), generation(seen.Published.Info))
 		if d.Spends == nil {
 			needs("authority", claim.StateDir, d.Fingerprint)
 		}

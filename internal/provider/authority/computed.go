@@ -21,27 +21,26 @@ var computed = []attribute{
 		func(m *model) *types.String { return &m.ID }},
 	{"fingerprint", "Fingerprint of the accepted authority: `SHA256:` and the unpadded base64 of " +
 		"SHA-256 over its public key.", func(m *model) *types.String { return &m.Fingerprint }},
-	{"local_fingerprint", "Fingerprint of this host's authority as last read; null when it has none.",
+	{"local_fingerprint", "Fingerprint of the host's authority, or null.",
 		func(m *model) *types.String { return &m.LocalFingerprint }},
-	{"local_previous_fingerprint", "Fingerprint of the authority that this host is retiring; null " +
-		"outside a rotation.", func(m *model) *types.String { return &m.LocalPreviousFingerprint }},
-	{"published_fingerprint", "Fingerprint of the published authority as last read; null when there " +
-		"is none.", func(m *model) *types.String { return &m.PublishedFingerprint }},
-	{"published_previous_fingerprint", "Fingerprint of the authority that the published one is " +
-		"retiring.", func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
-	{"outcome", "What the last apply that changed something did: `minted`, `published`, `adopted` " +
-		"or `already_held`.", func(m *model) *types.String { return &m.Outcome }},
-	{"replaced_fingerprint", "Fingerprint of what the last apply that changed something " +
-		"replaced, on this host or in the store; null if it replaced nothing.",
+	{"local_previous_fingerprint", "Fingerprint of the host's previous authority during a rotation.",
+		func(m *model) *types.String { return &m.LocalPreviousFingerprint }},
+	{"published_fingerprint", "Fingerprint of the published authority, or null.",
+		func(m *model) *types.String { return &m.PublishedFingerprint }},
+	{"published_previous_fingerprint", "Fingerprint of the published previous authority during a " +
+		"rotation.", func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
+	{"outcome", "Result of the last change: `minted`, `published`, `adopted` or `already_held`.",
+		func(m *model) *types.String { return &m.Outcome }},
+	{"replaced_fingerprint", "Fingerprint that the last change replaced, or null.",
 		func(m *model) *types.String { return &m.ReplacedFingerprint }},
-	{"certificate_pem", "The authority's certificate (public).",
+	{"certificate_pem", "CA certificate.",
 		func(m *model) *types.String { return &m.CertificatePEM }},
-	{"trust_bundle_pem", "The certificates to trust: this one and, during a rotation, the previous " +
-		"one (public).", func(m *model) *types.String { return &m.TrustBundlePEM }},
-	{"not_after", "When the authority expires, RFC 3339 in UTC.",
+	{"trust_bundle_pem", "Current and, during a rotation, previous CA certificates.",
+		func(m *model) *types.String { return &m.TrustBundlePEM }},
+	{"not_after", "Expiry time (RFC 3339, UTC).",
 		func(m *model) *types.String { return &m.NotAfter }},
-	{"published_at", "When the published copy was written, RFC 3339 in UTC. Nothing is decided from " +
-		"it.", func(m *model) *types.String { return &m.PublishedAt }},
+	{"published_at", "Time of the last publish (RFC 3339, UTC).",
+		func(m *model) *types.String { return &m.PublishedAt }},
 }
 
 func computedAttributes() map[string]schema.Attribute {
@@ -115,7 +114,7 @@ func (m *model) setDecidedValues(
 	m.Fingerprint = accepted
 	switch {
 	case seen.Local.State == wireshare.NoHost:
-		m.present(seen.Published)
+		m.setCertificates(seen.Published)
 		changed = changed || decision.Action == wireshare.ActionAdopt
 	case decision.Action == wireshare.ActionPublish:
 		m.PublishedFingerprint = m.LocalFingerprint
@@ -125,7 +124,7 @@ func (m *model) setDecidedValues(
 	case decision.Action == wireshare.ActionAdopt:
 		m.LocalFingerprint = m.PublishedFingerprint
 		m.LocalPreviousFingerprint = m.PublishedPreviousFingerprint
-		m.present(seen.Published)
+		m.setCertificates(seen.Published)
 		changed = true
 	}
 	if changed {
@@ -160,7 +159,8 @@ func (m *model) setPriorValues(prior model, accepted string) {
 // setAppliedValues sets the attributes that the plan left unknown.
 func (m *model) setAppliedValues(result wireshare.Result) {
 	actual := model{ID: m.id(), Fingerprint: types.StringValue(result.Fingerprint),
-		Outcome: types.StringValue(string(result.Outcome)), ReplacedFingerprint: replaced(result.Decision)}
+		Outcome:             types.StringValue(string(result.Outcome)),
+		ReplacedFingerprint: replaced(result.Decision)}
 	actual.observe(result.Observation)
 	m.fillUnknown(actual)
 }

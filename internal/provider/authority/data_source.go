@@ -45,27 +45,25 @@ func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
 	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
-		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether there is an authority. It is " +
-			"`false` only if the place could be read and holds none, and then all the following but " +
-			"`leftovers` are null."},
+		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether an authority " +
+			"exists. If `false`, all other results except `leftovers` are null."},
 		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
 		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
-		"replaces": attrs.Computed("Fingerprint of the authority that its certificate claims to have " +
-			"replaced; null if it was the first."),
-		"certificate_pem": attrs.Computed("The authority's certificate (public)."),
-		"trust_bundle_pem": attrs.Computed("The certificates to trust: this one and, during a rotation, " +
-			"the previous one (public)."),
-		"not_after": attrs.Computed("When the authority expires, RFC 3339 in UTC. It may be in the past: " +
-			"compare it with `plantimestamp()`."),
-		"published_at": attrs.Computed("When the published copy was written, RFC 3339 in UTC; null with " +
+		"replaces": attrs.Computed("Fingerprint of the predecessor named in the " +
+			"certificate, or null."),
+		"certificate_pem": attrs.Computed("CA certificate."),
+		"trust_bundle_pem": attrs.Computed("Current and, during a rotation, previous CA " +
+			"certificates."),
+		"not_after": attrs.Computed("Expiry time (RFC 3339, UTC), possibly in the past."),
+		"published_at": attrs.Computed("Time of the last publish (RFC 3339, UTC). Null with " +
 			"`local`."),
-		"leftovers": {Kind: attrs.Texts, Computed: true, Description: "Other files in the directory of " +
-			"the authority, such as `ca.crt.new`. They are never published. Empty with `published`."},
+		"leftovers": {Kind: attrs.Texts, Computed: true, Description: "Stray files, such " +
+			"as `ca.crt.new`, which are never published. Empty with `published`."},
 	})
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "Which certificate authority a billet host or a store holds, without its " +
-			"private keys. It only reads. No authority is `exists = false`, for `check` blocks to " +
-			"judge; one that cannot be read, or of which a part is missing, is an error.",
+		MarkdownDescription: "Reads the public parts of a billet certificate authority from a host or " +
+			"a store. A missing authority gives `exists = false`; an unreadable or incomplete authority " +
+			"is an error.",
 		Attributes: attrs.Build(attributes, attrs.DataSourceAttribute),
 	}
 }
@@ -91,7 +89,7 @@ func (d *dataSource) Read(
 	}
 	side, err := sideOf(ctx, d.Connections, model.source)
 	if err != nil {
-		resp.Diagnostics.Append(unread(model.source, err))
+		resp.Diagnostics.Append(readFailed(model.source, err))
 		return
 	}
 	resp.Diagnostics.Append(model.show(ctx, side)...)
@@ -104,7 +102,8 @@ func (m *dataModel) show(ctx context.Context, side wireshare.Side) diag.Diagnost
 	m.Fingerprint = attrs.OrNull(info.Fingerprint)
 	m.PreviousFingerprint = attrs.OrNull(info.PreviousFingerprint)
 	m.Replaces = attrs.OrNull(info.Replaces)
-	m.CertificatePEM, m.TrustBundlePEM = attrs.OrNull(info.CertificatePEM), attrs.OrNull(info.TrustBundlePEM)
+	m.CertificatePEM, m.TrustBundlePEM = attrs.OrNull(info.CertificatePEM),
+		attrs.OrNull(info.TrustBundlePEM)
 	m.NotAfter, m.PublishedAt = types.StringNull(), types.StringNull()
 	if !info.NotAfter.IsZero() {
 		m.NotAfter = types.StringValue(timestamp(info.NotAfter))

@@ -9,13 +9,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// choice is what the plan would do if the arguments that are not known yet came out one way.
+// choice is the decision for one combination of values of the unknown arguments.
 type choice struct {
 	decision wireshare.Decision
 	err      error
 }
 
-// sameAs says that both do the same. Why one is refused makes no difference: nothing is done then.
+// sameAs reports whether two choices have the same effect. No refusal has any effect.
 func (c choice) sameAs(other choice) bool {
 	if c.err != nil || other.err != nil {
 		return c.err != nil && other.err != nil
@@ -25,25 +25,25 @@ func (c choice) sameAs(other choice) bool {
 		a.ReplacesLocal == b.ReplacesLocal && a.ReplacesPublished == b.ReplacesPublished
 }
 
-// leave is an argument that allows something, and what it allows at most.
-type leave struct {
+// permission is an argument that can allow a write. grant sets its most permissive value.
+type permission struct {
 	name    string
 	unknown bool
 	grant   func(*wireshare.Settings)
 }
 
-// leaves are the arguments that a decision may hang on. A consent counts only for what the refusal
-// without it offers: any other value of it is as good as none.
-func (t target) leaves(m *model, seen wireshare.Observation) []leave {
+// permissions returns the arguments that a decision can depend on. A consent has one effective
+// value: the value that the refusal offers.
+func (t target) permissions(m *model, seen wireshare.Observation) []permission {
 	offered := map[string]string{}
 	var refusal *wireshare.Refusal
 	_, err := wireshare.Decide(seen, t.accepted, t.settings, time.Now())
 	if errors.As(err, &refusal) {
-		for _, one := range refusal.Consents {
-			offered[one.Attribute] = one.Value
+		for _, candidate := range refusal.Consents {
+			offered[candidate.Attribute] = candidate.Value
 		}
 	}
-	return []leave{
+	return []permission{
 		{"mint_if_absent", m.MintIfAbsent.IsUnknown() && t.creates,
 			func(s *wireshare.Settings) { s.MintIfAbsent = true }},
 		{wireshare.PublishRotations, m.PublishRotations.IsUnknown(),
@@ -57,33 +57,32 @@ func (t target) leaves(m *model, seen wireshare.Observation) []leave {
 	}
 }
 
-// choose decides for every way in which the arguments that are not known yet can come out; first
-// for none of them set, for unknown can still become null. undecided names those that make a
-// difference.
+// choose decides for every combination of the unknown arguments. The first choice leaves all of
+// them unset, because unknown can become null. undecided names the arguments that matter.
 func (t target) choose(
-	m *model, seen wireshare.Observation, takes func(wireshare.Decision) error,
+	m *model, seen wireshare.Observation, checkStore func(wireshare.Decision) error,
 ) (choices []choice, undecided []string) {
-	ways := []wireshare.Settings{t.settings}
+	combinations := []wireshare.Settings{t.settings}
 	var names []string
-	for _, one := range t.leaves(m, seen) {
-		if !one.unknown {
+	for _, candidate := range t.permissions(m, seen) {
+		if !candidate.unknown {
 			continue
 		}
-		names = append(names, one.name)
-		for _, settings := range ways {
-			one.grant(&settings)
-			ways = append(ways, settings)
+		names = append(names, candidate.name)
+		for _, settings := range combinations {
+			candidate.grant(&settings)
+			combinations = append(combinations, settings)
 		}
 	}
 	now := time.Now()
-	for _, settings := range ways {
+	for _, settings := range combinations {
 		decision, err := wireshare.Decide(seen, t.accepted, settings, now)
 		if err == nil {
-			err = takes(decision)
+			err = checkStore(decision)
 		}
 		choices = append(choices, choice{decision, err})
 	}
-	for bit, name := range names { // ways doubled with each name, so that its bit tells the half
+	for bit, name := range names { // this bit of an index says whether the argument is set
 		for i := range choices {
 			if !choices[i].sameAs(choices[i^1<<bit]) {
 				undecided = append(undecided, name)
@@ -94,10 +93,10 @@ func (t target) choose(
 	return choices, undecided
 }
 
-// mints says that a choice makes a new authority.
+// mints reports whether any choice mints an authority.
 func mints(choices []choice) bool {
-	return slices.ContainsFunc(choices, func(one choice) bool {
-		return one.err == nil && one.decision.Action == wireshare.ActionMint
+	return slices.ContainsFunc(choices, func(candidate choice) bool {
+		return candidate.err == nil && candidate.decision.Action == wireshare.ActionMint
 	})
 }
 

@@ -65,7 +65,7 @@ func TestChoice_an_unknown_argument_counts_for_all_that_it_can_become(t *testing
 		"mint, but one was accepted": {seen: nothing, model: model{MintIfAbsent: bit},
 			prior: model{Fingerprint: types.StringValue(printA)}, want: "refused []"},
 		"mint, but the state was moved here": {seen: nothing, model: model{MintIfAbsent: bit},
-			prior: model{Store: storeAt(inFile, "/x", types.StringNull())}, want: "refused []"},
+			prior: model{Store: storeValue(inFile, "/x", types.StringNull())}, want: "refused []"},
 		"mint, but both hold one": {
 			seen:  wireshare.Observation{Local: holding(printA, ""), Published: holding(printA, "")},
 			model: model{MintIfAbsent: bit, AllowReplacingLocal: unknown}, want: "hold []"},
@@ -83,8 +83,8 @@ func TestChoice_an_unknown_argument_counts_for_all_that_it_can_become(t *testing
 		"nothing unknown": {seen: two, want: "refused []"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			takes := func(wireshare.Decision) error { return nil }
-			choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), test.model, test.prior).choose(&test.model, test.seen, takes)
+			checkStore := func(wireshare.Decision) error { return nil }
+			choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), test.model, test.prior).choose(&test.model, test.seen, checkStore)
 			if got := fmt.Sprint(described(choices), " ", undecided); got != test.want {
 				t.Errorf("%s, want %s", got, test.want)
 			}
@@ -123,10 +123,10 @@ func TestPlannedValues_show_what_all_choices_agree_on(t *testing.T) {
 }
 
 func TestTarget_another_store_is_a_new_one(t *testing.T) {
-	prior := model{Store: storeAt(inFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
+	prior := model{Store: storeValue(inFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
 		Outcome: types.StringValue(string(wireshare.OutcomePublished))}
 	same := (&operation{authority: &authority{}}).resolve(context.Background(), prior, prior)
-	other := (&operation{authority: &authority{}}).resolve(context.Background(), model{Store: storeAt(inFile, "/b", types.StringNull())}, prior)
+	other := (&operation{authority: &authority{}}).resolve(context.Background(), model{Store: storeValue(inFile, "/b", types.StringNull())}, prior)
 	if same.newStore || !other.newStore || !other.settings.NewStore {
 		t.Errorf("%+v\n%+v", same, other)
 	}
@@ -151,12 +151,12 @@ func TestComputed_is_every_attribute_that_only_the_provider_sets(t *testing.T) {
 func TestOnlyAReplacementThatLetsNothingGoCutsNobodyOff(t *testing.T) {
 	along := wireshare.Warning{Kind: wireshare.WarnReplaces, Fingerprint: "M", Other: "N", Carried: true,
 		Names: []string{"local"}, Along: "OLD"}
-	text := replacesText("/d", along)
-	if !strings.Contains(text, "OLD goes as well") || strings.Contains(text, "No node is cut off") {
+	text := replacementDetail("/d", along)
+	if !strings.Contains(text, "OLD is dropped too") || strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 	along.Along = ""
-	if text = replacesText("/d", along); !strings.Contains(text, "No node is cut off") {
+	if text = replacementDetail("/d", along); !strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 }

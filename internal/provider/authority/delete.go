@@ -34,7 +34,8 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	}
 
 	// Two hosts that both published the same copy delete that copy once.
-	copyID := claim.IDs[0] + " in account " + placeOf(ctx, op.connections, op.state.in()).account
+	copyID := claim.IDs[0] + " in account " + resolveStoreID(ctx, op.connections,
+		op.state.store()).account
 	if op.claims.Prior(copyID).Accepted == claim.Accepted {
 		return nil
 	}
@@ -44,7 +45,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 		op.diags.Append(report.TimeIsOver(ctx, timeout)...)
 		return &deleteError{err, deleted.Sent}
 	case len(deleted.Body.Bytes()) == 0:
-		op.diags.Append(nothingThere(op.state)...)
+		op.diags.Append(nothingToDelete(op.state)...)
 	default:
 		op.claims.RecordPrior(claims.IDs{copyID}, prior)
 	}

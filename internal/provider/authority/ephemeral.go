@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 var (
@@ -42,17 +41,16 @@ func (e *files) Schema(
 ) {
 	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
 		"files": {Kind: attrs.TextMap, Computed: true, Sensitive: true,
-			Description: "The text of the files by name: `ca.key`, `ca.crt` and, during a rotation, " +
-				"`ca-previous.key` and `ca-previous.crt`, which belong in `ca/` of a state directory, and " +
-				"`authority-created`, which belongs beside it."},
+			Description: "File contents by name. `ca.key`, `ca.crt` and, during a rotation, " +
+				"`ca-previous.key` and `ca-previous.crt` belong in the state directory's `ca/`; " +
+				"`authority-created` belongs beside `ca/`."},
 		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
 		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
 	})
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "The files of a billet deployment's certificate authority, private keys " +
-			"included, to pass them to a new host or a backup. They are in no state and no plan. It " +
-			"only reads: having no authority, or an expired one, is an error. It needs Terraform 1.10 " +
-			"or OpenTofu 1.11.",
+		MarkdownDescription: "Reads a billet certificate authority, including its private keys, " +
+			"without storing it in state or plans. A missing or expired authority is an error. Requires " +
+			"Terraform 1.10 or OpenTofu 1.11.",
 		Attributes: attrs.Build(attributes, attrs.EphemeralAttribute),
 	}
 }
@@ -84,11 +82,11 @@ func (e *files) Open(
 	authority, err := readAuthority(ctx, e.Connections, model.source)
 	switch {
 	case err != nil:
-		resp.Diagnostics.Append(unread(model.source, err))
+		resp.Diagnostics.Append(readFailed(model.source, err))
 	case authority == nil:
 		resp.Diagnostics.Append(noAuthority(model.source))
 	case time.Now().After(authority.Info().NotAfter):
-		resp.Diagnostics.Append(unread(model.source, wireshare.ErrExpired))
+		resp.Diagnostics.Append(sourceExpired(model.source, authority.Info()))
 	default:
 		resp.Diagnostics.Append(model.reveal(ctx, authority)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)

@@ -30,7 +30,7 @@ var (
 )
 
 type (
-	accountChangedError struct{ was, now place }
+	accountChangedError struct{ was, now storeID }
 	notAcceptedError    struct{ state model }
 	spentConsentError   struct{ argument string }
 	storeInsideError    struct{ error }
@@ -47,10 +47,10 @@ func (e *spentConsentError) Error() string   { return e.argument + " is spent" }
 // explain turns the error of an operation into diagnostics.
 func (op *operation) explain(err error) diag.Diagnostics {
 	if e, ok := errors.AsType[*accountChangedError](err); ok {
-		return report.One(otherAccount(e.was, e.now))
+		return report.One(accountChanged(e.was, e.now))
 	}
 	if e, ok := errors.AsType[*notAcceptedError](err); ok {
-		return report.One(notTheAccepted(e.state))
+		return report.One(deletesUnaccepted(e.state))
 	}
 	if e, ok := errors.AsType[*spentConsentError](err); ok {
 		return report.One(spentConsent(e.argument))
@@ -59,7 +59,7 @@ func (op *operation) explain(err error) diag.Diagnostics {
 		return report.One(storeInside(e))
 	}
 	if e, ok := errors.AsType[*deleteError](err); ok {
-		return notDeleted(op.state, len(e.sent) > 0, e.error)
+		return report.One(deleteFailed(op.state, e))
 	}
 	switch shared := lifecycle.Diagnostic(err); {
 	case err == nil:
@@ -69,9 +69,14 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	case errors.Is(err, errNeverRefreshed):
 		return report.One(neverRefreshed(op.assumed))
 	case errors.Is(err, errStoreUnguarded):
-		return report.One(unguarded(op.assumed, unknownFor(op.connections, op.state.in())))
+		return report.One(unknownSettingsNeedRefresh(op.assumed, unknownSettings(op.connections,
+			op.state.store())))
 	}
-	return diagnostics(op.assumed, err)
+	state := op.state
+	if state.Store.IsNull() { // a tainted instance is planned as a create
+		state = op.prior().State.model
+	}
+	return report.One(failure(op.assumed, state, err))
 }
 
 // summaries are the constant first lines of refusals.
@@ -87,38 +92,37 @@ var summaries = []struct {
 	{wireshare.ErrLocalAhead, "Refusing to replace the published authority"},
 	{wireshare.ErrLocalBehind, "Refusing to replace the local authority"},
 	{wireshare.ErrDiffer, "Refusing to choose between two authorities"},
-	{wireshare.ErrReissued, "Refusing to choose between two certificates of one key"},
+	{wireshare.ErrReissued, "Host and store hold different certificates for the same key"},
 	{wireshare.ErrPreviousDiffer, "Refusing to choose between two previous authorities"},
-	{wireshare.ErrRetiredElsewhere, "Refusing: this host still presents a retired authority"},
+	{wireshare.ErrRetiredElsewhere, "Host still presents a retired authority"},
 	{wireshare.ErrPublishedPresents, "Refusing to drop a published previous authority"},
 	{wireshare.ErrOlderCopy, "Refusing to bring back a retired authority"},
-	{wireshare.ErrAcceptedGone, "Refusing to take another authority for the accepted one"},
+	{wireshare.ErrAcceptedGone, "Accepted authority is missing from this host"},
 	{wireshare.ErrOvertaken, "Refusing to publish a replaced authority"},
 	{wireshare.ErrConsent, "A consent is not a fingerprint"},
 	{wirecert.ErrRetired, "This controller is retired"},
 	{secretsmanagerstore.ErrReplicated, "Refusing to delete a replicated secret"},
 	{wirecert.ErrWrongDirectory, "This is not billet's state directory"},
-	{wirecert.ErrObstacle, "Something is in the way in the state directory"},
-	{wireshare.ErrExpired, "Refusing to move an expired authority"},
+	{wirecert.ErrObstacle, "Authority cannot be installed in the state directory"},
+	{wireshare.ErrExpired, "Refusing to copy an expired authority"},
 	{wireshare.ErrContradiction, "The consents contradict each other"},
-	{wireshare.ErrLocalUnreadable, "The authority of this host cannot be read"},
+	{wireshare.ErrLocalUnreadable, "The local authority cannot be read"},
 	{wireshare.ErrPublishedUnreadable, "The published authority cannot be read"},
 	{wireshare.ErrPlanChanged, "The authority changed since the plan"},
 	{wireshare.ErrChanged, "The published authority changed since the plan"},
 	{wireshare.ErrOverwritten, "Two writers published at the same moment"},
-	{wireshare.ErrNoPlace, "The store does not exist under this identity"},
+	{wireshare.ErrNoPlace, "The store does not exist"},
 	{wireshare.ErrNotPublished, "The authority was not published"},
 	{wireshare.ErrPublishUnknown, "The authority may not have been published"},
-	{wireshare.ErrNotConfirmed, "The store does not show the authority yet"},
-	{wirecert.ErrLockBusy, "The state directory is locked"},
-	{wirecert.ErrLock, "The state directory cannot be locked"},
+	{wireshare.ErrNotConfirmed, "Published authority is not visible yet"},
+	{wirecert.ErrLockBusy, "Authority is locked by another process"},
+	{wirecert.ErrLock, "Authority cannot be locked"},
 }
 
-// notShared is the first line about a failure that no other one fits.
-const notShared = "The authority could not be shared"
+// summaryFallback is for errors without a summary of their own.
+const summaryFallback = "Authority operation failed"
 
-// summaryOf is the constant first line. What the store itself says is nearer to the cure than the
-// decision that was made from it.
+// summaryOf prefers the store's own error, which is more specific than the resulting refusal.
 func summaryOf(err error) string {
 	var (
 		fault     *setting.Error
@@ -139,9 +143,9 @@ func summaryOf(err error) string {
 		if found := cause.Of(err); found == cause.Anonymous || found == cause.Unauthenticated {
 			return "No usable AWS credentials"
 		}
-		return "AWS cannot be used"
+		return "AWS credentials could not be verified"
 	case errors.As(err, &address):
-		return "No address is set for this service of AWS"
+		return "AWS service endpoint is not set"
 	case errors.As(err, &scheduled):
 		return "The secret is scheduled for deletion"
 	case errors.As(err, &binary):
@@ -149,93 +153,87 @@ func summaryOf(err error) string {
 	case errors.As(err, &replica):
 		return "Refusing to publish to a replica"
 	case errors.As(err, &tooLarge): // decided by CheckPublish of the store, which has the limit
-		return "The authority does not fit the store"
+		return "Authority exceeds the store's size limit"
 	}
 	for _, known := range summaries {
 		if errors.Is(err, known.reason) {
 			return known.summary
 		}
 	}
-	return notShared
+	return summaryFallback
 }
 
-// diagnostics explains an error about the authority of the model.
-func diagnostics(model model, err error) diag.Diagnostics {
-	summary := summaryOf(err)
-	var refusal *wireshare.Refusal
-	written := report.Sentence(sent.Of(err), nextShows)
-	if !errors.As(err, &refusal) {
-		return report.One(diag.NewErrorDiagnostic(summary, fmt.Sprintf(
-			"%s.%s %s%s\n\nOriginal error: %s", model.whole(), why(err), written, cureOf(err), err)))
+// failure explains an error from a plan, create or update.
+func failure(planned, state model, err error) diag.Diagnostic {
+	summary, written := summaryOf(err), report.Sentence(sent.Of(err), howToCheckWrite)
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	if !refused {
+		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s%s\n\nOriginal error: %s",
+			planned.heading(), causeOf(err), written, remedyOf(err), err))
 	}
-	detail := refusalDetail(model, refusal, written)
+	detail := refusalDetail(planned, refusal, written) + howToTearDown(state, refusal)
 	if len(refusal.Consents) > 0 {
-		return report.One(diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary,
-			detail))
+		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
 	}
-	return report.One(diag.NewErrorDiagnostic(summary, detail))
+	return diag.NewErrorDiagnostic(summary, detail)
 }
 
-// why says what kept the store from its answer, unless it was never asked.
-func why(err error) string {
+// causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
+func causeOf(err error) string {
 	if errors.Is(err, wirecert.ErrLockBusy) {
-		return " billet, or another run, holds its lock. Wait until that is done, then run it again."
+		return " billet or another run holds the lock. Wait, then try again."
 	}
 	return cause.Why(err, theStore)
 }
 
-// cureOf is the way on after a failure that says none itself.
-func cureOf(err error) string {
+// remedyOf returns the remedy for errors whose text has no remedy.
+func remedyOf(err error) string {
 	var (
 		file *wireshare.PathError
 		half *wireshare.HalfMinted
 	)
 	switch {
 	case errors.As(err, &file) && sent.Of(err).State() == sent.Written:
-		return " Remove the cause, and apply again before billet is started here: that finishes what " +
-			"was begun."
+		return " Fix the cause, and apply again before starting billet."
 	case errors.As(err, &half):
-		return " Apply again before billet is started here: without the new authority it would make " +
-			"another one."
+		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
-		return " Find out which of the two the nodes use. If it is the lost one, put it back, and plan " +
-			"again: that shows how to choose between it and what this host holds."
+		return " If the nodes trust the overwritten authority, restore that version. Then plan again."
+	case errors.Is(err, wireshare.ErrChanged):
+		return " " + remedies[wireshare.ErrPlanChanged]
 	}
 	return ""
 }
 
-// nextShows ends a sentence about a request whose outcome is not known.
-const nextShows = "The store may hold what it held before, or what this run sent. The next " +
-	"plan reads both sides and shows which; give no consent before."
+// howToCheckWrite follows a write whose outcome is unknown.
+const howToCheckWrite = "The next plan shows what the store holds. Give no consent before then."
 
-// notDeleted explains a deletion that failed; asked says that the store was asked to delete.
-func notDeleted(state model, asked bool, err error) diag.Diagnostics {
+func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
+	err, record := failed.error, sent.Of(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
-		return report.One(diag.NewErrorDiagnostic("Refusing to delete another authority", fmt.Sprintf(
-			"What is published at %s is no longer the accepted %s: "+publishedSince+
-				" %s %s\n\nOriginal error: %s", storeOf(state.Store), attrs.Fingerprint(state.Fingerprint),
-			report.Sentence(sent.Of(err), ""), howToForget, err)))
+		return diag.NewErrorDiagnostic(summaryNotAccepted, fmt.Sprintf(
+			"The store %s no longer holds the accepted authority %s. %s %sOriginal error: %s", state.store(),
+			attrs.Fingerprint(state.Fingerprint), report.Sentence(record, ""), howToDeleteUnaccepted, err))
 	}
-	record := sent.Of(err)
-	if asked && record == nil {
-		record = sent.Record{{What: "deletion of what is published at " + storeOf(state.Store).String(),
-			State: sent.StateOf(err)}}
+	if len(failed.sent) > 0 && record == nil {
+		record = sent.Record{{What: "deletion of " + state.store().String(), State: sent.StateOf(err)}}
 	}
-	summary, cure := summaryOf(err), ""
+	summary := summaryOf(err)
+	remedy := "If the store is gone for good, remove the resource from the configuration and run:" +
+		stateRemoveCommand
 	var replica *secretsmanagerstore.ReplicaError
 	switch {
 	case errors.As(err, &replica):
-		summary, cure = "Refusing to delete a replica", " "+howToForget
-	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock): // a file store's
+		summary, remedy = "Refusing to delete a replica", howToForget
+	case errors.Is(err, secretsmanagerstore.ErrReplicated):
+		remedy = ""
+	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock), // a file store's lock
+		summary == summaryFallback && (len(record) == 0 || record[len(record)-1].State == sent.Refused):
 		summary = "The published authority was not deleted"
-	case summary == notShared && (len(record) == 0 || record[len(record)-1].State == sent.Refused):
-		summary = "The published authority was not deleted"
-	case summary == notShared:
-		summary = "The published authority may not have been deleted"
+	case summary == summaryFallback:
+		summary, remedy = "The published authority may not have been deleted", ""
 	}
-	return report.One(diag.NewErrorDiagnostic(summary, fmt.Sprintf(
-		"Deployment %s.%s%s %s\n\nOriginal error: %s", state.Deployment.ValueString(),
-		cause.Why(err, theStore), cure,
-		report.Sentence(record, "What is published may be there still, or gone, or in its recovery window. "+
-			"Run the destroy again: it recognises what it has deleted itself."), err)))
+	written := report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
+	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s\n\n%sOriginal error: %s",
+		state.heading(), causeOf(err), written, remedy, err))
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
@@ -54,15 +55,15 @@ func (r *authority) IdentitySchema(
 	}
 	resp.IdentitySchema = identityschema.Schema{Attributes: map[string]identityschema.Attribute{
 		"deployment": identityschema.StringAttribute{
-			RequiredForImport: true, Description: "Id of the billet deployment.",
+			RequiredForImport: true, Description: "billet deployment ID.",
 		},
 		"state_dir": identityschema.StringAttribute{
-			OptionalForImport: true, Description: "State directory of billet, if the resource has a host.",
+			OptionalForImport: true, Description: "billet's state directory, if the resource has one.",
 		},
-		secretsManager: optional("Name or full ARN of the secret. One store has to be given."),
-		ssmParameter:   optional("Path above the parameter."),
+		secretsManager: optional("Secret name or full ARN. Set exactly one store."),
+		ssmParameter:   optional("Parameter path prefix."),
 		inFile:         optional("Path of the file."),
-		"region":       optional("Region of the secret or the parameter, instead of the provider's."),
+		"region":       optional("Overrides the provider's region."),
 	}}
 }
 
@@ -100,7 +101,7 @@ func (r *authority) ImportState(
 	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, identity)...)
 	resp.Diagnostics.Append(lifecycle.TakeOver(ctx, &resp.State, map[string]any{
 		"deployment": identity.Deployment, "state_dir": identity.StateDir,
-		"store": storeAt(kind, identity.stores()[kind].ValueString(), identity.Region),
+		"store": storeValue(kind, identity.stores()[kind].ValueString(), identity.Region),
 	})...)
 }
 
@@ -114,7 +115,7 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 			continue
 		}
 		if kind != "" {
-			return "", []string{"It names more than one store."}
+			return "", []string{"The identity names more than one store."}
 		}
 		kind = name
 	}
@@ -122,7 +123,7 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 		return "", []string{""}
 	}
 	if !i.Region.IsNull() && (kind == inFile || !regionRule.MatchString(i.Region.ValueString())) {
-		problems = append(problems, "region: it is for a store on AWS, and looks like eu-west-1.")
+		problems = append(problems, "region: expected a name such as eu-west-1, and an AWS store.")
 	}
 	for _, one := range []struct {
 		name  string
@@ -146,15 +147,15 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 
 func badImportIdentity(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", strings.TrimSpace(
-		"The identity is deployment, a deployment id of 32 lower-case hex characters, state_dir, an "+
-			"absolute path, and one of secrets_manager, ssm_parameter and file; region, if that of a "+
-			"store on AWS is not the provider's. Omit state_dir if the resource has none. "+problem))
+		"Set deployment (32 lowercase hex characters) and exactly one of secrets_manager, "+
+			"ssm_parameter and file. state_dir and region are optional. Paths must be absolute. "+problem))
 }
 
 func badImportID(problem string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Invalid import ID", strings.TrimSpace(
-		"The ID is deployment=ID,state_dir=PATH, and then secrets_manager=NAME, ssm_parameter=PREFIX or "+
-			"file=PATH, with a deployment id of 32 lower-case hex characters and absolute paths. A store "+
-			"on AWS in another region than the provider's ends with ,region=REGION. Omit state_dir "+
-			"if the resource has none. "+problem))
+	return diag.NewErrorDiagnostic("Invalid import ID", "Use one of these forms:"+paste.Block(
+		"deployment=ID,state_dir=PATH,secrets_manager=NAME[,region=REGION]",
+		"deployment=ID,state_dir=PATH,ssm_parameter=PREFIX[,region=REGION]",
+		"deployment=ID,state_dir=PATH,file=PATH",
+	)+"ID has 32 lowercase hex characters, and paths are absolute. Omit state_dir if the resource "+
+		"has none. "+problem)
 }

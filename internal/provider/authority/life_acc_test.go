@@ -179,7 +179,7 @@ func TestAccWireAuthority_a_consent_is_spent_by_the_step_it_authorised(t *testin
 	f.Publish(b)
 	consent := fmt.Sprintf("allow_replacing_published = %q", other)
 	s := harness.NewSession(t, f.Config(a, consent))
-	harness.Wants(t, s.Apply(0), "An authority is replaced", other)
+	harness.Wants(t, s.Apply(0), "Authority will be replaced", other)
 	s.Plan(harness.Empty)
 	f.Publish(b)
 	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities",
@@ -270,11 +270,11 @@ func TestAccWireAuthority_destroy_refuses_to_delete_another_authority(t *testing
 	// Terraform 1.11 plans an object that is out of the configuration from before its refresh: the
 	// apply refuses. Others plan it from after, and refuse at once.
 	s.Configure("")
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to delete another authority", "Nothing was written.")
+	harness.Wants(t, s.Apply(harness.Refused), "Refusing to delete an authority that was not accepted", "Nothing was written.")
 	s.Configure(config)
 	s.Apply(0, "-refresh-only")
 	s.Configure("")
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to delete another authority", "terraform state rm")
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to delete an authority that was not accepted", "terraform state rm")
 	if harness.Tree(t, dir, filepath.Dir(f.Store)) != before {
 		t.Error("something was written")
 	}
@@ -296,7 +296,7 @@ func TestAccWireAuthority_a_previous_pair_on_one_side_alone_is_planned_or_refuse
 	f.Retire(b)
 	other.Apply(0)
 	other.Plan(harness.Empty)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing: this host still presents a retired authority",
+	harness.Wants(t, s.Plan(harness.Refused), "Host still presents a retired authority",
 		"allow_replacing_local", "billet ca retire")
 	// A host whose state never saw the old one does not drop it.
 	f.Publish(dir)

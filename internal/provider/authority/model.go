@@ -35,13 +35,13 @@ type model struct {
 	NotAfter                     types.String   `tfsdk:"not_after"`
 	PublishedAt                  types.String   `tfsdk:"published_at"`
 
-	home home // of a state; the framework leaves it alone
+	appliedScope awsScope // set only for a state; not an attribute
 }
 
-// in is the store of the model, and for a state the one that was applied.
-func (m *model) in() store {
+// store returns the store argument. For a state, the result includes the last applied AWS scope.
+func (m *model) store() store {
 	s := storeOf(m.Store)
-	s.home = m.home
+	s.appliedScope = m.appliedScope
 	return s
 }
 
@@ -58,11 +58,11 @@ func (m *model) id() types.String {
 // storeOnly reports whether the resource manages the published authority without a host.
 func (m *model) storeOnly() bool { return m.StateDir.IsNull() }
 
-// dir is the state directory, as the system knows it.
+// dir returns state_dir with ~ expanded.
 func (m *model) dir() string { return attrs.ExpandHome(m.StateDir.ValueString()) }
 
-// whole names everything that a failure may be about.
-func (m *model) whole() string {
+// heading begins a diagnostic with the deployment, the state directory and the store.
+func (m *model) heading() string {
 	if m.storeOnly() {
 		return "Deployment " + m.Deployment.ValueString() + ", store " + storeOf(m.Store).String()
 	}
@@ -79,7 +79,7 @@ func (m *model) subject() string {
 		", published at " + storeOf(m.Store).String()
 }
 
-// published says that this resource put there what is in its store, as far as it knows.
+// published reports whether this resource's last change wrote the store.
 func (m *model) published() bool {
 	return m.Outcome.ValueString() == string(wireshare.OutcomeMinted) ||
 		m.Outcome.ValueString() == string(wireshare.OutcomePublished)
@@ -104,20 +104,20 @@ func (m *model) observe(seen wireshare.Observation) {
 		// The certificates stay those of the accepted authority, so that a refresh never passes a
 		// foreign certificate to other resources, and a retirement shows as an update.
 	case seen.Local.State == wireshare.Whole:
-		m.present(seen.Local)
+		m.setCertificates(seen.Local)
 	case seen.Published.State == wireshare.Whole:
-		m.present(seen.Published)
+		m.setCertificates(seen.Published)
 	}
 }
 
-// present shows the public parts of an authority.
-func (m *model) present(side wireshare.Side) {
+// setCertificates sets the attributes that describe the side's certificates.
+func (m *model) setCertificates(side wireshare.Side) {
 	m.CertificatePEM = types.StringValue(side.Info.CertificatePEM)
 	m.TrustBundlePEM = types.StringValue(side.Info.TrustBundlePEM)
 	m.NotAfter = types.StringValue(timestamp(side.Info.NotAfter))
 }
 
-// deletesPublished says if destroy deletes the published copy. What was adopted is never deleted.
+// deletesPublished reports whether destroy deletes the published copy. An adopted copy is kept.
 func (m *model) deletesPublished() bool {
 	return m.DeletionPolicy.ValueString() == policyDeletePublished && m.published()
 }
@@ -126,10 +126,10 @@ const policyDeletePublished = "delete_published"
 
 func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// moved says that this is the state as a move made it, before any apply.
+// moved reports whether the state came from a moved block and has not been applied since.
 func (m *model) moved() bool { return m.ID.IsNull() && !m.Outcome.IsNull() }
 
-// publishedDiffers says that what is published is not the accepted authority.
+// publishedDiffers reports whether the store holds an authority that was not accepted.
 func (m *model) publishedDiffers() bool {
 	published := attrs.Fingerprint(m.PublishedFingerprint)
 	return published != "" && published != attrs.Fingerprint(m.Fingerprint)

@@ -21,7 +21,8 @@ import (
 var (
 	awsSecretVersion = lifecycle.MoveSource{Provider: "hashicorp/aws",
 		Types: []string{"aws_secretsmanager_secret_version"}}
-	awsParameter = lifecycle.MoveSource{Provider: "hashicorp/aws", Types: []string{"aws_ssm_parameter"}}
+	awsParameter = lifecycle.MoveSource{Provider: "hashicorp/aws",
+		Types: []string{"aws_ssm_parameter"}}
 )
 
 // movedAuthority is what the state of a source tells about what is published.
@@ -67,7 +68,11 @@ func authorityOfParameter(state lifecycle.RawObject) movedAuthority {
 		kmsKeyID: strings.TrimPrefix(state.Text("key_id"), "alias/aws/ssm")}
 }
 
-func regionOf(state lifecycle.RawObject) types.String { return attrs.OrNull(sourceOf(state).Region) }
+func regionOf(
+	state lifecycle.RawObject,
+) types.String {
+	return attrs.OrNull(sourceOf(state).Region)
+}
 
 // sourceOf is the ARN of the source; what is none names nothing.
 func sourceOf(state lifecycle.RawObject) arn.ARN {
@@ -90,8 +95,8 @@ func (m movedAuthority) Into(
 		return report.One(documentNotMovable(source, err))
 	}
 	diags := lifecycle.TakeOver(ctx, &resp.TargetState, map[string]any{
-		"store": storeWith(storeAt(m.kind, m.place, m.region), m.kind, m.kmsKeyID)})
-	private := privateState{Home: home{Account: m.account}}
+		"store": withKMSKey(storeValue(m.kind, m.place, m.region), m.kind, m.kmsKeyID)})
+	private := privateState{Home: awsScope{Account: m.account}}
 	var state model
 	diags.Append(resp.TargetState.Get(ctx, &state)...)
 	state.Outcome = types.StringValue(string(wireshare.OutcomeAlreadyHeld))
@@ -125,15 +130,15 @@ func (m movedAuthority) published() (side wireshare.Side, deployment string, err
 
 func storeNotMovable(source string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The state of the moved resource names no store", fmt.Sprintf(
-		"The state of the %s does not say where an authority is published. The state stays as it was, "+
-			"and nothing was written.\n\nAn aws_secretsmanager_secret_version says it in secret_id; the "+
-			"name of an aws_ssm_parameter has to be PREFIX%s. Otherwise remove the moved block, and "+
-			"import the authority.", source, parameterstore.Leaf))
+		"The %s has no usable store name: a secret version needs secret_id, and a parameter must be "+
+			"named PREFIX%s. Nothing was written.\n\nRemove the moved block and import the authority "+
+			"instead.", source, parameterstore.Leaf))
 }
 
 func documentNotMovable(source string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The moved resource holds no published authority", fmt.Sprintf(
-		"What the state of the %s holds is not the document that publishes an authority. The state "+
-			"stays as it was, and nothing was written. If that state is stale, refresh it where it is, and "+
-			"move it then.\n\nOriginal error: %s", source, err))
+		"The value of the %s is not a billet authority document, and the provider never overwrites "+
+			"other formats. Nothing was written.\n\nRemove the moved block and set store to a new secret "+
+			"or parameter. Before applying, publish the existing authority there with "+
+			"terraform-provider-billet publish on a controller.\n\nOriginal error: %s", source, err))
 }

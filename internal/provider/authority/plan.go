@@ -23,7 +23,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
 	}
 	t := op.resolve(ctx, op.assumed, model{})
-	claim := claimOn(op.assumed, t.place, claims.Create)
+	claim := claimOn(op.assumed, t.storeID, claims.Create)
 	claim.Unknown = t.unknown
 	if op.private.PlannedLocation != "" && op.plan.StateDir.IsUnknown() && !op.claims.Refreshed() {
 		return lifecycle.ErrReplacementUnread
@@ -36,9 +36,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 	t.accepted, t.settings.Used = prior.Accepted, prior.Consents
 	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
 	old := prior.State.model
-	switch was := placeOf(ctx, op.connections, old.in()); {
-	case t.isInOtherAccount(was, old.in()):
-		return &accountChangedError{was, t.place}
+	switch was := resolveStoreID(ctx, op.connections, old.store()); {
+	case t.isInOtherAccount(was, old.store()):
+		return &accountChangedError{was, t.storeID}
 	case old.deletesPublished() && old.publishedDiffers() &&
 		!op.private.Replacement.MayManage(was.ids()):
 		return &notAcceptedError{old}
@@ -103,11 +103,11 @@ func (op *operation) planUpdate(ctx context.Context) error {
 	if op.private.DeletionScheduled && !t.newStore && op.plan.deletesPublished() {
 		// A destroy begins with this plan, so the plan must pass. An update fails instead.
 		op.plan.PublishedAt = types.StringUnknown()
-		op.diags.Append(deletionGoesOn(op.state))
+		op.diags.Append(deletionPending(op.state))
 		return nil
 	}
 	claim := op.stateClaim(ctx, claims.Keep)
-	if claim.IDs = t.place.ids(); t.newStore {
+	if claim.IDs = t.storeID.ids(); t.newStore {
 		claim.Owner = ""
 	}
 	if err := op.claims.Register(claim); err != nil {
@@ -137,24 +137,24 @@ func (op *operation) planUpdate(ctx context.Context) error {
 
 // normalize sets the optional computed arguments and op.assumed, and names the unknown arguments.
 func (op *operation) normalize(ctx context.Context) (unknown []string) {
-	op.plan.respell(ctx, op.connections, op.config, op.state)
+	op.plan.keepStateSpelling(ctx, op.connections, op.config, op.state)
 	op.assumed, unknown = op.plan.withKnownLocation(op.state)
 	return unknown
 }
 
 // checkStore refuses a change of store that the configuration does not show.
 func (op *operation) checkStore(ctx context.Context, t target) error {
-	applied := op.state.in()
-	switch was := placeOf(ctx, op.connections, applied); {
-	case !op.private.Unread && !op.state.moved() && len(unknownFor(op.connections, applied)) > 0:
+	applied := op.state.store()
+	switch was := resolveStoreID(ctx, op.connections, applied); {
+	case !op.private.Unread && !op.state.moved() && len(unknownSettings(op.connections, applied)) > 0:
 		return errStoreUnguarded
 	case !t.newStore:
-	case op.private.Unread && op.plan.in().named(applied):
-		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.place.String()}
+	case op.private.Unread && op.plan.store().sameSpelling(applied):
+		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.storeID.String()}
 	case t.isInOtherAccount(was, applied):
-		return &accountChangedError{was, t.place}
+		return &accountChangedError{was, t.storeID}
 	default:
-		op.diags.Append(otherStore(was, t.place))
+		op.diags.Append(storeChanged(was, t.storeID))
 	}
 	return nil
 }
@@ -162,7 +162,7 @@ func (op *operation) checkStore(ctx context.Context, t target) error {
 // checkLockable refuses an update of a host that cannot be locked. Every update takes the lock.
 func (op *operation) checkLockable() error {
 	seen, state := op.private.Observation, op.state
-	state.home = op.plan.home
+	state.appliedScope = op.plan.appliedScope
 	if seen == nil || seen.Local.Unlockable == "" || reflect.DeepEqual(op.plan, state) {
 		return nil
 	}
@@ -174,7 +174,7 @@ func (op *operation) checkLockable() error {
 func (op *operation) deferDecision(t target) {
 	op.plan.markUnknown()
 	if t.creates || !op.private.Unread {
-		op.diags.Append(storeNotKnown(unknownFor(op.connections, t.store))...)
+		op.diags.Append(checksDeferred(unknownSettings(op.connections, t.store))...)
 	}
 	op.warnOfStandingConsents(t)
 }
@@ -201,7 +201,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 		if op.plan.markUnknown(); len(decisions) > 0 {
 			op.plan.Fingerprint = types.StringValue(source.Planned)
 		}
-		op.diags.Append(comesAfter(op.assumed, source.Planned))
+		op.diags.Append(adoptsFromResource(op.assumed, source.Planned))
 		return nil
 	}
 	op.warnOfDecision(ctx, t, store, seen, choices)
@@ -216,7 +216,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	op.plan.setPlannedValues(t, seen, decisions)
 	if len(undecided) > 0 {
 		op.plan.Outcome = types.StringUnknown()
-		op.diags.Append(decidedAtApply(op.assumed, undecided, choices))
+		op.diags.Append(decisionDeferred(op.assumed, undecided, choices))
 	}
 	if op.private.Observation = &seen; t.creates {
 		op.private.Successor = successor{Deployment: t.deployment, Fingerprint: claim.Planned,
@@ -232,7 +232,7 @@ func (op *operation) findSource(t target, choices []choice) (source claims.Claim
 	if !t.creates || !mayMint && !errors.Is(choices[0].err, wireshare.ErrNothingToAdopt) {
 		return source, false
 	}
-	claim := claimOn(op.assumed, t.place, claims.Create)
+	claim := claimOn(op.assumed, t.storeID, claims.Create)
 	for _, other := range op.claims.Planned(claim) {
 		if other.Source != 0 && other.Planned != "" && other.Reaches(&claim) ||
 			other.Source == claims.Generate && !mayMint && other.IDs.Overlap(claim.IDs) {
@@ -279,16 +279,16 @@ func (op *operation) planReplacement(ctx context.Context) error {
 }
 
 // previewCreate returns the decision of a replacement's create. The create reports its own errors.
-func (op *operation) previewCreate(ctx context.Context) (decision wireshare.Decision, at place) {
+func (op *operation) previewCreate(ctx context.Context) (decision wireshare.Decision, at storeID) {
 	t := op.resolve(ctx, op.assumed, model{})
-	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.in().placed {
-		return decision, t.place
+	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
+		return decision, t.storeID
 	}
 	t.settings.Used = op.prior().Consents
 	if seen, err := t.observe(ctx, open(ctx, op.connections, t.store, t.dir), nil); err == nil {
 		decision, _ = wireshare.Decide(seen, "", t.settings, time.Now())
 	}
-	return decision, t.place
+	return decision, t.storeID
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
@@ -306,6 +306,6 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 			}
 		}
 	}
-	op.diags.Append(destroyed(op.state))
+	op.diags.Append(destroyWarning(op.state))
 	return nil
 }

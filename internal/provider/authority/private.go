@@ -23,7 +23,7 @@ type privateState struct {
 	Owner string
 	// DeletionScheduled means that an interrupted destroy has scheduled the secret for deletion.
 	DeletionScheduled bool
-	Home              home
+	Home              awsScope
 	Successor         successor
 }
 

@@ -215,7 +215,7 @@ func TestAccWireAuthority_asks_AWS_nothing_while_its_configuration_is_unknown(t 
 			s := harness.NewSession(t, c.Provider(fmt.Sprintf(test.argument, harness.Unknown))+
 				c.Authority(p, dir, "")+harness.UnknownUntilApply(fmt.Sprintf("%q", test.value)))
 			const unknownAgain = "-replace=terraform_data.unknown"
-			harness.Wants(t, s.Plan(harness.Changes), "The store is not known yet", "aws."+leaf)
+			harness.Wants(t, s.Plan(harness.Changes), "AWS settings are not known yet", "aws."+leaf)
 			c.Asked()
 			if printed := s.ApplySaved(0); c.PublishedPrint(p) != x {
 				t.Fatalf("nothing was published: %s", printed)
@@ -223,7 +223,7 @@ func TestAccWireAuthority_asks_AWS_nothing_while_its_configuration_is_unknown(t 
 			// Refresh keeps the state while the value is unknown.
 			c.Proxy.Forget()
 			printed := s.Plan(harness.Changes, unknownAgain)
-			harness.Wants(t, printed, "The authority was not refreshed", "aws."+leaf)
+			harness.Wants(t, printed, "Authority was not refreshed", "aws."+leaf)
 			harness.Wants(t, printed, harness.Authority+" will be updated in-place")
 			c.Asked()
 			harness.Wants(t, s.State(), x)

@@ -15,10 +15,10 @@ import (
 // read refreshes the state and registers the instance. It returns errNotFound if an import finds
 // no authority.
 func (op *operation) read(ctx context.Context) error {
-	switch unknown := unknownFor(op.connections, op.state.in()); {
+	switch unknown := unknownSettings(op.connections, op.state.store()); {
 	case op.state.moved(): // only the configuration names the host, so the plan reads
 	case len(unknown) > 0:
-		op.diags.Append(stateKept(unknown))
+		op.diags.Append(refreshDeferred(unknown))
 		op.private.Unread = true
 	default:
 		if err := op.refresh(ctx); err != nil {
@@ -30,14 +30,14 @@ func (op *operation) read(ctx context.Context) error {
 	// Terraform 1.9 to 1.11 plan a delete before the refresh. An error would stop -refresh-only too.
 	if end, _ := op.steps().PlannedEnd(claim); end.Intent == claims.Delete &&
 		op.state.publishedDiffers() {
-		op.diags.Append(report.AsWarning(notTheAccepted(op.state)))
+		op.diags.Append(report.AsWarning(deletesUnaccepted(op.state)))
 	}
 	return op.steps().Refresh(claim)
 }
 
 // openApplied opens the store that the state names.
 func (op *operation) openApplied(ctx context.Context) wireshare.Withdrawer {
-	applied := op.state.in()
+	applied := op.state.store()
 	applied.owner = op.private.Owner
 	return open(ctx, op.connections, applied, op.state.dir())
 }
@@ -66,7 +66,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	case seen.Empty() && !private.Unread:
 		return errNotFound
 	default:
-		state.spelt(ctx, op.connections)
+		state.fillImportDefaults(ctx, op.connections)
 		state.acceptImported(seen)
 	}
 
@@ -82,9 +82,9 @@ func (op *operation) refresh(ctx context.Context) error {
 	default:
 		private.AppliedPrevious = new(attrs.Fingerprint(state.LocalPreviousFingerprint))
 	}
-	if private.Home == (home{}) && seen.Published.State == wireshare.Whole &&
+	if private.Home == (awsScope{}) && seen.Published.State == wireshare.Whole &&
 		seen.Published.Info.Fingerprint == attrs.Fingerprint(state.Fingerprint) {
-		op.recordHome(ctx, state.in(), store)
+		op.recordScope(ctx, state.store(), store)
 	}
 	if private.Observation != nil {
 		seen = seen.Since(*private.Observation, false)

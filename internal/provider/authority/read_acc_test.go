@@ -83,7 +83,7 @@ func TestAccWireAuthorityData_takes_no_failure_to_read_for_an_absence(t *testing
 		s.LeaksNothing(secrets...)
 	}
 	for _, kind := range []string{"data", "ephemeral"} {
-		unreadable(kind, readLocal(kind, dir), "The authority of this host cannot be read", "chmod 600")
+		unreadable(kind, readLocal(kind, dir), "The local authority cannot be read", "chmod 600")
 	}
 	text, err := os.ReadFile(key)
 	if err != nil {
@@ -102,7 +102,7 @@ func TestAccWireAuthorityData_takes_no_failure_to_read_for_an_absence(t *testing
 	if err := os.Remove(key); err != nil {
 		t.Fatal(err)
 	}
-	unreadable("data", readLocal("data", dir), "The authority of this host cannot be read", "ca.key")
+	unreadable("data", readLocal("data", dir), "The local authority cannot be read", "ca.key")
 }
 
 // The real stores of AWS, and no call that writes.
@@ -145,10 +145,10 @@ func TestAccWireAuthorityRead_wants_the_one_place_that_its_source_has(t *testing
 			config string
 			want   []string
 		}{
-			{block("local", ""), []string{"The place to read is not set", "state_dir"}},
-			{block("published", ""), []string{"The place to read is not set", "store"}},
-			{block("local", dir+"\n"+store), []string{"Two places to read are set", "remove it"}},
-			{block("published", dir+"\n"+store), []string{"Two places to read are set", "remove it"}},
+			{block("local", ""), []string{"Missing argument for this source", "state_dir"}},
+			{block("published", ""), []string{"Missing argument for this source", "store"}},
+			{block("local", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
+			{block("published", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
 			{block("both", dir), []string{"source", "write local or published"}},
 		} {
 			harness.Run(t, resource.TestStep{Config: wrong.config, ExpectError: harness.Says(wrong.want...)})
@@ -194,13 +194,13 @@ func TestAccWireAuthorityFiles_without_a_usable_authority_is_an_error(t *testing
 	f := harness.NewFleet(t)
 	dir := f.Host()
 	for _, config := range []string{readLocal("ephemeral", dir), readPublished("ephemeral", f.Object())} {
-		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says("There is no authority to read", "none is made here")})
+		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says("There is no authority to read", "never mints")})
 	}
 	if left := harness.Tree(t, dir, f.Store); left != "" {
 		t.Errorf("made %s", left)
 	}
 	f.Mint(dir, wirecerttest.Options{NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(-time.Hour)})
-	harness.Run(t, resource.TestStep{Config: readLocal("ephemeral", dir), ExpectError: harness.Says("Refusing to move an expired authority")})
+	harness.Run(t, resource.TestStep{Config: readLocal("ephemeral", dir), ExpectError: harness.Says("Refusing to copy an expired authority")})
 	harness.Run(t, resource.TestStep{Config: readLocal("data", dir), ConfigStateChecks: harness.Has(dataWire, map[string]any{"exists": true})})
 }
 

@@ -11,173 +11,174 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// theStore is how messages call whatever holds the published authority.
+// theStore is the subject of the sentences that package cause builds.
 const theStore = "the store"
 
-// howToRetire follows any advice to retire. Without --force billet changes nothing and exits with
-// status 0, and a running server keeps the previous authority until it restarts.
-const howToRetire = "\nTo retire the previous authority on a host:\n" +
-	"  sudo -u billet billet ca retire --force --config /etc/billet/billet.yaml\n" +
-	"  sudo systemctl restart billet-server"
+var (
+	stateRemoveCommand = paste.Block("terraform state rm ADDRESS")
+	// A destroy with a refresh begins with an ordinary plan, which would be refused again.
+	destroyCommand = paste.Block("terraform destroy -refresh=false")
+	howToForget    = "To leave the store unchanged, remove the resource from the configuration and " +
+		"run:" + stateRemoveCommand
+)
 
-// advice is what comes before a consent: often there is a way that takes nothing from anybody.
-var advice = map[error]string{
-	wireshare.ErrDiffer: " Find out first which of the two the nodes trust, which is that of the " +
-		"host that they are connected to now: the other one goes.",
-	wireshare.ErrPublishedMissing: " No new authority is minted, because nodes may trust the " +
-		"accepted authority. Check the store's name, region and account. To restore the published copy, " +
-		"run terraform-provider-billet publish on a controller. To destroy the resource instead, run:" +
-		"\n  terraform destroy -refresh=false",
-	wireshare.ErrPublishedForeign: " Run terraform-provider-billet status on the active controller. " +
+const howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +
+	"Otherwise restore ca/, authority-created and deployment-id from a backup or another host."
+
+// remedies precede the consents, because a remedy often replaces nothing.
+var remedies = map[error]string{
+	wireshare.ErrLost: howToRestore + "\n\nTo start over and enroll every node again, delete " +
+		"authority-created and, if the resource is in state, run:" + stateRemoveCommand,
+	wireshare.ErrGone: howToRestore + "\n\nTo start over and enroll every node again, run:" +
+		stateRemoveCommand,
+	wireshare.ErrNothingToAdopt: "Check the store's name, region and account, or publish first " +
+		"from a host that has the authority.",
+	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are " +
+		"connected to.",
+	wireshare.ErrPublishedMissing: "Nodes may still trust that authority. Check the store's name, " +
+		"region and account. To restore the copy, run terraform-provider-billet publish on a controller.",
+	wireshare.ErrPublishedForeign: "Run terraform-provider-billet status on the active controller. " +
 		"If the controller holds the accepted authority, publish from there.",
-	wireshare.ErrPlanChanged: " Plan again, and review what it shows now.",
-	wireshare.ErrContradiction: " Find out first which of the two the nodes trust. Leave only " +
-		"allow_replacing_published if it is that of this host, and only allow_replacing_local if it is " +
-		"the published one. An authority that has just replaced the published one goes only after " +
-		"`billet ca retire` on this host, and not by a consent." + howToRetire,
-	wireshare.ErrLocalAhead: " To take the published one back instead, run `billet ca retire` on " +
-		"this host, and plan again: no consent does that. Going back cuts off every node that has " +
-		"renewed since the rotation." + howToRetire,
-	wireshare.ErrRetiredElsewhere: " Once every node trusts the new one, run `billet ca retire` on " +
-		"this host. Consent only if this host may lose the previous authority at once." + howToRetire,
-	wireshare.ErrAcceptedGone: " If the nodes trust the accepted one, restore it from a backup, or " +
-		"from a host that has it, and plan again. Consent only if they trust the other one.",
-	wireshare.ErrOvertaken: " If the nodes trust that one, publish it from a host that has it, or " +
-		"restore the published copy, and plan again: that plan says how this host adopts it. Consent " +
-		"only if they trust that of this host.",
-	wireshare.ErrPublishedPresents: " If another host still presents the previous authority, finish " +
-		"the rotation there: once every node trusts the new one, run `billet ca retire` on that host, " +
-		"and apply there. Consent only if no node needs the previous one any more, as where the store " +
-		"went back to an older copy." + howToRetire,
-	wireshare.ErrOlderCopy: " The store may have gone back to an older copy. If a host has the " +
-		"authority without the previous one, publish from there, and plan again. Consent only if none " +
-		"has. If every node trusts the new one, run `billet ca retire` on this host after that, before " +
-		"nodes connect to it." + howToRetire,
+	wireshare.ErrPlanChanged: "Plan again and review the new plan.",
+	wireshare.ErrExpired:     "Rotate the authority with billet on the host that has it.",
+	wireshare.ErrContradiction: "If the nodes trust this host's authority, remove " +
+		"allow_replacing_local. Otherwise remove allow_replacing_published and publish_rotations.",
+	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
+		"nodes trust. Then move ca/ aside on the other host and apply there.",
+	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run on this host:" +
+		wireshare.HowToRetire,
+	wireshare.ErrAcceptedGone: "If the nodes trust the accepted authority, restore it from a " +
+		"backup or another host instead of consenting.",
+	wireshare.ErrOvertaken: "If the nodes trust the authority that was last published, " +
+		"publish it from a host that has it instead of consenting.",
+	wireshare.ErrPublishedPresents: "Consent only if no node needs the previous authority. " +
+		"Otherwise wait for the nodes to renew, run this on the rotating host, and publish from there:" +
+		wireshare.HowToRetire,
+	wireshare.ErrOlderCopy: "The store may have been rolled back. Publish from a host that " +
+		"has retired the previous authority. Consent only if no such host exists.",
 }
 
-// refusalDetail says what was found, what was left untouched, and what to do.
-func refusalDetail(model model, refusal *wireshare.Refusal, written string) string {
-	var text strings.Builder
-	text.WriteString(model.whole() + ".\n")
-	for _, side := range []struct{ name, current, previous string }{
-		{"Accepted is", refusal.Accepted, ""},
-		{"This host holds", refusal.Local, refusal.LocalPrevious},
-		{"Published is", refusal.Published, refusal.PublishedPrevious},
-	} {
-		if side.current == "" {
-			continue
-		}
-		fmt.Fprintf(&text, "%s %s", side.name, side.current)
-		if side.previous != "" {
-			fmt.Fprintf(&text, "\n  and retires %s", side.previous)
-		}
-		text.WriteString("\n")
+// refusalDetail gives the finding, the fingerprints, what was written, and the remedies.
+func refusalDetail(m model, refusal *wireshare.Refusal, written string) string {
+	text := m.heading() + "."
+	if refusal.Cause == nil { // with a cause, the finding only repeats the summary
+		text += "\n\n" + sentence(refusal.Finding())
 	}
-	text.WriteString("\n" + written + cause.Why(refusal.Cause, theStore))
+	text += refusal.Fingerprints() + written + cause.Why(refusal.Cause, theStore)
 	for _, used := range refusal.Used {
-		fmt.Fprintf(&text, " The consent in %s for %s was used on %s, or overtaken by another change "+
-			"then, and is spent.", used.Attribute,
-			used.Fingerprint, used.Last.Format(time.DateOnly))
+		text += fmt.Sprintf(" The consent in %s for %s is spent: it was used on %s, or superseded then.",
+			used.Attribute, used.Fingerprint, used.Last.Format(time.DateOnly))
 	}
 	for _, attribute := range refusal.Stray {
-		fmt.Fprintf(&text, " %s names neither side.", attribute)
+		text += " " + attribute + " matches none of these fingerprints."
 	}
-	text.WriteString(advice[refusal.Err])
-	for _, consent := range refusal.Consents {
-		text.WriteString(consentText(consent))
-	}
-	// What passes by itself, or with a credential, is no reason to forget anything.
-	unread := cause.Of(refusal.Cause) == cause.Other &&
-		(errors.Is(refusal.Err, wireshare.ErrLocalUnreadable) ||
-			errors.Is(refusal.Err, wireshare.ErrPublishedUnreadable))
-	// A destroy is planned like an apply first, and refused like one.
-	if len(refusal.Consents) > 0 || unread {
-		text.WriteString("\nTo leave both sides as they are, take the resource out of the state if it " +
-			"is in it, and then out of the configuration:\n  terraform state rm ADDRESS")
-	}
-	reason := refusal.Err.Error()
-	if refusal.Detail != "" {
-		reason += " (" + refusal.Detail + ")"
+	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
+	if !errors.Is(refusal.Err, wireshare.ErrLost) || refusal.Detail == "" {
+		text += " " + remedies[refusal.Err]
 	}
 	if refusal.Cause != nil {
-		reason += ": " + refusal.Cause.Error()
+		text += "\n\nOriginal error: " + refusal.Cause.Error()
 	}
-	fmt.Fprintf(&text, "\n\nOriginal error: %s", reason)
-	return text.String()
+	for _, consent := range refusal.Consents {
+		text += howToConsent(consent)
+	}
+	return text
 }
 
-// consentText says what a consent leads to, since the wrong one of two cuts off a fleet. Terraform
-// does not break a line that begins with a space, so that it can be pasted.
-func consentText(consent wireshare.Consent) string {
-	what, value := "publish each rotation of this host", consent.Value
+// sentence capitalizes and ends an error string, which may already end with a paste.Block.
+func sentence(text string) string {
+	if !strings.HasSuffix(text, "\n") {
+		text += "."
+	}
+	return strings.ToUpper(text[:1]) + text[1:]
+}
+
+// howToConsent names the consent's effect, because the wrong consent disconnects every node.
+func howToConsent(consent wireshare.Consent) string {
+	effect, value := "publish every rotation of this host", consent.Value
 	switch consent.Attribute {
 	case wireshare.AllowReplacingPublished:
-		what, value = "publish what this host holds", strconv.Quote(value)
+		effect, value = "publish this host's authority", strconv.Quote(value)
 	case wireshare.AllowReplacingLocal:
-		what, value = "adopt what is published", strconv.Quote(value)
+		effect, value = "adopt the published authority", strconv.Quote(value)
 	}
-	return fmt.Sprintf("\nTo %s:\n  %s = %s", what, consent.Attribute, value)
+	return "\n\nTo " + effect + ", set:" + paste.Block(consent.Attribute+" = "+value)
 }
 
-// neverRefreshed is for a plan without a refresh, from a state without the memory of one: the
-// provider was killed while it wrote that state.
-func neverRefreshed(model model) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The authority has to be refreshed first", fmt.Sprintf(
-		"%s. The run that wrote this state was cut off, and what it left is not known. Plan without "+
-			"-refresh=false. %s", model.whole(), sent.Unwritten))
+// howToTearDown returns the command that ends an instance despite the refusal. The command never
+// deletes a published copy: the deletion could fail, and other hosts may need the copy.
+func howToTearDown(state model, refusal *wireshare.Refusal) string {
+	empty := errors.Is(refusal, wireshare.ErrPublishedMissing) ||
+		errors.Is(refusal, wireshare.ErrGone) || errors.Is(refusal, wireshare.ErrLost)
+	var condition string
+	switch {
+	case state.ID.IsNull(), cause.Of(refusal.Cause) == cause.Cancelled:
+		return ""
+	case errors.Is(refusal, wireshare.ErrLocalUnreadable):
+		condition = "If the host is gone for good"
+	case errors.Is(refusal, wireshare.ErrPublishedUnreadable):
+		condition = "If the store is gone for good"
+	case empty, len(refusal.Consents) > 0:
+		condition = "To tear down instead"
+	default:
+		return ""
+	}
+	text := "\n\n" + condition + ", remove the resource from the configuration"
+	if state.deletesPublished() && !empty {
+		return text + " and run:" + stateRemoveCommand
+	}
+	return text + ", or destroy everything:" + destroyCommand
 }
 
-// unguarded is for -refresh=false where no plan can tell the store: a refresh notes that it could
-// not look, and by that the apply stops at another one.
-func unguarded(model model, unknown []string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The authority has to be refreshed first", fmt.Sprintf(
-		"%s. Not known before apply: %s. With -refresh=false an apply would not notice if that leads "+
-			"to another store. Plan without it. %s", model.whole(), connection.SettingNames("aws", unknown),
-		sent.Unwritten))
+// neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
+func neverRefreshed(m model) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("Interrupted apply requires a refreshed plan", fmt.Sprintf(
+		"%s. The run that wrote this state was interrupted. %s Plan without -refresh=false.",
+		m.heading(), sent.Unwritten))
+}
+
+func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("Unknown AWS settings require a refreshed plan", fmt.Sprintf(
+		"%s. Unknown until apply: %s. Without a refresh, apply cannot detect that these settings "+
+			"select a different store. %s Plan without -refresh=false.",
+		m.heading(), connection.SettingNames("aws", unknown), sent.Unwritten))
 }
 
 func storeInside(err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The store is inside the state directory", fmt.Sprintf(
-		"store.file.path would lie among billet's own files. %s\n\nOriginal error: %s", sent.Unwritten,
-		err))
+	return diag.NewErrorDiagnostic("The store is inside the state directory",
+		fmt.Sprintf("store.file.path: %s. %s", err, sent.Unwritten))
 }
 
-// howToForget leaves what is published, whoever published it.
-const howToForget = "To forget the resource and leave what is published, use terraform state rm " +
-	"ADDRESS: that deletes nothing, and takes out what has replaced the object as well, if " +
-	"Terraform calls it deposed. Then take the resource out of the configuration, and apply."
+const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
 
-// publishedSince says who may have published what was never accepted, and how this host accepts it.
-const publishedSince = "somebody else has published it since the last apply, or an apply that " +
-	"was cut off. If this host has it, apply once more before the destroy: that accepts it."
+var howToDeleteUnaccepted = "To delete that authority, accept it with an apply first. " +
+	howToForget
 
-// notTheAccepted refuses to delete what was published since.
-func notTheAccepted(state model) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"),
-		"Refusing to delete another authority", fmt.Sprintf(
-			"deletion_policy = %q deletes only what was accepted, %s. Published is %s at %s: "+
-				publishedSince+" %s %s", policyDeletePublished, attrs.Fingerprint(state.Fingerprint),
-			attrs.Fingerprint(state.PublishedFingerprint), storeOf(state.Store), sent.Unwritten, howToForget))
+func deletesUnaccepted(state model) diag.Diagnostic {
+	found := wireshare.Refusal{Accepted: attrs.Fingerprint(state.Fingerprint),
+		Published: attrs.Fingerprint(state.PublishedFingerprint)}
+	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"), summaryNotAccepted,
+		fmt.Sprintf("A different authority was published at %s since the last apply.%s%s %s",
+			state.store(), found.Fingerprints(), sent.Unwritten, howToDeleteUnaccepted))
 }
 
-// otherAccount refuses a store that moves only because somebody else's credentials are in the
-// environment.
-func otherAccount(was, now place) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Refusing this AWS account", fmt.Sprintf(
-		"The store is named as before. It was %s, and with the present credentials it is %s: applying "+
-			"would publish the private keys there. %s\n\nUse credentials of account %s. To move the "+
-			"store on purpose, name it otherwise: by another name, or a secret by its ARN.", was, now,
+// accountChanged refuses a store that differs only because the credentials differ.
+func accountChanged(was, now storeID) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("AWS account changed since the last apply", fmt.Sprintf(
+		"The store was %s. The current credentials select %s. %s\n\nUse credentials for account %s. "+
+			"To change accounts on purpose, use a new store name or the secret's ARN.", was, now,
 		sent.Unwritten, was.account))
 }
 
 func spentConsent(argument string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("A spent consent would count again", fmt.Sprintf(
-		"%s was used before, and this replacement cannot inherit that record. %s\n\nRemove the consent "+
-			"from the configuration, and plan without -refresh=false.", argument, sent.Unwritten))
+	return diag.NewErrorDiagnostic("Replacement would reuse a spent consent", fmt.Sprintf(
+		"%s was used before, and this replacement cannot inherit that record. %s\n\nRemove the "+
+			"consent from the configuration, and plan without -refresh=false.", argument, sent.Unwritten))
 }

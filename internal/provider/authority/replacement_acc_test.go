@@ -66,7 +66,7 @@ func TestAccWireAuthority_a_tainted_one_takes_no_other_authority_unasked(t *test
 	f.Mint(other, wirecerttest.Options{})
 	f.Publish(other)
 	s.Run(0, "taint", harness.Authority)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to take another authority for the accepted one",
+	harness.Wants(t, s.Plan(harness.Refused), "Accepted authority is missing from this host",
 		f.Local(other), fmt.Sprintf("allow_replacing_local = %q", accepted))
 	s.Configure(f.Config(dir, fmt.Sprintf("allow_replacing_local = %q", accepted)))
 	s.Apply(0)
@@ -79,7 +79,7 @@ func TestAccWireAuthority_a_tainted_one_takes_no_other_authority_unasked(t *test
 	}
 	f.Mint(dir, wirecerttest.Options{})
 	s.Run(0, "taint", harness.Authority)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to take another authority for the accepted one",
+	harness.Wants(t, s.Plan(harness.Refused), "Accepted authority is missing from this host",
 		fmt.Sprintf("allow_replacing_published = %q", f.Local(other)))
 }
 

@@ -78,7 +78,7 @@ func (r *authority) ValidateConfig(
 ) {
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
-	if err := checkPaths(config.dir(), config.in()); err != nil {
+	if err := checkPaths(config.dir(), config.store()); err != nil {
 		resp.Diagnostics.Append(storeInside(err))
 	}
 }
@@ -133,7 +133,9 @@ func (r *authority) Create(
 
 // Read records both sides, without a lock. An unreadable side is a warning here and an error in the
 // plan. A missing authority stays in state, so that no plan mints a new authority.
-func (r *authority) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
+func (r *authority) Read(
+	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
+) {
 	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
@@ -187,7 +189,7 @@ func (r *authority) load(
 	op := &operation{authority: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state.home = op.private.Home
+	op.state.appliedScope = op.private.Home
 	op.assumed = op.plan
 	r.connections.Show(op.state.Deployment.ValueString(), op.plan.Deployment.ValueString())
 	return op

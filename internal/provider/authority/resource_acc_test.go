@@ -22,7 +22,7 @@ func TestAccWireAuthority_an_expired_one_does_not_travel(t *testing.T) {
 	f := harness.NewFleet(t)
 	dir := f.Host()
 	expired := f.Mint(dir, wirecerttest.Options{NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(-time.Hour)})
-	f.Refuses(dir, "", "Refusing to move an expired authority", expired)
+	f.Refuses(dir, "", "Refusing to copy an expired authority", expired)
 }
 
 // endsUntouched applies an authority, spoils one of its two sides, and ends it with the step, which by

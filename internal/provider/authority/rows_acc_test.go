@@ -220,11 +220,11 @@ func TestAccWireAuthority_row_what_cannot_be_read_is_never_written_over(t *testi
 	if err := os.Chmod(filepath.Join(dir, "ca", "ca.key"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	f.Refuses(dir, "", "The authority of this host cannot be read", "chmod 600")
+	f.Refuses(dir, "", "The local authority cannot be read", "chmod 600")
 	if err := os.Remove(filepath.Join(dir, "ca", "ca.key")); err != nil {
 		t.Fatal(err)
 	}
-	f.Refuses(dir, "", "The authority of this host cannot be read", "ca.key")
+	f.Refuses(dir, "", "The local authority cannot be read", "ca.key")
 
 	g := harness.NewFleet(t)
 	host := g.Host()
@@ -246,14 +246,14 @@ func TestAccWireAuthority_says_what_is_wrong_with_the_directory(t *testing.T) {
 		os.WriteFile(filepath.Join(living, "deployment-id"), []byte(wirecerttest.Deployment+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	f.Refuses(blocked, "", "Something is in the way in the state directory")
+	f.Refuses(blocked, "", "Authority cannot be installed in the state directory")
 	f.Refuses(above, "", "This is not billet's state directory", "server")
 	s := harness.NewSession(t, f.Config(f.Host(), ""))
-	harness.Wants(t, s.Apply(0), "did not exist, and belongs to whoever ran Terraform")
+	harness.Wants(t, s.Apply(0), "did not exist, and now belongs to the user who ran Terraform")
 	other := f.Host()
 	own := f.Mint(other, wirecerttest.Options{})
 	s = harness.NewSession(t, f.Config(other, fmt.Sprintf("allow_replacing_local = %q", own)))
-	harness.Wants(t, s.Apply(0), "Something was moved aside", "with its private keys")
+	harness.Wants(t, s.Apply(0), "Old authority files were moved aside", "with its private keys")
 }
 
 func TestAccWireAuthority_row_two_previous_ones_are_refused_naming_both(t *testing.T) {
@@ -287,7 +287,7 @@ func TestAccWireAuthority_row_a_reissued_certificate_is_refused_and_consent_name
 	if err := wirecerttest.Reissue(context.Background(), dir, wirecerttest.Options{}); err != nil {
 		t.Fatal(err)
 	}
-	f.Refuses(dir, "", "Refusing to choose between two certificates of one key", want)
+	f.Refuses(dir, "", "Host and store hold different certificates for the same key", want)
 	consent := f.Config(dir, fmt.Sprintf("allow_replacing_published = %q", want))
 	harness.Run(t, resource.TestStep{Config: consent, ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")}})
 }

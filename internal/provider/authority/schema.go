@@ -31,58 +31,54 @@ func resourceSchema(ctx context.Context) schema.Schema {
 	for name, attribute := range map[string]schema.Attribute{
 		"deployment": schema.StringAttribute{
 			Required: true, PlanModifiers: replace, Validators: []validator.String{isDeployment()},
-			MarkdownDescription: "Id of the billet deployment: 32 lower-case hex characters.",
+			MarkdownDescription: "billet deployment ID: 32 lowercase hex characters.",
 		},
 		"state_dir": schema.StringAttribute{
 			Optional: true, PlanModifiers: replace, Validators: []validator.String{attrs.AbsolutePath()},
-			MarkdownDescription: "billet's `server.state_dir` or `server.identity_dir`, if Terraform runs " +
-				"on a controller: an absolute path, or a path that begins with `~/`. Omit it to manage " +
-				"only the published authority, for example from CI. Adding or removing it keeps the " +
-				"accepted authority; changing it replaces the resource.",
+			MarkdownDescription: "billet's `server.state_dir` or `server.identity_dir`, absolute or " +
+				"starting with `~/`. Omit it to manage only the store, for example from CI. Adding or " +
+				"removing it keeps the accepted authority; changing it replaces the resource.",
 		},
-		"store": ownStore(storeField("Where the authority is published: exactly one of the " +
-			"three. Changing it publishes to the new store and leaves the old one as it is.")),
+		"store": storeAttribute(storeField("Where the authority is published. Set exactly one kind. " +
+			"After a change, the old store keeps its copy; without `state_dir`, the new store must " +
+			"already hold the authority.")),
 		"mint_if_absent": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(true),
-			MarkdownDescription: "Whether to make a new authority if this host has none, none is " +
-				"published, and none was ever accepted here. Default `true`.",
+			MarkdownDescription: "Mint an authority on create if none exists. Default `true`.",
 		},
 		"allow_replacing_published": schema.StringAttribute{
 			Optional: true, Validators: consents,
-			MarkdownDescription: "Consent to publish over the authority with this fingerprint. It " +
-				"allows one step: for another time, `#2` follows the fingerprint, then `#3`.",
+			MarkdownDescription: "Single-use consent to overwrite the published authority with this " +
+				"fingerprint. To consent again, append `#2`, then `#3`.",
 		},
 		"allow_replacing_local": schema.StringAttribute{
 			Optional: true, Validators: consents,
-			MarkdownDescription: "Consent to adopt the published authority in place of the authority with " +
-				"this fingerprint: the host's authority, which is moved aside and never deleted, or " +
-				"without `state_dir` the accepted authority. A consent allows one step.",
+			MarkdownDescription: "Single-use consent to adopt the published authority in place of this " +
+				"fingerprint: the host's authority, which is moved aside, or without `state_dir` the " +
+				"accepted authority.",
 		},
 		"publish_rotations": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(false),
-			MarkdownDescription: "Whether to publish, without further consent, an authority of this " +
-				"host that provably replaced the published one. Default `false`.",
+			MarkdownDescription: "Publish this host's rotations of the published authority without " +
+				"consent. Default `false`.",
 		},
 		"deletion_policy": schema.StringAttribute{
 			Optional: true, Computed: true, Default: stringdefault.StaticString(lifecycle.PolicyRetain),
-			Validators: []validator.String{attrs.OneOf(lifecycle.PolicyRetain, policyDeletePublished)},
-			MarkdownDescription: "What destroy does: `retain` (the default) forgets the authority and " +
-				"deletes nothing; `delete_published` deletes the published copy, but only if this " +
-				"resource published it (`outcome` is `minted` or `published`) and it still is the " +
-				"accepted one. A secret gets a recovery window of 30 days, and goes as a whole, also if " +
-				"another resource made it; a parameter or a file is gone at once. Nothing on the host " +
-				"is ever deleted.",
+			Validators: []validator.String{attrs.OneOf(lifecycle.PolicyRetain,
+				policyDeletePublished)},
+			MarkdownDescription: "`retain` (default) deletes nothing. `delete_published` deletes the " +
+				"published copy on destroy if it is the accepted authority and `outcome` is `minted` or " +
+				"`published`. The whole secret is deleted, whoever created it, with 30 days to recover; a " +
+				"parameter or file is deleted immediately. Host files are never deleted.",
 		},
 		"timeouts": attrs.Timeouts(ctx),
 	} {
 		attributes[name] = attribute
 	}
 	return schema.Schema{
-		MarkdownDescription: "The certificate authority by which a fleet of billet nodes recognises " +
-			"its control plane. A host that has it publishes it; a host that has none adopts it. If the " +
-			"two disagree, the plan refuses and names both fingerprints, since a wrong overwrite cuts " +
-			"off every node. Private keys travel between the host and the store, and never reach " +
-			"Terraform's state, plan or logs.",
+		MarkdownDescription: "Mints, publishes or adopts the certificate authority that billet nodes " +
+			"use to verify their controllers. If two authorities conflict, the plan fails and names both " +
+			"fingerprints. Private keys never reach state, plans or logs.",
 		Attributes: attributes,
 	}
 }
@@ -108,39 +104,35 @@ var storePlaces = map[string]string{
 
 // storeField is the object that says where the authority is published.
 func storeField(description string) attrs.Field {
-	region := attrs.Field{Description: "Region, instead of the provider's.",
+	region := attrs.Field{Description: "Overrides the provider's region.",
 		Checks: []validator.String{isRegion()}}
 	return attrs.Field{
 		Kind: attrs.Object, Required: true, Description: description,
 		ObjectChecks: []validator.Object{exactlyOneStore{}},
 		Fields: map[string]attrs.Field{
-			secretsManager: {Kind: attrs.Object, Description: "A secret of AWS Secrets Manager.",
+			secretsManager: {Kind: attrs.Object, Description: "An AWS Secrets Manager secret.",
 				Fields: map[string]attrs.Field{
 					"secret_id": {Required: true, Checks: []validator.String{isSecretID()},
-						Description: "Name or full ARN of the secret. One that is named is created if it is " +
-							"missing. The region is that of the ARN, unless `region` is set."},
-					"kms_key_id": {Description: "KMS key, if the secret is created here. The default is the " +
-						"account's own key for Secrets Manager."},
-					"description": {Description: "Description, if the secret is created here."},
+						Description: "Secret name (created if missing) or full ARN (sets the default region)."},
+					"kms_key_id":  {Description: "KMS key for a new secret. Default `aws/secretsmanager`."},
+					"description": {Description: "Description for a new secret."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
-						Description: "Tags, if the secret is created here, in addition to the provider's " +
-							"`default_tags`."},
+						Description: "Tags for a new secret, added to `default_tags`."},
 					"region": region,
 				}},
-			ssmParameter: {Kind: attrs.Object, Description: "The parameter PREFIX/node-wire-authority of " +
-				"AWS Systems Manager, a SecureString.",
+			ssmParameter: {Kind: attrs.Object, Description: "The SSM SecureString " +
+				"`PREFIX/node-wire-authority`.",
 				Fields: map[string]attrs.Field{
 					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
-						Description: "Path above the parameter, such as `/billet`."},
-					"kms_key_id": {Description: "KMS key for each publish. The default is the account's own " +
-						"key for the Parameter Store, also for a parameter that had another one."},
+						Description: "Path prefix, such as `/billet`."},
+					"kms_key_id": {Description: "KMS key for each publish. Default `aws/ssm`, even if the " +
+						"parameter had another key."},
 					"region": region,
 				}},
-			inFile: {Kind: attrs.Object, Description: "A file that the hosts share.",
+			inFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600.",
 				Fields: map[string]attrs.Field{
 					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath(), namesFile{}},
-						Description: "An absolute path, or one that begins with `~/`. The file holds private keys: " +
-							"it is written with mode 0600."},
+						Description: "Absolute, or starting with `~/`."},
 				}},
 		},
 	}
@@ -186,7 +178,7 @@ func (v exactlyOneStore) ValidateObject(
 	}
 	set, unknown := storesIn(req.ConfigValue)
 	if set > 1 || set+unknown == 0 {
-		resp.Diagnostics.AddAttributeError(req.Path, "Exactly one store has to be set",
+		resp.Diagnostics.AddAttributeError(req.Path, "Exactly one store must be set",
 			fmt.Sprintf("%d are set. Set %s.", set, v.Description(ctx)))
 	}
 }
@@ -233,7 +225,7 @@ func isRegion() validator.String {
 }
 
 func isPrefix() validator.String {
-	return attrs.Valid("the path above a parameter", func(prefix string) error {
+	return attrs.Valid("a parameter path prefix", func(prefix string) error {
 		return parameterstore.Config{Prefix: prefix}.Validate()
 	})
 }

@@ -141,7 +141,7 @@ func TestAccWireAuthority_a_read_that_lags_behind_the_write_is_waited_for(t *tes
 		c.Proxy.Inject(harness.After("CreateSecret", moto.NotFound("GetSecretValue", 0))...)
 		harness.Run(t, resource.TestStep{
 			Config:      c.In(p, dir, ""),
-			ExpectError: harness.Says("The store does not show the authority yet", "accepted the authority", "was written"),
+			ExpectError: harness.Says("Published authority is not visible yet", "accepted the authority", "was written"),
 		}, resource.TestStep{
 			PreConfig: func() {
 				c.Proxy.Heal()
@@ -267,7 +267,7 @@ func TestAccWireAuthority_the_next_publish_names_what_a_killed_one_left(t *testi
 	version := c.Put("killed", "BILLET_PENDING")
 	harness.WantsNot(t, s.Plan(harness.Empty), version)
 	c.Rotate(dir)
-	harness.Wants(t, s.Plan(harness.Changes), "An earlier publish left something", version, "BILLET_PENDING")
+	harness.Wants(t, s.Plan(harness.Changes), "Interrupted publish left data", version, "BILLET_PENDING")
 	s.ApplySaved(0)
 	if c.At("BILLET_PENDING") != "" {
 		t.Error("the stage is still there")

@@ -20,7 +20,7 @@ func TestAccWireAuthority_a_destroy_without_its_share_says_what_is_left(t *testi
 			t.Fatal(err)
 		}
 		said := s.Run(0, "destroy", "-auto-approve", refresh)
-		if !strings.Contains(said, "There was nothing to delete") || !strings.Contains(said, "that it is mounted") {
+		if !strings.Contains(said, "Store file was not found for deletion") || !strings.Contains(said, "that it is mounted") {
 			t.Errorf("%s: %s", refresh, said)
 		}
 	}

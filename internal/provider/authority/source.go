@@ -34,27 +34,24 @@ type source struct {
 
 // What both show, in the same words.
 const (
-	fingerprintOfAuthority = "Fingerprint of the authority: `SHA256:` and the unpadded base64 of " +
-		"SHA-256 over its public key."
-	fingerprintOfPrevious = "Fingerprint of the authority that it is retiring; null outside a " +
-		"rotation."
+	fingerprintOfAuthority = "Fingerprint of the authority's public key."
+	fingerprintOfPrevious  = "Fingerprint of the previous authority during a rotation."
 )
 
 // sourceFields are the arguments of both.
 func sourceFields() map[string]attrs.Field {
-	store := storeField("Where the authority is published: exactly one of the three. It is required " +
-		"with `published` and refused with `local`. It takes all that the resource's `store` takes; " +
-		"what is about publishing has no effect here.")
+	store := storeField("The store to read, required with `published` only. Set exactly one kind. " +
+		"Arguments for publishing are ignored.")
 	store.Required = false
 	return map[string]attrs.Field{
 		"deployment": {Required: true, Checks: []validator.String{isDeployment()},
-			Description: "Id of the billet deployment: 32 lower-case hex characters."},
+			Description: "billet deployment ID: 32 lowercase hex characters."},
 		"source": {Required: true, Checks: []validator.String{
 			attrs.OneOf(sourceLocal, sourcePublished)},
-			Description: "`local` reads the state directory of this host, `published` the store."},
+			Description: "`local` reads `state_dir`; `published` reads `store`."},
 		"state_dir": {Checks: []validator.String{attrs.AbsolutePath()},
-			Description: "State directory of billet on this host: an absolute path, or one that begins " +
-				"with `~/`. It is required with `local` and refused with `published`."},
+			Description: "billet's state directory, absolute or starting with `~/`. Required with " +
+				"`local` only."},
 		"store": store,
 	}
 }
@@ -74,9 +71,9 @@ func (s source) validate() diag.Diagnostics {
 		switch {
 		case place.value.IsUnknown():
 		case place.needed && place.value.IsNull():
-			diags.Append(placeMissing(place.attribute, s.Source.ValueString()))
+			diags.Append(sourceArgumentMissing(place.attribute, s.Source.ValueString()))
 		case !place.needed && !place.value.IsNull():
-			diags.Append(placeUnused(place.attribute, s.Source.ValueString()))
+			diags.Append(sourceArgumentUnused(place.attribute, s.Source.ValueString()))
 		}
 	}
 	return diags
@@ -95,7 +92,7 @@ func unknownSource(c *connection.Connections, s source) []string {
 	if s.Source.ValueString() == sourceLocal {
 		return nil
 	}
-	return unknownFor(c, storeOf(s.Store))
+	return unknownSettings(c, storeOf(s.Store))
 }
 
 // sideOf looks at the copy, takes no lock and creates nothing.
@@ -154,27 +151,33 @@ func (s source) unreadable(err error) error {
 	return fmt.Errorf("%w: %w", wireshare.ErrPublishedUnreadable, err)
 }
 
-func placeMissing(attribute, source string) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "The place to read is not set",
+func sourceArgumentMissing(attribute, source string) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Missing argument for this source",
 		fmt.Sprintf("source = %q reads %s: set it.", source, attribute))
 }
 
-func placeUnused(attribute, source string) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Two places to read are set",
+func sourceArgumentUnused(attribute, source string) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Argument does not apply to this "+
+		"source",
 		fmt.Sprintf("source = %q does not read %s: remove it.", source, attribute))
 }
 
-// unread explains why the copy could not be read, or may not be handed on.
-func unread(source source, err error) diag.Diagnostic {
+func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
+	return diag.NewErrorDiagnostic(summaryOf(wireshare.ErrExpired), fmt.Sprintf(
+		"Authority %s in %s expired on %s. %s", info.Fingerprint, source.place(),
+		timestamp(info.NotAfter), remedies[wireshare.ErrExpired]))
+}
+
+func readFailed(source source, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
-		"Deployment %s, %s.%s A failure to read is not an absence, and nothing was written.\n\n"+
-			"Original error: %s", source.Deployment.ValueString(), source.place(),
+		"Deployment %s, %s.%s Nothing was written.\n\nOriginal error: %s",
+		source.Deployment.ValueString(), source.place(),
 		cause.Why(err, theStore), err))
 }
 
 func noAuthority(source source) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("There is no authority to read", fmt.Sprintf(
-		"Deployment %s, %s holds none, and none is made here. %s",
+		"Deployment %s: %s holds no authority, and an ephemeral resource never mints. %s",
 		source.Deployment.ValueString(), source.place(), report.InTheSameRun("outcome of the "+
 			"billet_wire_authority")))
 }

@@ -80,7 +80,7 @@ func TestAccWireAuthority_a_document_that_does_not_fit_is_refused_by_the_plan(t 
 				p = c.Secret()
 			}
 			c.Mint(dir, padded(test.bytes))
-			summary := append([]string{"The authority does not fit the store"}, test.says...)
+			summary := append([]string{"Authority exceeds the store's size limit"}, test.says...)
 			c.RefusesIn(p, dir, "", summary...)
 			old := c.Mint(other, wirecerttest.Options{})
 			c.PublishTo(p, other)

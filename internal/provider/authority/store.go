@@ -23,51 +23,50 @@ type store struct {
 	kmsKeyID            string
 	description         string
 	tags                map[string]string
-	// placed is false while kind, place or region is not known, and known while anything of the above
-	// is not.
-	placed, known bool
-	// owner is the object whose destroy may have asked for the deletion of what is there.
+	// locationKnown means that kind, place and region are known.
+	locationKnown bool
+	// owner identifies the instance, which must recognize a deletion that it scheduled itself.
 	owner string
-	// home is for a store of the state.
-	home home
+	// appliedScope is set only for the store in state.
+	appliedScope awsScope
 }
 
-// home is where the provider published when the state was applied: a store that names no region, or
-// no account, stays there when the provider's change. It is empty in a state of an earlier version.
-type home struct{ Region, Account string }
+// awsScope is an AWS region and account. Private state records the last applied scope, so that a
+// change of provider settings does not silently move the store. Older states lack the record.
+type awsScope struct{ Region, Account string }
 
-// from is home if there is one, unless that of the provider is not known now.
-func (h home) from(now home) home {
+// orCurrent fills the gaps from the current scope. An unknown current region stays unknown.
+func (applied awsScope) orCurrent(now awsScope) awsScope {
 	if now.Region != "" {
-		now.Region = cmp.Or(h.Region, now.Region)
+		now.Region = cmp.Or(applied.Region, now.Region)
 	}
-	now.Account = cmp.Or(h.Account, now.Account)
+	now.Account = cmp.Or(applied.Account, now.Account)
 	return now
 }
 
 func storeOf(value types.Object) store {
 	var unknown []string
 	for kind, place := range storePlaces {
-		one, ok := value.Attributes()[kind].(types.Object)
-		if !ok || one.IsNull() {
+		nested, ok := value.Attributes()[kind].(types.Object)
+		if !ok || nested.IsNull() {
 			continue
 		}
-		if one.IsUnknown() { // it may come out null
+		if nested.IsUnknown() { // it may come out null
 			unknown = append(unknown, kind)
 			continue
 		}
 		text := func(name string) string {
-			value, _ := one.Attributes()[name].(types.String)
+			value, _ := nested.Attributes()[name].(types.String)
 			return value.ValueString()
 		}
 		s := store{
 			kind: kind, place: text(place), region: text("region"), kmsKeyID: text("kms_key_id"),
-			description: text("description"), known: attrs.Known(value),
+			description: text("description"),
 		}
-		where, _ := one.Attributes()[place].(types.String)
-		region, _ := one.Attributes()["region"].(types.String)
-		s.placed = !where.IsUnknown() && !region.IsUnknown()
-		if tags, ok := one.Attributes()["tags"].(types.Map); ok {
+		where, _ := nested.Attributes()[place].(types.String)
+		region, _ := nested.Attributes()["region"].(types.String)
+		s.locationKnown = !where.IsUnknown() && !region.IsUnknown()
+		if tags, ok := nested.Attributes()["tags"].(types.Map); ok {
 			s.tags = attrs.TextsOf(tags)
 		}
 		if kind == inFile {
@@ -81,8 +80,8 @@ func storeOf(value types.Object) store {
 	return store{}
 }
 
-// named says that both are named in the same words, whatever those have come to mean.
-func (s store) named(other store) bool {
+// sameSpelling reports whether both stores are configured with the same text.
+func (s store) sameSpelling(other store) bool {
 	return s.kind == other.kind && s.place == other.place && s.region == other.region
 }
 
@@ -91,22 +90,20 @@ func (s store) ownRegion() string {
 	return stores.Config{Place: s.place, Region: s.region}.OwnRegion()
 }
 
-// String names the store, for messages and to tell one from another.
+// String names the store in messages.
 func (s store) String() string { return s.kind + " " + s.place }
 
-// unknownFor names the provider's attributes that keep the store from being reached for now.
-func unknownFor(c *connection.Connections, s store) []string {
+// unknownSettings names the unknown provider settings that the store needs.
+func unknownSettings(c *connection.Connections, s store) []string {
 	if c == nil || s.kind == inFile {
 		return nil
 	}
 	return c.AWS.Unknown()
 }
 
-// open returns the store, for the state directory dir if there is one. One that cannot be reached
-// answers every call with the reason: nothing ever takes that for an empty one.
-//
-// It makes known which private keys are in the files of the host: a service that holds the same may
-// quote them before anything was read from it.
+// open returns the store. If opening fails, every call returns that error, so that the store is
+// never mistaken for empty. open also registers the private keys in dir for redaction, because a
+// service may quote the same keys before any document has been read.
 func open(
 	ctx context.Context, c *connection.Connections, s store, dir string,
 ) wireshare.Withdrawer {
@@ -135,10 +132,10 @@ func open(
 		return unreachable{fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s,
 			owner)}
 	}
-	at, own := s.home.from(home{account.Region(), account.ID()}), account.ID()
+	at, own := s.appliedScope.orCurrent(awsScope{account.Region(), account.ID()}), account.ID()
 	if own != "" && at.Account != own && secretsmanagerstore.AccountOf(s.place) == "" {
-		return unreachable{fmt.Errorf("%s is in AWS account %s, and the credentials are of account %s; "+
-			"use credentials of the former", s, at.Account, account.ID())}
+		return unreachable{fmt.Errorf("%s is in AWS account %s, but the credentials belong to account "+
+			"%s; use credentials for the store's account", s, at.Account, account.ID())}
 	}
 	config.Region, config.DefaultTags = cmp.Or(config.OwnRegion(), at.Region), c.AWS.DefaultTags()
 	return config.Open(account, c.HideDocument)
@@ -176,17 +173,17 @@ type replicatedStore interface {
 
 var storeTypes = attrs.AttrTypes(storeField("").Fields)
 
-// storeAt is the store of the kind with nothing but its place set, and the region if there is one.
-func storeAt(kind, place string, region types.String) types.Object {
+// storeValue builds a store argument with only its location set.
+func storeValue(kind, place string, region types.String) types.Object {
 	values := map[string]attr.Value{}
 	for name, attrType := range storeTypes {
-		one := attrType.(types.ObjectType)
+		nested := attrType.(types.ObjectType)
 		if name != kind {
-			values[name] = types.ObjectNull(one.AttrTypes)
+			values[name] = types.ObjectNull(nested.AttrTypes)
 			continue
 		}
 		inner := map[string]attr.Value{}
-		for attribute, textType := range one.AttrTypes {
+		for attribute, textType := range nested.AttrTypes {
 			inner[attribute] = types.StringNull()
 			if m, ok := textType.(types.MapType); ok {
 				inner[attribute] = types.MapNull(m.ElemType)
@@ -196,20 +193,20 @@ func storeAt(kind, place string, region types.String) types.Object {
 			inner["region"] = region
 		}
 		inner[storePlaces[kind]] = types.StringValue(place)
-		values[name] = types.ObjectValueMust(one.AttrTypes, inner)
+		values[name] = types.ObjectValueMust(nested.AttrTypes, inner)
 	}
 	return types.ObjectValueMust(storeTypes, values)
 }
 
-// storeWith is the store with a KMS key, if there is one.
-func storeWith(store types.Object, kind, kmsKeyID string) types.Object {
+// withKMSKey sets kms_key_id, unless kmsKeyID is empty.
+func withKMSKey(store types.Object, kind, kmsKeyID string) types.Object {
 	if kmsKeyID == "" {
 		return store
 	}
 	values := store.Attributes() // a copy
-	one, _ := values[kind].(types.Object)
-	inner := one.Attributes()
+	nested, _ := values[kind].(types.Object)
+	inner := nested.Attributes()
 	inner["kms_key_id"] = types.StringValue(kmsKeyID)
-	values[kind] = types.ObjectValueMust(one.AttributeTypes(context.Background()), inner)
+	values[kind] = types.ObjectValueMust(nested.AttributeTypes(context.Background()), inner)
 	return types.ObjectValueMust(storeTypes, values)
 }

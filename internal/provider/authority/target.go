@@ -16,7 +16,7 @@ import (
 type target struct {
 	deployment, dir string
 	store           store
-	place           place
+	storeID         storeID
 	accepted        string
 	settings        wireshare.Settings
 	// creates means that there is no prior state. Only then may an authority be minted.
@@ -31,11 +31,12 @@ type target struct {
 
 func (op *operation) resolve(ctx context.Context, m, state model) target {
 	t := target{
-		deployment: m.Deployment.ValueString(), dir: m.dir(), store: m.in(),
+		deployment: m.Deployment.ValueString(), dir: m.dir(), store: m.store(),
 		accepted: attrs.Fingerprint(state.Fingerprint), creates: state.Store.IsNull(),
 	}
-	t.place = placeOf(ctx, op.connections, t.store)
-	t.unknown = m.id().IsUnknown() || !t.store.placed || len(unknownFor(op.connections, t.store)) > 0
+	t.storeID = resolveStoreID(ctx, op.connections, t.store)
+	t.unknown = m.id().IsUnknown() || !t.store.locationKnown ||
+		len(unknownSettings(op.connections, t.store)) > 0
 	t.settings = wireshare.Settings{
 		MintIfAbsent:            m.MintIfAbsent.ValueBool() && t.creates,
 		PublishRotations:        m.PublishRotations.ValueBool(),
@@ -48,8 +49,8 @@ func (op *operation) resolve(ctx context.Context, m, state model) target {
 		return t
 	}
 	t.store.owner = op.private.Owner
-	t.newStore = !t.place.same(placeOf(ctx, op.connections, state.in()))
-	t.respelled = !t.newStore && !t.store.named(state.in())
+	t.newStore = !t.storeID.same(resolveStoreID(ctx, op.connections, state.store()))
+	t.respelled = !t.newStore && !t.store.sameSpelling(state.store())
 	t.newMode = m.storeOnly() != state.storeOnly()
 	t.settings.NewStore, t.settings.Moved, t.settings.Remembers = t.newStore, state.storeOnly(), true
 	// A previous authority that was recorded from the store says nothing about a new host.
@@ -79,8 +80,8 @@ func (t target) observe(
 }
 
 // isInOtherAccount reports whether only the credentials move the store to a different account.
-func (t target) isInOtherAccount(was place, before store) bool {
-	return was.account != "" && t.place.account != "" && was.account != t.place.account &&
+func (t target) isInOtherAccount(was storeID, before store) bool {
+	return was.account != "" && t.storeID.account != "" && was.account != t.storeID.account &&
 		t.store.kind == before.kind && t.store.place == before.place
 }
 
@@ -97,10 +98,10 @@ func (m *model) withKnownLocation(state model) (assumed model, unknown []string)
 	}
 	assume("deployment", &assumed.Deployment, state.Deployment)
 	assume("state_dir", &assumed.StateDir, state.StateDir)
-	if planned := m.in(); !planned.placed {
+	if planned := m.store(); !planned.locationKnown {
 		unknown = append(unknown, "store")
-		if !state.Store.IsNull() && (planned.kind == "" || planned.kind == state.in().kind) {
-			assumed.Store, assumed.home = state.Store, state.home
+		if !state.Store.IsNull() && (planned.kind == "" || planned.kind == state.store().kind) {
+			assumed.Store, assumed.appliedScope = state.Store, state.appliedScope
 		}
 	}
 	return assumed, unknown
@@ -119,7 +120,7 @@ func (m *model) checkComplete() error {
 
 // checkPaths refuses a file store that would lie among billet's own files.
 func checkPaths(dir string, s store) error {
-	if s.kind != inFile || !s.placed || s.place == "" || dir == "" {
+	if s.kind != inFile || !s.locationKnown || s.place == "" || dir == "" {
 		return nil
 	}
 	if err := filestore.CheckPlaces(dir, s.place); err != nil {

@@ -45,7 +45,7 @@ func TestAccWireAuthority_an_unknown_consent_is_decided_at_apply(t *testing.T) {
 			f.Publish(other)
 			resource, use := later(test.argument, test.value(local, published))
 			s := harness.NewSession(t, resource+f.Config(dir, use))
-			harness.Wants(t, s.Plan(harness.Changes), "What is done is decided at apply", test.argument)
+			harness.Wants(t, s.Plan(harness.Changes), "Decision is deferred until apply", test.argument)
 			if test.refusal != "" {
 				untouched := harness.Untouched(t, dir, f.Store)
 				harness.Wants(t, s.ApplySaved(harness.Refused), test.refusal)
@@ -66,8 +66,8 @@ func TestAccWireAuthority_whether_to_mint_is_decided_at_apply(t *testing.T) {
 			dir := f.Host()
 			resource, use := later("mint_if_absent", value)
 			s := harness.NewSession(t, resource+f.Config(dir, use))
-			harness.Wants(t, s.Plan(harness.Changes), "What is done is decided at apply", "mint_if_absent",
-				"may make a new authority")
+			harness.Wants(t, s.Plan(harness.Changes), "Decision is deferred until apply", "mint_if_absent",
+				"may mint a new authority")
 			s.ApplySaved(code)
 			if minted := f.Local(dir) != ""; minted != (code == 0) {
 				t.Errorf("minted: %v", minted)

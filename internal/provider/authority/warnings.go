@@ -1,6 +1,7 @@
 package authority
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -24,19 +26,19 @@ func (op *operation) warnOfDecision(
 	ctx context.Context, t target, store wireshare.Withdrawer, seen wireshare.Observation,
 	choices []choice,
 ) {
-	op.diags.Append(warnings(op.assumed, t.place, choices[0].decision.Warnings)...)
+	op.diags.Append(warnings(op.assumed, t.storeID, choices[0].decision.Warnings)...)
 	mayPublish := slices.ContainsFunc(allowed(choices), publishes)
 	if reporter, ok := store.(wireshare.LeftoverReporter); ok && mayPublish {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
-			op.diags.Append(leftByPublish(names))
+			op.diags.Append(storeLeftovers(names))
 		}
 	}
-	before, now := op.state.in(), t.store
+	before, now := op.state.store(), t.store
 	changed := now.kmsKeyID != before.kmsKeyID || now.description != before.description ||
 		!maps.Equal(now.tags, before.tags)
 	takesEffect := mayPublish && (now.kind == ssmParameter || seen.Published.State == wireshare.Absent)
 	if changed && !takesEffect && !t.creates && !t.newStore && choices[0].err == nil {
-		op.diags.Append(otherArguments(now))
+		op.diags.Append(argumentsWithoutEffect(now))
 	}
 }
 
@@ -53,28 +55,25 @@ func (op *operation) warnOfUnknown(t target, unknown []string) {
 	case !t.newStore:
 		op.diags.AddWarning("The store is not known yet", fmt.Sprintf("The plan assumes %s. If apply "+
 			"finds a different store, it publishes this host's authority there. If the plan is refused "+
-			"because the old store is gone, first create the new store with -target.", op.state.in()))
+			"because the old store is gone, first create the new store with -target.", op.state.store()))
 	}
 }
 
 func (op *operation) warnOfStandingConsents(t target) {
 	for _, argument := range t.settings.Standing() {
-		op.diags.Append(replacesPerhaps(op.assumed, argument[0], argument[1]))
+		op.diags.Append(replacementPossible(op.assumed, argument[0], argument[1]))
 	}
 }
 
-// warnings says aloud what a plan goes on with.
-func warnings(model model, at place, warnings []wireshare.Warning) diag.Diagnostics {
-	var diags diag.Diagnostics
-	for _, warning := range warnings {
-		summary, detail := warningText(model, at, warning)
-		diags.AddWarning(summary, detail)
+func warnings(m model, at storeID, list []wireshare.Warning) (diags diag.Diagnostics) {
+	for _, warning := range list {
+		diags.AddWarning(warningText(m, at, warning))
 	}
 	return diags
 }
 
-func warningText(model model, at place, w wireshare.Warning) (summary, detail string) {
-	where := model.StateDir.ValueString()
+func warningText(m model, at storeID, w wireshare.Warning) (summary, detail string) {
+	dir, deployment := m.dir(), m.Deployment.ValueString()
 	switch w.Kind {
 	case wireshare.WarnRotated:
 		return "Published authority was rotated", fmt.Sprintf("%s is the successor of the accepted "+
@@ -84,126 +83,149 @@ func warningText(model model, at place, w wireshare.Warning) (summary, detail st
 			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
-			"predecessor %s again, probably by a controller that missed the retirement. Applying "+
-			"updates the trust bundle and writes nothing.", w.Fingerprint, w.Other) + howToRetire
+			"predecessor %s again. Applying updates the trust bundle and writes nothing. On any "+
+			"controller that missed the retirement, run:", w.Fingerprint, w.Other) + wireshare.HowToRetire
 	case wireshare.WarnMint:
-		if model.storeOnly() {
-			return "A new authority will be made", fmt.Sprintf("Nothing is published at %s. If a "+
-				"controller of deployment %s already has an authority, do not apply: run "+
-				"terraform-provider-billet publish on that controller first.%s", at,
-				model.Deployment.ValueString(), mountFirst(model))
+		if !m.storeOnly() {
+			detail = dir + " holds no authority. "
 		}
-		return "A new authority will be made", fmt.Sprintf(
-			"%s holds no authority, and none is published at %s. If deployment %s has one on another host, "+
-				"at another place or in a backup, do not apply: its nodes would drop off. Bring that one "+
-				"here, or publish it.%s", where, at, model.Deployment.ValueString(), mountFirst(model))
+		return "A new authority will be made", detail + fmt.Sprintf("Nothing is published at %s. If "+
+			"deployment %s already has an authority, do not apply: its nodes would not trust the new "+
+			"authority. First run terraform-provider-billet publish on a controller that has the "+
+			"authority.%s", at, deployment, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy is missing", fmt.Sprintf(
-			"There is nothing in the %s. Applying publishes %s there.%s", storeOf(model.Store),
-			w.Fingerprint, mountFirst(model))
+			"The store %s is empty. Applying publishes %s there.%s", m.store(), w.Fingerprint, mountHint(m))
 	case wireshare.WarnReplaces:
 		if w.Drops {
-			return "A previous authority goes", replacesText(where, w)
+			return "Previous authority will be dropped", replacementDetail(dir, w)
 		}
-		return "An authority is replaced", replacesText(where, w)
+		return "Authority will be replaced", replacementDetail(dir, w)
 	case wireshare.WarnDirectoryGone:
-		return "The directory of the authority is gone", fmt.Sprintf(
-			"%s held %s and holds it no longer; it is adopted again. If a disk is not mounted here, "+
-				"mount it, and do not apply.", where, w.Fingerprint)
+		return "Local authority is missing", fmt.Sprintf("%s no longer holds %s. Applying adopts the "+
+			"published copy. If a disk is not mounted, mount it instead.", dir, w.Fingerprint)
 	case wireshare.WarnFirstRun:
 		return "billet has not run on this host yet", fmt.Sprintf(
-			"%s has no deployment-id. It is written first, so that billet takes that identity.", where)
+			"%s has no deployment-id. Applying writes that file, so that billet joins this deployment.", dir)
 	case wireshare.WarnNoIdentity:
-		file := filepath.Join(where, "deployment-id")
-		return "billet would not take this authority", fmt.Sprintf("%s is missing. When billet starts "+
-			"it makes up an id of its own there, and refuses an authority of any other. Write it before "+
-			"billet starts: echo %s > '%s'", file, model.Deployment.ValueString(), file)
-	case wireshare.WarnStateDirMade, wireshare.WarnStateDirOfRoot:
-		return ownerText(w)
+		file := paste.Quote(filepath.Join(dir, "deployment-id"))
+		return "deployment-id is missing", "Without this file, billet generates a new deployment ID " +
+			"and then rejects the authority. Before starting billet, run:" +
+			paste.Block(paste.Command("echo", deployment)+" > "+file)
+	case wireshare.WarnStateDirMade:
+		return "State directory was created", dir + " did not exist, and now belongs to the user who " +
+			"ran Terraform. If billet runs as the user billet, run:" + w.Command(dir)
+	case wireshare.WarnStateDirOfRoot:
+		return "State directory belongs to root", "Only root can read the keys that were written to " +
+			dir + ". If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnAcceptedChanged:
-		return "Another authority is accepted", fmt.Sprintf("%s was accepted before; now %s.", w.Other,
-			w.Fingerprint)
+		return "Accepted authority will change",
+			fmt.Sprintf("The accepted authority is %s. Applying accepts %s.", w.Other, w.Fingerprint)
 	case wireshare.WarnExpired:
-		detail := fmt.Sprintf("%s expired on %s.", w.Fingerprint, timestamp(w.Time))
 		if w.Other != "" {
-			detail = fmt.Sprintf("%s, which %s retires, expired on %s. What it still signs is refused by "+
-				"nodes.", w.Fingerprint, w.Other, timestamp(w.Time)) + howToRetire
+			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
+				"%s. Nodes reject the certificates that it signs. On each controller, run:",
+				w.Fingerprint, w.Other, timestamp(w.Time)) + wireshare.HowToRetire
 		}
-		return "The authority has expired", detail
+		return "The authority has expired", fmt.Sprintf(
+			"%s expired on %s. Rotate it with billet.", w.Fingerprint, timestamp(w.Time))
 	case wireshare.WarnExpiresSoon:
-		return "The authority expires soon", fmt.Sprintf(
-			"%s expires on %s; nothing renews it. Rotate it with billet.", w.Fingerprint, timestamp(w.Time))
+		return "The authority expires soon", fmt.Sprintf("%s expires on %s and is not renewed "+
+			"automatically. Rotate it with billet.", w.Fingerprint, timestamp(w.Time))
 	case wireshare.WarnNotYetValid:
-		return "The authority is not valid yet", fmt.Sprintf("%s is valid from %s, and nodes refuse it "+
-			"until then. Check the clock of this host. If it is right, that of the host which made the "+
-			"authority was wrong.", w.Fingerprint, timestamp(w.Time))
+		return "The authority is not valid yet", fmt.Sprintf("Nodes reject %s until %s. Check the "+
+			"clocks of this machine and of the machine that minted the authority.", w.Fingerprint,
+			timestamp(w.Time))
 	case wireshare.WarnMisowned:
-		return "billet cannot read its authority", fmt.Sprintf("%s belong to another user than %s: "+
-			"chown --reference='%s' '%s'", strings.Join(w.Names, " and "), where, where,
-			strings.Join(w.Names, "' '"))
+		return "billet cannot read its authority",
+			"Some files belong to a different user than the state directory. Run:" + w.Command(dir)
 	case wireshare.WarnLeftovers:
-		return "Leftovers beside the authority", fmt.Sprintf(
-			"They never travel. Look at each before you remove it, for it may hold the only copy of a "+
-				"private key: %s", strings.Join(w.Names, ", "))
+		return "Leftover files in the state directory", fmt.Sprintf("These files under %s are never "+
+			"published: %s. Check each file before deleting it: it may hold the only copy of a private "+
+			"key.", dir, strings.Join(w.Names, ", "))
 	case wireshare.WarnStandingConsent:
-		return "A consent names the authority in use", fmt.Sprintf(
-			"%s still names %s. Remove it, or the next change goes through without anybody being asked.",
-			w.Other, w.Fingerprint)
+		return "A consent names the authority in use", fmt.Sprintf("%s still names %s. Remove the "+
+			"argument, or a later apply may replace that authority.", w.Other, w.Fingerprint)
 	case wireshare.WarnStoreExposed:
-		return "Others may read the published authority", "It holds private keys: chmod 600 " +
-			strings.Join(w.Names, " ")
+		return "Store file is accessible to other users",
+			"The file holds private keys. Run:" + w.Command(dir)
 	}
-	return "Look at the authority", string(w.Kind)
+	return "Unexpected authority warning", string(w.Kind)
 }
 
-// mountFirst is for a file that is not there, and may be on a share.
-func mountFirst(model model) string {
-	if store := storeOf(model.Store); store.kind == inFile {
-		return " If " + store.place + " is on a disk or a share, see first that it is mounted."
+// mountHint is for a missing store file, which may be on an unmounted share.
+func mountHint(m model) string {
+	if store := m.store(); store.kind == inFile {
+		return " If " + store.place + " is on a share, check that it is mounted."
 	}
 	return ""
 }
 
-func notRefreshed(model model, seen wireshare.Observation) diag.Diagnostics {
-	var diags diag.Diagnostics
-	for _, side := range []wireshare.Side{seen.Local, seen.Published} {
+// replacementDetail says what is replaced, where a copy remains, and which nodes lose access.
+func replacementDetail(dir string, w wireshare.Warning) string {
+	where, copies := "the store", "Hosts keep their copies."
+	if slices.Contains(w.Names, "local") {
+		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
+	}
+	if w.Drops {
+		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
+			"Nodes that trust only the previous authority are cut off. On each host that still presents "+
+			"it, run:", w.Fingerprint, w.Other, where, copies) + wireshare.HowToRetire
+	}
+	text := fmt.Sprintf("%s replaces %s in %s. %s", w.Fingerprint, w.Other, where, copies)
+	switch {
+	case w.Other == w.Fingerprint:
+		text += " Both certificates have the same key."
+	case w.Carried:
+		text += " The old authority signs the server's certificate until it is retired."
+	default:
+		text += " Nodes that trust only the old authority are cut off from each controller that " +
+			"restarts with the new authority."
+	}
+	if w.Along != "" {
+		text += " The previous authority " + w.Along + " is dropped too. Do not apply while any node " +
+			"trusts only that authority."
+	} else if w.Carried || w.Other == w.Fingerprint {
+		text += " No node is cut off."
+	}
+	return text
+}
+
+func notRefreshed(m model, seen wireshare.Observation) (diags diag.Diagnostics) {
+	warn := func(summary string, side wireshare.Side) {
 		if side.State == wireshare.Unreadable {
-			diags.AddWarning("The authority was not refreshed", fmt.Sprintf(
-				"%s. The state keeps what it said of this side.%s\n\nOriginal error: %s", model.whole(),
-				cause.Why(side.Err(), theStore), side.Reason))
+			diags.AddWarning(summary, fmt.Sprintf(
+				"%s. The state keeps the last values read.%s\n\nOriginal error: %s",
+				m.heading(), cause.Why(side.Err(), theStore), side.Reason))
 		}
 	}
+	warn("Local authority was not refreshed", seen.Local)
+	warn("Published authority was not refreshed", seen.Published)
 	return diags
 }
 
-// destroyed says what a destroy leaves behind.
-func destroyed(state model) diag.Diagnostic {
-	deployment, dir := state.Deployment.ValueString(), state.StateDir.ValueString()
-	if state.deletesPublished() && !state.PublishedFingerprint.IsNull() {
-		rest := dir + " stays as it is."
-		if state.storeOnly() {
-			rest = "The published copy may be the only copy of the authority."
-		}
-		return diag.NewWarningDiagnostic("The published authority will be deleted", fmt.Sprintf(
-			"deletion_policy = %q deletes the published copy of deployment %s if it still is %s. A host "+
-				"that has no authority of its own then finds none to adopt. %s",
-			policyDeletePublished, deployment, attrs.Fingerprint(state.Fingerprint), rest))
+// destroyWarning says what a destroy leaves behind.
+func destroyWarning(state model) diag.Diagnostic {
+	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
+	var rest string
+	if !state.storeOnly() {
+		rest = " The private keys stay in " + state.dir() + "."
 	}
-	why := ""
 	switch {
+	case state.deletesPublished() && !state.PublishedFingerprint.IsNull():
+		return diag.NewWarningDiagnostic("The published authority will be deleted", fmt.Sprintf(
+			"deletion_policy = %q deletes the published copy of deployment %s if it is still %s. New "+
+				"hosts then have no authority to adopt.%s", policyDeletePublished, deployment, accepted,
+			cmp.Or(rest, " The published copy may be the only copy of the authority.")))
 	case state.deletesPublished():
-		why = fmt.Sprintf(" None was published when it was last looked at: if %s is there again by "+
-			"then, deletion_policy = %q deletes "+
-			"that.", attrs.Fingerprint(state.Fingerprint), policyDeletePublished) + mountFirst(state)
+		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
+			"deletion_policy = %q deletes it.%s", accepted, policyDeletePublished, mountHint(state))
 	case state.DeletionPolicy.ValueString() == policyDeletePublished:
-		why = fmt.Sprintf(" deletion_policy = %q does not apply: the last outcome is %s.",
+		rest += fmt.Sprintf(" deletion_policy = %q does not apply, because outcome is %s.",
 			policyDeletePublished, state.Outcome.ValueString())
 	}
-	if !state.storeOnly() {
-		why = " The private keys stay in " + dir + "." + why
-	}
 	return diag.NewWarningDiagnostic("The authority is not deleted", fmt.Sprintf(
-		"Terraform forgets the authority of deployment %s and deletes nothing.%s", deployment, why))
+		"The authority of deployment %s is only removed from state.%s", deployment, rest))
 }
 
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
@@ -213,192 +235,121 @@ func onlyCopyAtStake(state model) diag.Diagnostic {
 			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nIf this plan "+
 			"replaces the store, do not apply. Create the new store beside the old store, run "+
 			"terraform-provider-billet publish on a controller, and then change the store argument.",
-		storeOf(state.Store), attrs.Fingerprint(state.Fingerprint)))
+		state.store(), attrs.Fingerprint(state.Fingerprint)))
 }
 
-// nothingThere is for a destroy that was to delete a file, and found none: its keys may still be on
-// a share.
-func nothingThere(state model) diag.Diagnostics {
-	mounted := mountFirst(state)
-	if mounted == "" {
+// nothingToDelete warns that a store file that the destroy did not find may still exist.
+func nothingToDelete(state model) diag.Diagnostics {
+	if state.store().kind != inFile {
 		return nil
 	}
-	return report.One(diag.NewWarningDiagnostic("There was nothing to delete", fmt.Sprintf(
-		"Terraform forgets the authority of deployment %s, and the published copy was not there.%s It "+
-			"has private keys, and nothing will delete it any more.", state.Deployment.ValueString(),
-		mounted)))
+	return report.One(diag.NewWarningDiagnostic("Store file was not found for deletion", fmt.Sprintf(
+		"The authority of deployment %s was removed from state.%s If the file still exists, delete it "+
+			"yourself: it holds private keys.", state.Deployment.ValueString(), mountHint(state))))
 }
 
-func stateKept(unknown []string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("The authority was not refreshed", fmt.Sprintf(
-		"Not known before apply: %s. Nothing of AWS is asked now, and the state stays as it is; apply "+
-			"makes every check.", connection.SettingNames("aws", unknown)))
+func refreshDeferred(unknown []string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Authority was not refreshed: AWS settings are unknown",
+		"Unknown until apply: "+connection.SettingNames("aws", unknown)+
+			". The state is unchanged, and checks are deferred until apply.")
 }
 
-// replacesText says what goes, where it stays, and who is cut off until when.
-func replacesText(where string, w wireshare.Warning) string {
-	local := len(w.Names) == 1 && w.Names[0] == "local"
-	stays := fmt.Sprintf("In the store %s takes the place of %s.", w.Fingerprint, w.Other)
-	if local {
-		stays = fmt.Sprintf("On this host %s takes the place of %s. The old directory is moved aside to "+
-			"ca.superseded-TIME in %s, with its private keys.", w.Fingerprint, w.Other, where)
-	}
-	cutOff := fmt.Sprintf("The old one stays on hosts that have it, and in old versions of the store "+
-		"if it keeps any. A host that adopts from now on is not trusted by nodes that trust only %s, "+
-		"until they trust the new one.", w.Other)
-	switch {
-	case w.Drops:
-		side := "the store"
-		if local {
-			side = where + " (the old directory is moved aside, with its private keys)"
-		}
-		stays = fmt.Sprintf("%s stays in use, and the previous authority %s goes from %s.", w.Fingerprint,
-			w.Other, side)
-		cutOff = "Nodes that trust only that one are cut off. A host that still presents it has to " +
-			"retire it as well." + howToRetire + "\n"
-	case w.Other == w.Fingerprint:
-		cutOff = "Both are certificates of one key: no node is cut off."
-	case w.Carried && w.Along != "":
-		cutOff = "The old one stays beside it, and signs what the control plane presents until it is " +
-			"retired."
-	case w.Carried:
-		cutOff = "No node is cut off: the old one stays beside it, and signs what the control plane " +
-			"presents until it is retired."
-	case local:
-		cutOff = fmt.Sprintf("Nodes that trust only %s are cut off from this host, from the restart of "+
-			"billet-server until they trust the new one.", w.Other)
-	}
-	if w.Along != "" {
-		cutOff += fmt.Sprintf(" The previous authority %s goes as well: nodes that trust only that one "+
-			"are cut off. If there are any, do not apply before they have renewed.", w.Along)
-	}
-	return stays + " " + cutOff
-}
-
-// ownerText is for a state directory whose owner need not be billet's user.
-func ownerText(w wireshare.Warning) (summary, detail string) {
-	dir := strings.Join(w.Names, " ")
-	summary, detail = "The state directory was made",
-		dir+" did not exist, and belongs to whoever ran Terraform."
-	if w.Kind == wireshare.WarnStateDirOfRoot {
-		summary, detail = "The state directory belongs to root",
-			dir+" is root's, and keys were written there."
-	}
-	return summary, fmt.Sprintf("%s If billet runs as another user, it can read nothing there: give "+
-		"that user the directory, with all that is in it, before billet starts: chown -R USER: "+
-		"'%s'", detail, dir)
-}
-
-// decidedAtApply names the arguments that the plan hangs on.
-func decidedAtApply(m model, undecided []string, choices []choice) diag.Diagnostic {
-	detail := fmt.Sprintf("Not known before apply: %s. Deployment %s, state directory %s: what is "+
-		"done hangs on that, so apply decides, and refuses what is not consented to then.",
-		strings.Join(undecided, ", "), m.Deployment.ValueString(), m.StateDir.ValueString())
-	for _, one := range choices {
-		if one.err == nil && one.decision.Action == wireshare.ActionMint {
-			detail += " It may make a new authority: nodes that trust another one would drop off."
-			break
-		}
+// decisionDeferred names the unknown arguments that the decision depends on.
+func decisionDeferred(m model, undecided []string, choices []choice) diag.Diagnostic {
+	detail := fmt.Sprintf("%s. Unknown until apply: %s. Apply decides what to write, and still "+
+		"replaces nothing without consent.", m.heading(), strings.Join(undecided, ", "))
+	if mints(choices) {
+		detail += " Apply may mint a new authority, which existing nodes would not trust."
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root(undecided[0]),
-		"What is done is decided at apply", detail)
+		"Decision is deferred until apply", detail)
 }
 
-// remarksOf shows what an apply warns of, and what it moved aside, also when it failed after that.
-func remarksOf(model model, result wireshare.Result, err error) diag.Diagnostics {
-	var diags diag.Diagnostics
+// applyWarnings reports what an apply did to the host, even if the apply then failed.
+func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diagnostics) {
 	for _, warning := range result.Decision.Warnings {
 		if warning.Kind == wireshare.WarnStateDirMade || warning.Kind == wireshare.WarnStateDirOfRoot {
-			diags.Append(warnings(model, place{}, []wireshare.Warning{warning})...)
+			diags.AddWarning(warningText(m, storeID{}, warning))
 		}
 	}
-	if !model.storeOnly() &&
+	if !m.storeOnly() &&
 		(result.Outcome == wireshare.OutcomeMinted || result.Outcome == wireshare.OutcomeAdopted) {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
-			"running server keeps its old authority until you run:\n\n    sudo systemctl restart "+
-			"billet-server", result.Fingerprint, model.dir()))
+			"running server keeps its old authority until you run:", result.Fingerprint, m.dir())+
+			paste.Block("sudo systemctl restart billet-server"))
 	}
-	if len(result.MovedAside) == 0 {
-		return diags
+	if len(result.MovedAside) > 0 {
+		remedy := "Keep these files until every node has reconnected."
+		if err != nil {
+			remedy = "The apply then failed. To undo the change, move these files back."
+		}
+		diags.AddWarning("Old authority files were moved aside", "The old files are now at:"+
+			paste.Block(result.MovedAside...)+"An old authority is kept with its private keys. "+remedy)
 	}
-	how := "An authority there is whole, with its private keys: keep it until the fleet is well."
-	if err != nil {
-		how = "What failed afterwards is the error beside this. To go back to what was there, move it " +
-			"back."
-	}
-	diags.AddWarning("Something was moved aside", fmt.Sprintf("%s. %s",
-		strings.Join(result.MovedAside, ", "), how))
 	return diags
 }
 
-func leftByPublish(names []string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("An earlier publish left something in the store", fmt.Sprintf(
-		"It may hold private keys, and nobody adopts it: %s. This publish removes the files and the "+
-			"stage of a publish that did not end. Secrets Manager keeps the last 100 versions "+
-			"readable, with or without a stage.", strings.Join(names, ", ")))
+func storeLeftovers(names []string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Interrupted publish left data in the store", fmt.Sprintf(
+		"These leftovers may hold private keys and are never adopted: %s. Applying removes temporary "+
+			"files and staging labels. Secrets Manager keeps the last 100 versions readable, even "+
+			"without a label.", strings.Join(names, ", ")))
 }
 
-// otherArguments is for arguments that change nothing by themselves. The KMS key of a parameter is
-// sent with a publish alone; a secret gets its key, description and tags when it is created.
-func otherArguments(s store) diag.Diagnostic {
+// argumentsWithoutEffect warns of changed store arguments that this apply does not send.
+func argumentsWithoutEffect(s store) diag.Diagnostic {
 	if s.kind == secretsManager {
-		return diag.NewAttributeWarningDiagnostic(path.Root("store"), "The secret stays as it is",
-			fmt.Sprintf("kms_key_id, description and tags apply only when the secret is created here, and "+
-				"%s exists. Change them where it is managed, or with aws secretsmanager update-secret.", s))
+		return diag.NewAttributeWarningDiagnostic(path.Root("store"), "Existing secret is not updated",
+			fmt.Sprintf("kms_key_id, description and tags apply only to a new secret, and %s exists. "+
+				"Change them with aws secretsmanager update-secret or tag-resource.", s))
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
-		"The KMS key is that of the next publish", fmt.Sprintf(
-			"Nothing is published now, so what is at %s stays under the key that it has. Keep that key, or "+
-				"nobody can read the authority there. To change it at once, name another store.", s))
+		"KMS key takes effect at the next publish", fmt.Sprintf("This plan publishes nothing, so %s "+
+			"stays encrypted with the old KMS key. Keep that key enabled. To change keys now, publish to "+
+			"a new store.", s))
 }
 
-// replacesPerhaps is for a consent beside a plan that could not look.
-func replacesPerhaps(model model, attribute, value string) diag.Diagnostic {
+// replacementPossible warns of a consent in a plan that could not read the authority.
+func replacementPossible(m model, attribute, value string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root(attribute), "An authority may be replaced",
-		fmt.Sprintf("%s names %s, and what there is of %s shows only at apply: if it is that one, apply "+
-			"replaces it, and nodes that trust no other are cut off.", attribute, value,
-			"deployment "+model.Deployment.ValueString()))
+		fmt.Sprintf("%s names %s, and the authority of deployment %s cannot be read until apply. If "+
+			"apply replaces that authority, nodes that trust no other authority are cut off.",
+			attribute, value, m.Deployment.ValueString()))
 }
 
-// deletionGoesOn is for a plan between a destroy that was cut off and the one that ends it.
-// Terraform makes an ordinary plan before that of a destroy, so that this one cannot refuse what
-// apply will.
-func deletionGoesOn(state model) diag.Diagnostic {
+// deletionPending announces the error that an update would get, under the same summary. The plan
+// cannot refuse, because a destroy also begins with an ordinary plan.
+func deletionPending(state model) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(summaryOf(wireshare.ErrPublishedUnreadable), fmt.Sprintf(
-		"The secret at %s is scheduled for deletion: a destroy of this resource asked for that and "+
-			"was cut off. It counts as deleted, and the next destroy ends it. To keep the authority, "+
-			"restore it with aws secretsmanager restore-secret, and plan again. Until then every apply "+
-			"stops here.",
-		storeOf(state.Store)))
+		"The store %s is scheduled for deletion by an interrupted destroy, so every apply stops here. "+
+			"Run the destroy again to finish. To keep the authority, restore the secret with aws "+
+			"secretsmanager restore-secret.", state.store()))
 }
 
-// storeNotKnown is for a plan that can compare nothing; unknown are the provider's attributes at
-// fault.
-func storeNotKnown(unknown []string) diag.Diagnostics {
+// checksDeferred names the unknown provider settings that keep a plan from reading the store.
+func checksDeferred(unknown []string) diag.Diagnostics {
 	if len(unknown) == 0 {
 		return nil // Terraform shows which argument is unknown
 	}
-	return report.One(diag.NewWarningDiagnostic("The store is not known yet", fmt.Sprintf(
-		"Not known before apply: %s. Nothing of AWS is asked now; apply makes every check.",
+	return report.One(diag.NewWarningDiagnostic("AWS settings are not known yet", fmt.Sprintf(
+		"Unknown until apply: %s. Checks are deferred until apply.",
 		connection.SettingNames("aws", unknown))))
 }
 
-// otherStore is for a store that changes in place.
-func otherStore(was, now place) diag.Diagnostic {
+func storeChanged(was, now storeID) diag.Diagnostic {
 	at := now.String()
 	if now.kind == "" {
-		at = "not known before apply"
+		at = "unknown until apply"
 	}
-	return diag.NewWarningDiagnostic("The store is another one", fmt.Sprintf("It is %s, and was %s: "+
-		"what is published there stays, with its private keys.", at, was))
+	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
+		"The new store is %s. The old store, %s, keeps its copy of the private keys.", at, was))
 }
 
-// comesAfter is for a new object that finds nothing, while another one brings an authority: found,
-// if that exists already.
-func comesAfter(model model, found string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("The authority of another resource is taken", fmt.Sprintf(
-		"Nothing is there yet for %s, and another new resource of deployment %s brings an authority%s. "+
-			"Applying takes that one, and makes none. Let this resource come after the other one, with "+
-			"depends_on: before it, the apply stops.", model.StateDir.ValueString(),
-		model.Deployment.ValueString(), strings.TrimRight(": "+found, ": ")))
+// adoptsFromResource is for a new instance whose authority comes from a different new instance. The
+// fingerprint is empty if that instance has yet to mint.
+func adoptsFromResource(m model, fingerprint string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Authority will come from another resource", fmt.Sprintf(
+		"%s. Nothing is published yet, but another new resource provides %s, which this resource will "+
+			"adopt. Add depends_on for that resource: the apply fails if this resource runs first.",
+		m.heading(), cmp.Or(fingerprint, "an authority")))
 }

@@ -18,12 +18,12 @@ func TestAHalfMintedAuthorityIsToBeAppliedBeforeBilletStarts(t *testing.T) {
 	} {
 		err := sent.Whole(&wireshare.HalfMinted{Err: fmt.Errorf("%w: reset", reason)},
 			sent.Record{{What: "publication", State: sent.Unknown}})
-		text := cureOf(err) + report.Sentence(sent.Of(err), nextShows)
-		if !strings.Contains(text, "pply again before billet is started here") ||
+		text := remedyOf(err) + report.Sentence(sent.Of(err), howToCheckWrite)
+		if !strings.Contains(text, "pply again before starting billet") ||
 			strings.Contains(text, "this host holds") {
 			t.Errorf("%v: %s", reason, text)
 		}
-		if text := cureOf(errors.Unwrap(errors.Unwrap(err))); strings.Contains(text, "started") {
+		if text := remedyOf(errors.Unwrap(errors.Unwrap(err))); strings.Contains(text, "started") {
 			t.Errorf("a publish, %v: %s", reason, text)
 		}
 	}

@@ -1,0 +1,30 @@
+package hostcmd_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+func TestPrintedChmodRepairsTheFile(t *testing.T) {
+	f := harness.NewFleet(t)
+	dir, _ := f.Publisher()
+	h := &hosts{t: t, store: "file=" + f.Store}
+	for path, want := range map[string]ending{
+		filepath.Join(dir, "ca", "ca.key"): failed, f.Store: unchanged,
+	} {
+		must(t, os.Chmod(path, 0o644))
+		h.printed.Reset()
+		h.run(want, "status", dir)
+		output := h.printed.String()
+		if strings.Contains(output, "\n\n\n") {
+			t.Errorf("surplus blank lines in:\n%s", output)
+		}
+		must(t, exec.CommandContext(t.Context(), "sh", "-ec", harness.Pasted(t, output, "chmod")).Run())
+		harness.WantsNot(t, h.run(unchanged, "status", dir), "chmod")
+	}
+}

@@ -1,0 +1,177 @@
+package authority
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+const (
+	oldPrint   = "SHA256:OLDw1mVtB0cS3kq8yZr5uXh2LpE7aJd9TfG4nHi6oCs"
+	newPrint   = "SHA256:NEWk7Qe2RzU9bYx4MvA1sDj8WgP5tLc3FhN6iKo0mBw"
+	otherPrint = "SHA256:OTHERp3Hs8JdV2nCq6ZxT1yLb9GkE4uRf7MaW5iXe0o"
+)
+
+var exampleTime = time.Date(2031, 3, 1, 12, 0, 0, 0, time.UTC)
+
+func exampleStates() (host, storeOnly, deleting model) {
+	text := types.StringValue
+	storeOnly = model{Deployment: text("0123456789abcdef0123456789abcdef"), ID: text("id"),
+		Store: storeValue(secretsManager, "billet/ca", types.StringNull()), Outcome: text("minted"),
+		Fingerprint: text(oldPrint), PublishedFingerprint: text(otherPrint)}
+	host, deleting = storeOnly, storeOnly
+	host.StateDir = text("/srv/billet state")
+	host.Store = storeValue(inFile, "/mnt/share/ca.json", types.StringNull())
+	deleting.DeletionPolicy = text(policyDeletePublished)
+	return host, storeOnly, deleting
+}
+
+func TestGoldenRefusals(t *testing.T) {
+	type side = wireshare.Side
+	host, storeOnly, deleting := exampleStates()
+	var diags []diag.Diagnostic
+	refuse := func(m model, seen wireshare.Observation, settings wireshare.Settings) {
+		_, err := wireshare.Decide(seen, m.Fingerprint.ValueString(), settings, exampleTime)
+		if err == nil {
+			t.Fatalf("not refused: %+v", seen)
+		}
+		diags = append(diags, failure(m, m, err))
+	}
+	holds := func(current, previous string) side {
+		return side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: current,
+			PreviousFingerprint: previous, NotBefore: exampleTime.AddDate(-1, 0, 0),
+			NotAfter: exampleTime.AddDate(9, 0, 0)}}
+	}
+	absent, noHost := side{State: wireshare.Absent}, side{State: wireshare.NoHost}
+	old, other := holds(oldPrint, ""), holds(otherPrint, "")
+	rotating, retired := holds(newPrint, oldPrint), holds(newPrint, "")
+	unreadable := side{State: wireshare.Unreadable, Reason: "input/output error"}
+	reissued, expired := old, old
+	reissued.Info.CertificateSHA256, reissued.Info.NotBefore = "reissued", exampleTime
+	expired.Info.NotAfter = exampleTime.AddDate(0, -1, 0)
+	created := storeOnly
+	created.ID, created.Fingerprint = types.StringNull(), types.StringNull()
+	for _, c := range []struct {
+		state            model
+		local, published side
+	}{
+		{host, old, other}, {host, rotating, old}, {host, old, rotating}, {host, old, reissued},
+		{host, rotating, holds(newPrint, otherPrint)}, {host, rotating, retired},
+		{host, old, holds(oldPrint, otherPrint)}, {host, absent, holds(oldPrint, otherPrint)},
+		{host, absent, other}, {host, absent, absent}, {host, expired, absent},
+		{host, side{State: wireshare.Absent, Marker: true}, absent},
+		{host, side{State: wireshare.Absent, Interrupted: true,
+			Staging: host.dir() + "/ca.installing"}, absent},
+		{host, unreadable, old}, {storeOnly, noHost, unreadable}, {deleting, noHost, unreadable},
+		{storeOnly, noHost, absent}, {storeOnly, noHost, other}, {created, noHost, absent},
+	} {
+		refuse(c.state, wireshare.Observation{Local: c.local, Published: c.published},
+			wireshare.Settings{Remembers: true})
+	}
+	differ := wireshare.Observation{Local: old, Published: other}
+	refuse(host, differ,
+		wireshare.Settings{AllowReplacingLocal: oldPrint, AllowReplacingPublished: otherPrint})
+	used := consent.Entry{}
+	used.Attribute, used.Fingerprint = wireshare.AllowReplacingPublished, newPrint
+	used.Last = exampleTime
+	golden.Check(t, "authority_refusals", append(diags,
+		failure(host, host, differ.Still(wireshare.Observation{Local: old, Published: old})),
+		failure(host, host, &wireshare.Refusal{Err: wireshare.ErrOvertaken, Detail: newPrint,
+			Local: oldPrint, Used: []consent.Entry{used}, Stray: []string{wireshare.AllowReplacingLocal},
+			Consents: []wireshare.Consent{{Attribute: used.Attribute, Value: newPrint + "#2"}}})))
+}
+
+func TestGoldenErrors(t *testing.T) {
+	host, storeOnly, deleting := exampleStates()
+	write := func(err error, state sent.State) diag.Diagnostic {
+		return failure(host, host,
+			sent.Whole(err, sent.Record{{What: "publication of the authority", State: state}}))
+	}
+	was := storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1", account: "111111111111"}
+	now := was
+	now.account = "222222222222"
+	from := source{Deployment: storeOnly.Deployment, Store: storeOnly.Store}
+	_, malformed := wireshare.DeploymentOf([]byte(`{"ca_key": ""}`))
+	golden.Check(t, "authority_errors", []diag.Diagnostic{
+		write(fmt.Errorf("%w: %w", wireshare.ErrNotPublished, syscall.ENOSPC), sent.Refused),
+		write(&wireshare.HalfMinted{Err: wireshare.ErrPublishUnknown}, sent.Unknown),
+		write(wireshare.ErrNotConfirmed, sent.Written), write(wireshare.ErrOverwritten, sent.Written),
+		write(wireshare.ErrChanged, sent.Refused), failure(host, host, wirecert.ErrLockBusy),
+		neverRefreshed(host), unknownSettingsNeedRefresh(storeOnly, []string{"region"}),
+		storeInside(checkPaths("/mnt/share", host.store())), accountChanged(was, now),
+		spentConsent(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), deletesUnaccepted(deleting),
+		deleteFailed(deleting, &deleteError{error: wireshare.ErrChanged}),
+		deleteFailed(deleting, &deleteError{error: context.DeadlineExceeded}),
+		deleteFailed(deleting, &deleteError{error: sent.Whole(context.DeadlineExceeded,
+			sent.Record{{What: "deletion of the secret", State: sent.Unknown}})}),
+		badImportID(""), badImportIdentity("deployment is missing."),
+		storeNotMovable("aws_ssm_parameter"),
+		documentNotMovable("aws_secretsmanager_secret_version", malformed),
+		sourceArgumentMissing("state_dir", sourceLocal), sourceArgumentUnused("store", sourceLocal),
+		readFailed(from, from.unreadable(malformed)), noAuthority(from),
+		sourceExpired(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
+	})
+}
+
+func TestGoldenWarnings(t *testing.T) {
+	host, storeOnly, deleting := exampleStates()
+	file := storeID{kind: inFile, name: host.store().place}
+	secret := storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1"}
+	list := []wireshare.Warning{
+		{Kind: wireshare.WarnReplaces, Other: oldPrint, Names: []string{"local"}, Carried: true},
+		{Kind: wireshare.WarnReplaces, Other: oldPrint, Carried: true, Along: otherPrint},
+		{Kind: wireshare.WarnReplaces, Other: oldPrint, Drops: true},
+		{Kind: wireshare.WarnExpired},
+		{Kind: wireshare.WarnMisowned, Names: []string{host.dir() + "/ca/ca.key"}},
+		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
+		{Kind: wireshare.WarnStandingConsent, Other: wireshare.AllowReplacingLocal},
+		{Kind: wireshare.WarnStoreExposed, Names: []string{file.name}},
+	}
+	for _, kind := range []wireshare.WarningKind{
+		wireshare.WarnReplaces, wireshare.WarnRotated, wireshare.WarnPreviousRetired,
+		wireshare.WarnPreviousBack, wireshare.WarnCopyGone, wireshare.WarnDirectoryGone,
+		wireshare.WarnFirstRun, wireshare.WarnNoIdentity, wireshare.WarnStateDirMade,
+		wireshare.WarnStateDirOfRoot, wireshare.WarnAcceptedChanged, wireshare.WarnExpired,
+		wireshare.WarnExpiresSoon, wireshare.WarnNotYetValid, wireshare.WarnMint,
+	} {
+		list = append(list, wireshare.Warning{Kind: kind, Other: oldPrint, Names: []string{host.dir()}})
+	}
+	for i := range list {
+		list[i].Fingerprint, list[i].Time = newPrint, exampleTime
+	}
+	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
+	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Fingerprint: newPrint,
+		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
+	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
+	op.warnOfUnknown(target{}, []string{"store"})
+	golden.Check(t, "authority_warnings", slices.Concat(
+		warnings(host, file, list),
+		warnings(storeOnly, secret, []wireshare.Warning{{Kind: wireshare.WarnMint}}),
+		notRefreshed(host, wireshare.Observation{Local: unreadable, Published: unreadable}),
+		applyWarnings(host, adopted, nil),
+		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),
+		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
+		diag.Diagnostics{
+			destroyWarning(host), destroyWarning(deleting), onlyCopyAtStake(storeOnly),
+			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),
+			decisionDeferred(storeOnly, []string{"mint_if_absent"},
+				[]choice{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
+			argumentsWithoutEffect(storeOnly.store()),
+			argumentsWithoutEffect(store{kind: ssmParameter, place: "/billet"}),
+			replacementPossible(host, wireshare.AllowReplacingLocal, oldPrint), deletionPending(deleting),
+			storeChanged(file, secret), adoptsFromResource(storeOnly, newPrint),
+		}))
+}

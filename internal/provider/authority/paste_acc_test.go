@@ -1,0 +1,142 @@
+//go:build linux
+
+package authority_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// awkwardFleet has paths that need quoting and are longer than a terminal line.
+func awkwardFleet(t *testing.T) (f *harness.Fleet, dir string) {
+	t.Helper()
+	root := filepath.Join(t.TempDir(), "it's $HOME & a name that Terraform would wrap")
+	prepare(t, os.Mkdir(root, 0o700))
+	f = harness.NewFleet(t)
+	f.Store = filepath.Join(root, "published copy.json")
+	return f, filepath.Join(root, "two words")
+}
+
+func prepare(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func runInShell(t *testing.T, script string) {
+	t.Helper()
+	shell := exec.CommandContext(t.Context(), "sh", "-ec", script)
+	shell.Dir = t.TempDir()
+	if output, err := shell.CombinedOutput(); err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, output)
+	}
+}
+
+func TestAccPasted_commands_repair_the_host(t *testing.T) {
+	t.Parallel()
+	f, dir := awkwardFleet(t)
+	s := harness.NewSession(t, f.Config("~/two words", ""), "HOME="+filepath.Dir(dir))
+	s.Apply(0)
+	accepted := f.Local(dir)
+
+	prepare(t, os.Chmod(filepath.Join(dir, "ca", "ca.key"), 0o644))
+	runInShell(t, harness.Pasted(t, s.Plan(harness.Refused), "chmod 600"))
+
+	prepare(t, os.Remove(filepath.Join(dir, "deployment-id")), os.Chmod(f.Store, 0o644))
+	output := s.Plan(harness.Empty)
+	runInShell(t, harness.Pasted(t, output, "echo ")+harness.Pasted(t, output, "chmod 600"))
+	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+
+	prepare(t, os.Remove(f.Store),
+		os.Rename(filepath.Join(dir, "ca"), filepath.Join(dir, wirecert.StagingName)))
+	runInShell(t, harness.Pasted(t, s.Plan(harness.Refused), "mv -T"))
+	if got := f.Local(dir); got != accepted {
+		t.Errorf("the host holds %q, want %s", got, accepted)
+	}
+}
+
+func TestAccPasted_chown_gives_billet_its_files(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("chown requires root")
+	}
+	t.Parallel()
+	f, dir := awkwardFleet(t)
+	key := filepath.Join(dir, "ca", "ca.key")
+	s := harness.NewSession(t, f.Config(dir, ""))
+	// The test machine has no user billet.
+	runInShell(t, strings.Replace(harness.Pasted(t, s.Apply(0), "chown -R"), "billet:", "nobody:", 1))
+	if uid, _, err := safefile.Owner(key); err != nil || uid == 0 {
+		t.Fatalf("root still owns the key: %v", err)
+	}
+	prepare(t, os.Chown(key, 0, 0))
+	runInShell(t, harness.Pasted(t, s.Plan(harness.Empty), "chown --reference"))
+	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+}
+
+func TestAccPasted_consent_chooses_the_authority(t *testing.T) {
+	t.Parallel()
+	for _, argument := range []string{"allow_replacing_local", "allow_replacing_published"} {
+		t.Run(argument, func(t *testing.T) {
+			f, dir := awkwardFleet(t)
+			_, want := f.Publisher()
+			local := f.Mint(dir, wirecerttest.Options{})
+			s := harness.NewSession(t, f.Config(dir, ""))
+			refusal := s.Plan(harness.Refused)
+			harness.Wants(t, refusal, "This host: "+local, "Published: "+want)
+			s.Configure(f.Config(dir, harness.Pasted(t, refusal, argument)))
+			s.Apply(0)
+			if argument == "allow_replacing_published" {
+				want = local
+			}
+			if got := s.Attributes(harness.Authority)["fingerprint"]; got != want {
+				t.Errorf("accepted %v, want %s", got, want)
+			}
+		})
+	}
+}
+
+func TestAccPasted_teardown_empties_the_state(t *testing.T) {
+	t.Parallel()
+	corrupt := func(path string) error { return os.WriteFile(path, []byte("{"), 0o600) }
+	for name, c := range map[string]struct {
+		policy, command string
+		storeOnly       bool
+		damage          func(store, dir string) error
+	}{
+		"unreadable host": {policy: "retain", command: "terraform destroy",
+			damage: func(_, dir string) error { return corrupt(filepath.Join(dir, "ca", "ca.crt")) }},
+		"unreadable store": {policy: "delete_published", command: "terraform state rm", storeOnly: true,
+			damage: func(store, _ string) error { return corrupt(store) }},
+		"host and store gone": {policy: "delete_published", command: "terraform destroy",
+			damage: func(_, dir string) error { return os.RemoveAll(filepath.Dir(dir)) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, dir := awkwardFleet(t)
+			stateDir := dir
+			if c.storeOnly {
+				stateDir = ""
+			}
+			s := harness.NewSession(t,
+				omitStateDir(f.Config(stateDir, fmt.Sprintf("deletion_policy = %q", c.policy))))
+			s.Apply(0)
+			prepare(t, c.damage(f.Store, dir))
+			line := harness.Pasted(t, s.Run(harness.Refused, "destroy", "-auto-approve"), c.command)
+			fill := strings.NewReplacer("ADDRESS", harness.Authority, "destroy", "destroy -auto-approve")
+			s.Run(0, strings.Fields(fill.Replace(line))[1:]...)
+			if s.Attributes(harness.Authority) != nil {
+				t.Error("the resource is still in state")
+			}
+		})
+	}
+}
