@@ -34,7 +34,7 @@ func TestExample_imports_from_each_kind_of_store(t *testing.T) {
 		var model model
 		resp.Diagnostics.Append(resp.State.Get(t.Context(), &model)...)
 		s := storeOf(model.Store)
-		seen[s.kind] = s.known && strings.Contains(id, s.kind+"="+s.place) &&
+		seen[s.kind] = s.locationKnown && strings.Contains(id, s.kind+"="+s.place) &&
 			strings.HasSuffix(id, s.region)
 	}
 	if got := fmt.Sprint(seen); got != "map[file:true secrets_manager:true ssm_parameter:true]" {
