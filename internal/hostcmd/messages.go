@@ -34,7 +34,8 @@ var remedies = map[error]string{
 
 // commandWording adapts the remedies in errors that the commands share with the resource.
 var commandWording = strings.NewReplacer("plan again", "run status", "set state_dir",
-	"set --state-dir")
+	"set --state-dir",
+	"apply again to update the state", "run status")
 
 // errorText explains a failure, with flags where a refusal's own text has Terraform arguments.
 func errorText(err error) string {

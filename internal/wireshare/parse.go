@@ -47,7 +47,7 @@ func parseDocument(body []byte) (wireDocument, error) {
 		case "files":
 			return parseFiles(dec, &doc)
 		}
-		return malformed("it has an unknown field (if billet wrote the field, upgrade the provider)")
+		return malformed("it has an unknown field (if a newer version wrote it, upgrade the provider)")
 	})
 	if err != nil {
 		return wireDocument{}, err

@@ -3,6 +3,7 @@ package authority
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -168,14 +169,26 @@ func failure(planned, state model, err error) diag.Diagnostic {
 	summary, written := summaryOf(err), report.Sentence(sent.Of(err), howToCheckWrite)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
-		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s%s\n\nOriginal error: %s",
-			planned.heading(), causeOf(err), written, remedyOf(err), err))
+		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s%s%s",
+			planned.heading(), causeOf(err), written, remedyOf(err), originalError(err)))
 	}
 	detail := refusalDetail(planned, refusal, written) + howToTearDown(state, refusal)
 	if len(refusal.Consents) > 0 {
 		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
 	}
 	return diag.NewErrorDiagnostic(summary, detail)
+}
+
+// originalError quotes the part of an error that the summary does not repeat.
+func originalError(err error) string {
+	text := err.Error()
+	for _, known := range summaries {
+		if text == known.reason.Error() {
+			return ""
+		}
+		text = strings.TrimPrefix(text, known.reason.Error()+": ")
+	}
+	return "\n\nOriginal error: " + text
 }
 
 // causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
@@ -199,6 +212,8 @@ func remedyOf(err error) string {
 		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
 		return " If the nodes trust the overwritten authority, restore that version. Then plan again."
+	case errors.Is(err, wireshare.ErrNotConfirmed):
+		return " The store accepted the authority. Plan again in a moment."
 	case errors.Is(err, wireshare.ErrChanged):
 		return " " + remedies[wireshare.ErrPlanChanged]
 	}
@@ -212,8 +227,9 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	err, record := failed.error, sent.Of(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
 		return diag.NewErrorDiagnostic(summaryNotAccepted, fmt.Sprintf(
-			"The store %s no longer holds the accepted authority %s. %s %sOriginal error: %s", state.store(),
-			attrs.Fingerprint(state.Fingerprint), report.Sentence(record, ""), howToDeleteUnaccepted, err))
+			"The store %s no longer holds the accepted authority %s. %s %s%s", state.store(),
+			attrs.Fingerprint(state.Fingerprint), report.Sentence(record, ""), howToDeleteUnaccepted,
+			originalError(err)))
 	}
 	if len(failed.sent) > 0 && record == nil {
 		record = sent.Record{{What: "deletion of " + state.store().String(), State: sent.StateOf(err)}}
@@ -234,6 +250,6 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 		summary, remedy = "The published authority may not have been deleted", ""
 	}
 	written := report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
-	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s\n\n%sOriginal error: %s",
-		state.heading(), causeOf(err), written, remedy, err))
+	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s\n\n%s%s",
+		state.heading(), causeOf(err), written, remedy, originalError(err)))
 }

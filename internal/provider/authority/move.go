@@ -68,9 +68,7 @@ func authorityOfParameter(state lifecycle.RawObject) movedAuthority {
 		kmsKeyID: strings.TrimPrefix(state.Text("key_id"), "alias/aws/ssm")}
 }
 
-func regionOf(
-	state lifecycle.RawObject,
-) types.String {
+func regionOf(state lifecycle.RawObject) types.String {
 	return attrs.OrNull(sourceOf(state).Region)
 }
 
@@ -131,14 +129,15 @@ func (m movedAuthority) published() (side wireshare.Side, deployment string, err
 func storeNotMovable(source string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The state of the moved resource names no store", fmt.Sprintf(
 		"The %s has no usable store name: a secret version needs secret_id, and a parameter must be "+
-			"named PREFIX%s. Nothing was written.\n\nRemove the moved block and import the authority "+
-			"instead.", source, parameterstore.Leaf))
+			"named PREFIX%s. Nothing was written.\n\nReplace the moved block with a removed block "+
+			"(destroy = false), and import the authority.", source, parameterstore.Leaf))
 }
 
 func documentNotMovable(source string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The moved resource holds no published authority", fmt.Sprintf(
 		"The value of the %s is not a billet authority document, and the provider never overwrites "+
-			"other formats. Nothing was written.\n\nRemove the moved block and set store to a new secret "+
-			"or parameter. Before applying, publish the existing authority there with "+
-			"terraform-provider-billet publish on a controller.\n\nOriginal error: %s", source, err))
+			"other formats. Nothing was written.\n\nReplace the moved block with a removed block "+
+			"(destroy = false), and set store to a new secret or parameter. Before applying, publish the "+
+			"existing authority there with terraform-provider-billet publish on a "+
+			"controller.\n\nOriginal error: %s", source, err))
 }

@@ -117,24 +117,25 @@ func howToConsent(consent wireshare.Consent) string {
 func howToTearDown(state model, refusal *wireshare.Refusal) string {
 	empty := errors.Is(refusal, wireshare.ErrPublishedMissing) ||
 		errors.Is(refusal, wireshare.ErrGone) || errors.Is(refusal, wireshare.ErrLost)
-	var condition string
+	const remove = "remove the resource from the configuration"
+	condition, destroy := "", remove+", or destroy everything:"
 	switch {
 	case state.ID.IsNull(), cause.Of(refusal.Cause) == cause.Cancelled:
 		return ""
 	case errors.Is(refusal, wireshare.ErrLocalUnreadable):
-		condition = "If the host is gone for good"
+		condition = "If the host is gone for good, "
 	case errors.Is(refusal, wireshare.ErrPublishedUnreadable):
-		condition = "If the store is gone for good"
+		condition = "If the store is gone for good, "
 	case empty, len(refusal.Consents) > 0:
-		condition = "To tear down instead"
+		condition, destroy = "If this run was a destroy, ", "use:"
 	default:
 		return ""
 	}
-	text := "\n\n" + condition + ", remove the resource from the configuration"
-	if state.deletesPublished() && !empty {
-		return text + " and run:" + stateRemoveCommand
+	// The empty store may be a new store, while the store in state still holds a copy.
+	if state.deletesPublished() && (!empty || !state.PublishedFingerprint.IsNull()) {
+		return "\n\n" + condition + remove + " and run:" + stateRemoveCommand
 	}
-	return text + ", or destroy everything:" + destroyCommand
+	return "\n\n" + condition + destroy + destroyCommand
 }
 
 // neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
@@ -153,7 +154,7 @@ func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
 
 func storeInside(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store is inside the state directory",
-		fmt.Sprintf("store.file.path: %s. %s", err, sent.Unwritten))
+		sentence(err.Error())+" "+sent.Unwritten)
 }
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"

@@ -95,7 +95,8 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			"authority.%s", at, deployment, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy is missing", fmt.Sprintf(
-			"The store %s is empty. Applying publishes %s there.%s", m.store(), w.Fingerprint, mountHint(m))
+			"Nothing is published at %s. Applying publishes %s there.%s", m.store(), w.Fingerprint,
+			mountHint(m))
 	case wireshare.WarnReplaces:
 		if w.Drops {
 			return "Previous authority will be dropped", replacementDetail(dir, w)

@@ -82,7 +82,7 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 // nowhere: its name stays taken for the whole recovery window.
 func (s *Store) HowToRestore() string {
 	return "make a valid version AWSCURRENT with update-secret-version-stage. If no version is " +
-		"valid, configure a new secret and apply on a host that has the authority. " +
+		"valid, configure a new secret and publish from a host that has the authority. " +
 		"To list the versions, run:" + paste.Block(awscall.Command(s.config.Region, "secretsmanager",
 		"list-secret-version-ids", "--include-deprecated", "--secret-id", s.config.SecretID))
 }
