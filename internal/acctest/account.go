@@ -11,6 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // Account is a service account of the cluster.
@@ -97,10 +99,11 @@ func (a *Account) Everywhere(t testing.TB, rule rbacv1.PolicyRule) {
 // PasteRole applies the Role that a message prints, and returns it.
 func (c *Cluster) PasteRole(t testing.TB, message string) *rbacv1.Role {
 	t.Helper()
-	_, text, found := strings.Cut(message, "apiVersion: ")
+	const start = paste.Indent + "# Apply "
+	_, text, found := strings.Cut(message, start)
 	text, _, _ = strings.Cut(text, "\n\n")
 	role := &rbacv1.Role{}
-	err := yaml.UnmarshalStrict([]byte("apiVersion: "+text), role)
+	err := yaml.UnmarshalStrict([]byte(start+text), role)
 	if err != nil || !found || role.Kind != "Role" {
 		t.Fatalf("there is no Role in the message: %v\n%s", err, message)
 	}

@@ -74,9 +74,10 @@ func (o options) newReport(seen wireshare.Observation, warnings []wireshare.Warn
 
 // redact cleans and tidies the fields that can quote a service, a program or a file.
 func (r *report) redact(redactor *mask.Mask) {
-	r.Error, r.Message = paste.Tidy(redactor.Clean(r.Error)), paste.Tidy(redactor.Clean(r.Message))
+	r.Error = paste.Tidy(redactor.CleanMessage(r.Error))
+	r.Message = paste.Tidy(redactor.CleanMessage(r.Message))
 	for i, warning := range r.Warnings {
-		r.Warnings[i] = paste.Tidy(redactor.Clean(warning))
+		r.Warnings[i] = paste.Tidy(redactor.CleanMessage(warning))
 	}
 }
 

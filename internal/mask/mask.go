@@ -6,6 +6,8 @@
 // printed. It withholds every stretch of six or more characters that a text has in common with any
 // of them, except within a name that was given to Show. It never guesses what might be a secret by
 // its looks, so that fingerprints, names and addresses stay readable.
+//
+// Use Clean where external text enters the provider, and CleanMessage on a finished message.
 package mask
 
 import (
@@ -34,6 +36,9 @@ type Mask struct {
 	lists   grams // of numbers
 	words   map[string]struct{}
 	public  map[string]struct{}
+
+	keys      *Mask // the known secrets that look like key material; see keyMaterial
+	suspected *Mask // see Suspected
 }
 
 // New returns a Mask that knows the secrets.
@@ -90,9 +95,10 @@ func (m *Mask) Show(names ...string) {
 	}
 }
 
-// Clean returns text with every stretch that it has in common with a known secret withheld.
-func (m *Mask) Clean(text string) string {
-	found := m.find(text)
+// Clean redacts external text: every stretch that it has in common with a known or suspected secret.
+func (m *Mask) Clean(text string) string { return redact(text, m.find(text, m.Suspected())) }
+
+func redact(text string, found []bool) string {
 	if found == nil {
 		return text
 	}
@@ -120,7 +126,7 @@ type Text struct {
 // Text returns the text to be cleaned later, with what is known by then.
 func (m *Mask) Text(text string) Text { return Text{m, text} }
 
-func (t Text) String() string { return t.known.Clean(t.text) }
+func (t Text) String() string { return t.known.CleanMessage(t.text) }
 
 // Format keeps every verb of fmt from looking at the fields.
 func (t Text) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, t.String()) }
@@ -129,12 +135,12 @@ func (t Text) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, t.String())
 func (t Text) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
 // Holds says whether text has anything in common with a known secret.
-func (m *Mask) Holds(text string) bool { return m.find(text) != nil }
+func (m *Mask) Holds(text string) bool { return m.find(text, m.Suspected()) != nil }
 
 // Quotes says whether text has so many bytes in a row in common with known secrets.
 func (m *Mask) Quotes(text string, bytes int) bool {
 	row := 0
-	for _, found := range m.find(text) {
+	for _, found := range m.find(text, m.Suspected()) {
 		if !found {
 			row = 0
 		} else if row++; row >= bytes {
@@ -144,15 +150,19 @@ func (m *Mask) Quotes(text string, bytes int) bool {
 	return false
 }
 
-// find marks the bytes of text to withhold; nil when there are none.
-func (m *Mask) find(text string) []bool {
+// find marks the bytes of text to withhold; nil when there are none. The secrets of extra, which
+// may be nil, count too.
+func (m *Mask) find(text string, extra *Mask) []bool {
 	if m == nil || len(text) < shortest {
 		return nil
 	}
 	m.prepare()
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	var found []bool
+	found := extra.find(text, nil)
+	if len(m.known) == 0 && found == nil {
+		return nil
+	}
 	mark := func(from, to int) {
 		if found == nil {
 			found = make([]bool, len(text))

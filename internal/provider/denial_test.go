@@ -29,7 +29,7 @@ func TestARoleIsOfferedOnlyWhereItHelps(t *testing.T) {
 			nil, "no secrets"},
 		"a webhook that does not answer": {func(*kubesim.Review) *kubesim.Denial {
 			return kubesim.FailedWebhook("gatekeeper", "no endpoints available")
-		}, nil, "Run it again later"},
+		}, nil, "Retry later"},
 		"no credential": {nil, map[string]any{"host": "https://other.test", "token": nil}, "no credential was sent"},
 	} {
 		w := newTroubled(t, "")
@@ -41,7 +41,7 @@ func TestARoleIsOfferedOnlyWhereItHelps(t *testing.T) {
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 			terraform.Options{})
 		if text := said.String(); !said.HasErrors() || !strings.Contains(text, c.want) || strings.Contains(text, "kind: Role") ||
-			c.want != "Run it again later" && strings.Contains(text, "Running it again is safe") || strings.Contains(text, "is not known") ||
+			c.want != "Retry later" && strings.Contains(text, "Running it again is safe") || strings.Contains(text, "is not known") ||
 			c.hook != nil && strings.Contains(strings.ToLower(text), "nothing was written") {
 			t.Errorf("%s: %s", name, text)
 		}
@@ -115,9 +115,9 @@ func TestTheCauseOfAFailureAtAWSIsTheOneToMend(t *testing.T) {
 				}
 				return awssim.Denied(c)
 			})
-		}, "does not allow it"},
-		"a page that says 401": {page(401), "something else answered"},
-		"a page that says 403": {page(403), "something else answered"},
+		}, "denied access"},
+		"a page that says 401": {page(401), "a proxy or login page"},
+		"a page that says 403": {page(403), "a proxy or login page"},
 	} {
 		w := newTroubled(t, t.TempDir())
 		c.begins(w)

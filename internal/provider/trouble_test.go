@@ -31,7 +31,7 @@ const interrupted = "interrupted"
 
 var troubles = []trouble{
 	{"silent", always(network.Fault{Kind: network.Hang}), 30 * time.Second,
-		"takes too long", "s for an answer of the API server", "s for an answer of "},
+		"did not respond in time", "s for the API server's response", "s for an answer of "},
 	{interrupted, always(network.Fault{Kind: network.Hang}), 2 * time.Second,
 		"the run was interrupted", "", ""},
 	{"nobody listens", always(network.Fault{Kind: network.Refused}), 30 * time.Second,
@@ -41,17 +41,17 @@ var troubles = []trouble{
 	{"a page of a proxy", always(network.Fault{Kind: network.Gateway}), 30 * time.Second,
 		"is not reachable", "502", "502"},
 	{"a page that says 404", always(network.Fault{Kind: network.Gateway, Status: 404}), 30 * time.Second,
-		"was not reached: something else answered", "404", "404"},
+		"was not reached: a proxy or login page", "404", "404"},
 	{"throttled for ever", always(network.Fault{Kind: network.Busy, Wait: time.Second}), time.Minute,
-		"asks to come back later", "429", "429"},
+		"is throttling requests", "429", "429"},
 	{"not authenticated", func(w *troubled) {
 		w.cluster.RemoveToken(troubledToken)
 		w.refuse(func(awssim.Call) *awssim.Refusal { return awssim.InvalidToken() })
-	}, time.Second, "does not accept the credential", "the token in token", "security token"},
+	}, time.Second, "does not accept the credential", "the configured token", "security token"},
 	{"not authorised", func(w *troubled) {
 		w.cluster.Revoke("terraform")
 		w.refuse(awssim.Denied)
-	}, time.Second, "", "verbs: [", "does not allow it"},
+	}, time.Second, "", "verbs: [", "denied access"},
 }
 
 func always(fault network.Fault) func(*troubled) {

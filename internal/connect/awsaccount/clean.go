@@ -62,6 +62,9 @@ func (o *opening) clean(err error) error {
 	if response, ok := errors.AsType[*awshttp.ResponseError](err); ok {
 		response.RequestID = o.known.Clean(response.RequestID)
 	}
+	if _, own := errors.AsType[*CredentialsError](err); own {
+		return setting.CleanMessage(err, o.known)
+	}
 	return setting.Clean(err, o.known)
 }
 

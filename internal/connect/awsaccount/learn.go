@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"net/url"
 	"regexp"
 	"strings"
@@ -75,7 +76,9 @@ func (o *opening) learning(inner aws.CredentialsProvider) aws.CredentialsProvide
 	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
 		found, err := inner.Retrieve(ctx)
 		o.learnCredentials(found.SecretAccessKey, found.SessionToken)
-		if err != nil {
+		if process, ok := errors.AsType[*ProcessError](err); ok { // its standard error is redacted
+			err = &CredentialsError{Problem: process.Error(), cause: err}
+		} else if err != nil {
 			err = &CredentialsError{Problem: o.known.Clean(err.Error()), cause: err}
 		}
 		return found, err

@@ -38,7 +38,7 @@ func (o *opening) open(ctx context.Context) (*Account, error) {
 	}
 	o.learnSettings()
 	account, err := o.find(ctx)
-	return account, setting.Clean(err, o.known)
+	return account, setting.CleanMessage(err, o.known)
 }
 
 func (o *opening) find(ctx context.Context) (*Account, error) {

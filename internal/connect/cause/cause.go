@@ -50,52 +50,48 @@ const (
 	Cancelled
 )
 
-// known is what is said about each cause: itself in a few words, what a service then does, and what a
-// person does about it.
-var known = [...]struct{ words, does, cure string }{
-	Other: {words: "failed"},
-	Unreachable: {"not reachable", "is not reachable",
-		"Check the address, the proxy and the network between, then run it again."},
-	Intercepted: {"answered by something else",
-		"was not reached: something else answered, such as a proxy or a login page",
-		"Check the address and the proxy, then run it again."},
-	Untrusted: {"not trusted", "has a certificate that is not trusted here",
-		"Name the certificate authority that signed it, or see who answers at its address."},
-	Anonymous: {"without a credential", "was not asked: there is no usable credential for it",
-		"Give one, then run it again."},
+// messages has each cause's short name, a predicate whose subject is the service, and a remedy.
+var messages = [...]struct{ name, finding, remedy string }{
+	Other:       {name: "failed"},
+	Unreachable: {"not reachable", "is not reachable", "Check the address, proxy and network."},
+	Intercepted: {"intercepted", "was not reached: a proxy or login page may have responded",
+		"Check the address and proxy."},
+	Untrusted: {"not trusted", "has a TLS certificate that is not trusted",
+		"Check the address and the configured CA certificate."},
+	Anonymous: {"without a credential", "was not contacted because there is no usable credential",
+		"Configure a credential."},
 	Unauthenticated: {"not authenticated", "does not accept the credential",
-		"Renew the credential, or give the one that belongs there, then run it again."},
-	Unauthorised: {"not authorised", "does not allow it",
-		"Grant the access rights, or use a credential that has them, then run it again."},
-	Refused: {"refused by a rule", "refuses it by a rule",
-		"Running it again does not help: change what the refusal names, or the rule."},
-	Changed: {"changed by another writer", "has something newer: another writer was there first",
-		"Plan again: the new plan shows what is there now."},
-	Slow: {"taking too long", "takes too long",
-		"Look why it does not answer, or give it more time, then run it again."},
-	Busy: {"too busy", "asks to come back later",
-		"Run it again later, or with a lower -parallelism."},
-	Failing: {"failing", "has a fault on its own side", "Run it again later."},
-	Exhausted: {"too many open files", "was not asked: this process has too many files open",
-		"Raise the limit of open files (ulimit -n), or lower -parallelism."},
-	Cancelled: {"interrupted", "was not waited for: the run was interrupted", "Run it again."},
+		"Renew or replace the credential."},
+	Unauthorised: {"not authorised", "denied access",
+		"Grant the missing permission, or use another credential."},
+	Refused: {"rejected by a rule", "rejected the request under a policy, quota or validation rule",
+		"Retrying will not help: change the configuration or the rule."},
+	Changed: {"changed by another writer", "reported a conflict with another writer",
+		"Plan again to see the change."},
+	Slow:    {"timed out", "did not respond in time", "Check the network, or raise the timeout."},
+	Busy:    {"throttled", "is throttling requests", "Retry later, or lower -parallelism."},
+	Failing: {"failing", "reported an internal error", "Retry later."},
+	Exhausted: {"too many open files", "was not contacted because too many files are open",
+		"Raise the open file limit (ulimit -n), or lower -parallelism."},
+	Cancelled: {"interrupted", "had not responded when the run was interrupted",
+		"Run the command again."},
 }
 
 // String is the cause in a few words.
-func (c Cause) String() string { return known[c].words }
+func (c Cause) String() string { return messages[c].name }
 
-// Cure is a sentence that says what to do about it; "" for Other.
-func (c Cause) Cure() string { return known[c].cure }
+// Cure returns the remedy as a sentence; "" for Other.
+func (c Cause) Cure() string { return messages[c].remedy }
 
-// Why says in one sentence what kept service, such as "the API server", from doing what was asked, and
-// in another what to do about it. It begins with a blank, and is "" where the error has to speak for
-// itself.
+// Why returns the finding and the remedy for a failed call to service, such as "the API server".
+// The result begins with a space, and is empty if the cause is Other.
 func Why(err error, service string) string {
 	found := Of(err)
 	if found == Other {
 		return ""
 	}
-	return " " + strings.ToUpper(service[:1]) + service[1:] + " " + known[found].does + ". " + found.Cure()
+	subject := strings.ToUpper(service[:1]) + service[1:]
+	return " " + subject + " " + messages[found].finding + ". " + found.Cure()
 }
 
 // Teller is an error that knows its cause.

@@ -19,10 +19,10 @@ type ProxyError struct {
 
 // Error names the proxy and its answer.
 func (e *ProxyError) Error() string {
-	text := fmt.Sprintf("the proxy %s did not connect to %s: it answered %d %s", e.Proxy, e.Host,
+	text := fmt.Sprintf("the proxy %s did not connect to %s: HTTP %d %s", e.Proxy, e.Host,
 		e.Status, http.StatusText(e.Status))
 	if e.Status == http.StatusProxyAuthRequired {
-		text += ". It asks for a user and a password, which belong into its address"
+		text += ". Put the proxy's credentials in the proxy URL"
 	}
 	return text
 }

@@ -15,7 +15,7 @@ import (
 // and what is listed here is selected by name.
 const maxAnswer = 32 << 20
 
-var errAnswerTooLarge = fmt.Errorf("the answer is larger than %d MiB", maxAnswer>>20)
+var errAnswerTooLarge = fmt.Errorf("the response is larger than %d MiB", maxAnswer>>20)
 
 // AnswerError is an answer with the status of a success that is not what was asked for: a page of a
 // proxy, an empty object, another kind or another name. It is never taken for an empty Secret, nor
@@ -28,9 +28,8 @@ type AnswerError struct {
 
 // Error says what the answer was instead.
 func (e *AnswerError) Error() string {
-	return fmt.Sprintf("the answer is not one of the Kubernetes API: HTTP %d, content type %q, %s. "+
-		"Something between this program and the API server, such as a proxy or a login page, "+
-		"may have answered", e.Status, e.ContentType, e.Problem)
+	return fmt.Sprintf("not a Kubernetes API response: HTTP %d, content type %q, %s. "+
+		"A proxy or login page may have responded", e.Status, e.ContentType, e.Problem)
 }
 
 func (x *exchange) answerError(problem string) *AnswerError {
@@ -93,7 +92,7 @@ func (x *exchange) decode(body []byte, kind, namespace, name string, into object
 		return x.answerError("not a valid " + kind)
 	}
 	if into.GetName() != name || into.GetNamespace() != namespace {
-		return x.answerError("the " + kind + " in it has another name or namespace")
+		return x.answerError("the " + kind + " has a different name or namespace")
 	}
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/grant"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
@@ -43,6 +43,7 @@ type RequestError struct {
 	became   sent.State
 	known    *mask.Mask
 	timedOut bool // request_timeout ended the last attempt
+	byPolicy bool // a quota or admission control rejected the request
 }
 
 // Sent implements sent.Teller: what became of the attempts to write. It is Nothing for an operation
@@ -67,7 +68,7 @@ func (e *RequestError) Cause() cause.Cause {
 		if found != cause.Unreachable && found != cause.Busy && found != cause.Unauthenticated {
 			return cause.Intercepted
 		}
-	case e.quotaOrAdmission(&status.ErrStatus), deniedByWebhook(&status.ErrStatus):
+	case e.byPolicy:
 		return cause.Refused
 	case status.ErrStatus.Code == http.StatusGatewayTimeout: // the API server itself waits for somebody
 		return cause.Slow
@@ -82,7 +83,8 @@ func (e *RequestError) Cause() cause.Cause {
 func stoppedByWebhook(err error) bool {
 	var status *apierrors.StatusError
 	return errors.As(err, &status) &&
-		(strings.Contains(status.ErrStatus.Message, "failed calling webhook") || deniedByWebhook(&status.ErrStatus))
+		(strings.Contains(status.ErrStatus.Message, "failed calling "+
+			"webhook") || deniedByWebhook(&status.ErrStatus))
 }
 
 func deniedByWebhook(status *metav1.Status) bool {
@@ -100,17 +102,17 @@ func (e *RequestError) cutOff() bool {
 // quotaOrAdmission tells a refusal by a rule from a denial for want of access rights: both are 403, and
 // only the authoriser says that somebody "cannot create resource", or "cannot impersonate" one. Quotas
 // and admission are asked about writes alone.
-func (e *RequestError) quotaOrAdmission(status *metav1.Status) bool {
-	if status.Code != http.StatusForbidden || !slices.Contains([]string{"create", "update", "delete"}, e.Verb) {
+func (op operation) quotaOrAdmission(status *metav1.Status) bool {
+	if status.Code != http.StatusForbidden || op.read {
 		return false
 	}
-	return !strings.Contains(status.Message, " cannot "+e.Verb+" resource ") &&
+	return !strings.Contains(status.Message, " cannot "+op.verb+" resource ") &&
 		!strings.Contains(status.Message, " cannot impersonate resource ")
 }
 
 // Error names the operation, the cluster, the last word of the server, and the attempts.
 func (e *RequestError) Error() string {
-	text := fmt.Sprintf("%s of %s, %s: %s", e.Verb, e.object(), e.Target, e.said)
+	text := fmt.Sprintf("cannot %s %s at %s: %s", e.Verb, e.object(), e.Target, e.said)
 	if e.Note != "" {
 		text += ". " + e.Note
 	}
@@ -120,10 +122,12 @@ func (e *RequestError) Error() string {
 	if e.Attempts > 1 {
 		text += fmt.Sprintf(" (%d attempts)", e.Attempts)
 	}
-	// The whole, and now: a context or a file may be named like a token, and the mask has learned more
-	// since.
-	return e.known.Clean(text)
+	// A context or a file may be named like a token, and more secrets may be registered by now.
+	return e.known.CleanMessage(text)
 }
+
+// Message is the redacted message of the server or the network, without the request's description.
+func (e *RequestError) Message() string { return e.said }
 
 // Unwrap gives what the last attempt came to, and the error of the context if that is why there was
 // no other.
@@ -147,15 +151,22 @@ func (e *RequestError) object() string {
 
 // fail makes the error of an operation. err may hold what others wrote: it is cleaned first.
 func (c *Cluster) fail(op operation, x *exchange, err error) *RequestError {
-	said := describe(err, x)
+	var response *AnswerError
+	if errors.As(err, &response) {
+		response.ContentType = c.known.Clean(response.ContentType)
+	}
+	// Classified first, because redaction can remove the words that identify the cause.
+	status, ok := errors.AsType[*apierrors.StatusError](err)
+	byPolicy := ok && (op.quotaOrAdmission(&status.ErrStatus) || deniedByWebhook(&status.ErrStatus))
+	said, external := describe(err, x)
 	if !plainlyAbsent(op, err) {
-		c.learnQuoted(said)
-		err, said = c.cleanError(err), c.known.Clean(said)
+		c.learnQuoted(said + external)
+		err, said, external = c.cleanError(err), c.known.CleanMessage(said), c.known.Clean(external)
 	}
 	e := &RequestError{
 		Verb: op.verb, Resource: op.resource, Namespace: op.namespace, Name: op.name,
 		Target: c.target, Identity: c.identity, Err: err,
-		said: said, known: c.known,
+		said: said + external, known: c.known, byPolicy: byPolicy,
 	}
 	e.timedOut = x != nil && x.timedOut
 	if x != nil && x.status == http.StatusUnauthorized {
@@ -217,6 +228,9 @@ func (c *Cluster) learnQuoted(text string) {
 // cleanError returns err with what the mask knows withheld. A Status stays one.
 func (c *Cluster) cleanError(err error) error {
 	var status *apierrors.StatusError
+	if _, own := errors.AsType[*grant.ExecError](err); own {
+		return setting.CleanMessage(err, c.known)
+	}
 	if !errors.As(err, &status) {
 		return setting.Clean(err, c.known)
 	}
@@ -239,28 +253,37 @@ func (c *Cluster) cleanStatus(status metav1.Status) metav1.Status {
 	return clean
 }
 
-// describe is the server's message, or what happened instead of one. The body of an answer that is
-// no Status is not shown: it was written by something that does not know what a secret is.
-func describe(err error, x *exchange) string {
-	var status *apierrors.StatusError
-	if !errors.As(err, &status) {
-		return inWords(withoutURL(err))
+// describe explains err, and keeps our own words apart from the external text that follows them. A
+// body that is not a Status is never shown, because a proxy's error page can quote the request.
+func describe(err error, x *exchange) (own, external string) {
+	var (
+		status   *apierrors.StatusError
+		plugin   *grant.ExecError
+		response *AnswerError
+		proxy    *cause.ProxyError
+	)
+	switch {
+	case errors.As(err, &plugin): // its standard error is already redacted
+		return plugin.Error(), ""
+	case errors.As(err, &response), errors.As(err, &proxy):
+		return withoutURL(err).Error(), ""
+	case !errors.As(err, &status):
+		return "", inWords(withoutURL(err))
 	}
 	s := status.ErrStatus
-	if !apierrors.HasStatusCause(status, metav1.CauseTypeUnexpectedServerResponse) {
+	code := fmt.Sprintf("HTTP %d ", s.Code)
+	if !ofSomethingElse(status) {
 		if strings.TrimSpace(s.Message) == "" {
-			return fmt.Sprintf("HTTP %d %s", s.Code, s.Reason)
+			return code, string(s.Reason)
 		}
-		return s.Message
+		return "", s.Message
 	}
-	answered := "with a body that is not a Status of Kubernetes"
+	code += http.StatusText(int(s.Code))
 	if x != nil && x.status >= 300 && x.status < 400 {
-		answered = "which sends the request elsewhere; it is not followed, since the credential " +
-			"would follow too. Is the address complete, and https?"
+		return code + ". The redirect is not followed, because that would forward the credential. " +
+			"Check the scheme and path of the address", ""
 	}
-	return fmt.Sprintf("HTTP %d %s, %s. Something between this program and the API server, such "+
-		"as a proxy or a load balancer, may have answered",
-		s.Code, http.StatusText(int(s.Code)), answered)
+	return code + " without a Kubernetes Status body. A proxy or load balancer may have responded", ""
 }
 
 // withoutURL drops what net/http puts in front: the target is named already.
@@ -278,7 +301,7 @@ func inWords(err error) string {
 	case context.Canceled:
 		return "interrupted"
 	case context.DeadlineExceeded:
-		return "no answer in time"
+		return "timed out"
 	}
 	return err.Error()
 }

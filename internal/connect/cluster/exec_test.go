@@ -163,14 +163,14 @@ func TestErrorsOfProgramsShowStderrAndNeverStdout(t *testing.T) {
 	}{
 		"exit status":     {program{Exit: 3, Reply: token, Stderr: note}, "exit status 3"},
 		"nothing printed": {program{Stderr: note}, "printed nothing"},
-		"not JSON":        {program{Reply: token, Stderr: note}, "not one ExecCredential"},
+		"not JSON":        {program{Reply: token, Stderr: note}, "must be one JSON ExecCredential"},
 		"another version": {program{Reply: tokenReply("v1beta1", token, time.Time{}), Stderr: note},
 			"v1beta1"},
 		"another kind":    {program{Reply: `{"kind":"` + token + `"}`, Stderr: note}, "kind"},
 		"no status":       {program{Reply: reply("v1", ""), Stderr: note}, "no status"},
 		"an empty status": {program{Reply: reply("v1", `,"status":{}`), Stderr: note}, "neither"},
 		"half a pair": {program{Reply: reply("v1", `,"status":{"clientKeyData":"`+token+`"}`),
-			Stderr: note}, "without the other"},
+			Stderr: note}, "only one of"},
 		"broken pair": {program{Reply: reply("v1",
 			fmt.Sprintf(`,"status":{"clientCertificateData":%q,"clientKeyData":%q}`, cert, key[:70])),
 			Stderr: note}, "client key"},
@@ -319,7 +319,7 @@ func TestAMissingProgramIsNamed(t *testing.T) {
 		e := &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: command}
 		_, err := get(t, mustOpen(t, server.execSettings(e), openerIn(connecttest.Variables{})))
 		var failure *grant.ExecError
-		if !errors.As(err, &failure) || !strings.Contains(failure.Problem, "no such program") ||
+		if !errors.As(err, &failure) || !strings.Contains(failure.Problem, "executable not found") ||
 			failure.Command != command {
 			t.Errorf("error: %v", err)
 		}

@@ -28,7 +28,7 @@ type RefusedError struct {
 
 // Error names the UID that was found, those that are allowed, and what led to this cluster.
 func (e *RefusedError) Error() string {
-	return fmt.Sprintf("%s is the cluster with the UID %s, and allowed_cluster_uids allows only %s",
+	return fmt.Sprintf("%s has cluster UID %s, but allowed_cluster_uids allows only %s",
 		e.Target, e.Found, strings.Join(e.Allowed, ", "))
 }
 
@@ -81,7 +81,7 @@ func (c *Cluster) UID(ctx context.Context) (string, error) {
 			return err
 		}
 		if found.UID == "" {
-			return x.answerError("the Namespace in it has no UID")
+			return x.answerError("the Namespace has no UID")
 		}
 		return nil
 	})

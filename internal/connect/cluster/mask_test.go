@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/grant"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -189,5 +190,17 @@ func TestWhatAWatchAndAListBringIsKnown(t *testing.T) {
 		if !o.machine.Known.Holds(keys[5:12]) {
 			t.Errorf("%q is not known", keys)
 		}
+	}
+}
+
+func TestRedactionDoesNotChangeTheCause(t *testing.T) {
+	server := newServer(t, func(w http.ResponseWriter, _ *http.Request, _ int) {
+		connecttest.WriteJSON(w, 403,
+			status(403, metav1.StatusReasonForbidden, `User "ci" cannot create resource "secrets"`))
+	})
+	c := mustOpen(t, server.settings(), openerIn(connecttest.Variables{"KUBE_PASSWORD": "resource-7Qx"}))
+	_, err := c.Secrets(testNamespace).Create(t.Context(), theSecret(), metav1.CreateOptions{})
+	if cause.Of(err) != cause.Unauthorised || !strings.Contains(err.Error(), mask.Withheld) {
+		t.Errorf("%s: %v", cause.Of(err), err)
 	}
 }

@@ -18,8 +18,8 @@ func pauseNote(stopped error, wait time.Duration) string {
 	if errors.Is(stopped, context.Canceled) {
 		return "The operation was cancelled before the next attempt"
 	}
-	return fmt.Sprintf("The time for the operation ends before the next attempt, "+
-		"which is due in %s", wait.Round(time.Millisecond))
+	return fmt.Sprintf("The operation would time out before the next attempt, due in "+
+		"%s", wait.Round(time.Millisecond))
 }
 
 // stopNote explains an end that the last error does not explain by itself.
@@ -30,7 +30,8 @@ func (c *Cluster) stopNote(x *exchange, err error) string {
 	case cause.Of(err) == cause.Exhausted:
 		return cause.Exhausted.Cure()
 	case x.wait && x.retryAfter > maxRetryAfter:
-		return "The server asks to wait " + x.retryAfter.String() + ", which is not waited for"
+		return "The server asked for a retry after " + x.retryAfter.String() + ", which is too " +
+			"long to wait"
 	}
 	return trustNote(err)
 }
@@ -41,7 +42,7 @@ func (c *Cluster) overNote(ctx context.Context, x *exchange, waited time.Duratio
 		return ""
 	}
 	return "Waited " + waited.Round(time.Millisecond).String() + " for " + c.awaited(x) +
-		", and the operation has no more time"
+		" until the operation timed out"
 }
 
 // awaited is what did not come.
@@ -52,9 +53,9 @@ func (c *Cluster) awaited(x *exchange) string {
 	}
 	switch {
 	case x.status != 0:
-		return "the rest of the answer of the API server" + through
+		return "the rest of the API server's response" + through
 	case x.connected.Load():
-		return "an answer of the API server" + through
+		return "the API server's response" + through
 	}
 	return "a connection to the API server" + through
 }
@@ -67,13 +68,11 @@ func trustNote(err error) string {
 	)
 	switch {
 	case errors.As(err, &authority):
-		return "The authority that the server's certificate is checked with is set by " +
-			"cluster_ca_certificate, or certificate-authority-data of a kubeconfig"
+		return "Check cluster_ca_certificate, or certificate-authority-data in the kubeconfig"
 	case errors.As(err, &name):
-		return "The name to expect in the server's certificate, if not the one in the address, is " +
-			"set by tls_server_name"
+		return "If the address is correct, set tls_server_name to a name in the certificate"
 	case errors.Is(err, http.ErrSchemeMismatch):
-		return "The address starts with https, or has no scheme, and the server speaks http"
+		return "The server uses plain HTTP: check the scheme and port of the address"
 	}
 	return ""
 }
@@ -83,13 +82,13 @@ func (c *Cluster) refusedNote(g *grant.Grant) string {
 	note := "The server does not accept " + c.identity
 	switch {
 	case c.identity == kubeconfig.Anonymous:
-		return "No credential was sent: neither the configuration nor the environment gives one"
+		return "No credential was sent: none is set in the configuration or environment"
 	case g != nil && !g.Expires.IsZero() && !time.Now().Before(g.Expires):
 		note += ": it expired at " + g.Expires.Format(time.RFC3339)
 	case c.usesExec:
-		note += ", nor did it accept the one before: it has expired, or it is not for this cluster"
+		note += ", even after renewal: it has expired or is for another cluster"
 	default:
-		note += ": it has expired, was withdrawn, or is not for this cluster"
+		note += ": it has expired, was revoked, or is for another cluster"
 	}
 	if c.remedy != "" {
 		note += ". " + c.remedy

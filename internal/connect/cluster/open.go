@@ -60,10 +60,10 @@ func (o opener) open(k kubeconfig.Settings) (*Cluster, error) {
 	}
 	e, credential, err := k.Resolve(o.machine)
 	if err != nil {
-		return nil, setting.Clean(err, o.machine.Known)
+		return nil, setting.CleanMessage(err, o.machine.Known)
 	}
 	cluster, err := newCluster(k, e, credential, o)
-	return cluster, setting.Clean(err, o.machine.Known)
+	return cluster, setting.CleanMessage(err, o.machine.Known)
 }
 
 func newCluster(

@@ -25,26 +25,33 @@ const mostIdle = 32
 type pooled struct {
 	settings kubeconfig.Settings
 	cluster  *Cluster
+	files    kubeconfig.Snapshot
 }
 
 // NewPool returns a Pool that opens for the process.
 func NewPool(process setting.Process) *Pool { return &Pool{process: process} }
 
 // Open returns the Cluster of equal settings, or opens one. Errors are not kept: the next call
-// tries again.
+// tries again. A rewritten kubeconfig is opened again, because an apply that rebuilds a cluster
+// leaves the settings equal.
 func (p *Pool) Open(k kubeconfig.Settings) (*Cluster, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	i := slices.IndexFunc(p.open, func(o pooled) bool { return reflect.DeepEqual(o.settings, k) })
+	if i >= 0 && p.open[i].files.Rewritten() {
+		p.open[i].cluster.rest.Client.CloseIdleConnections()
+		p.open, i = slices.Delete(p.open, i, i+1), -1
+	}
 	if i >= 0 {
 		found := p.open[i]
 		p.open = append(slices.Delete(p.open, i, i+1), found)
 	} else {
+		files := k.Snapshot(p.process.Env) // before the read, so that no write is missed
 		cluster, err := Open(k, p.process)
 		if err != nil {
 			return nil, err
 		}
-		p.open = append(p.open, pooled{settings: k, cluster: cluster})
+		p.open = append(p.open, pooled{settings: k, cluster: cluster, files: files})
 	}
 	if longest := len(p.open) - mostIdle - 1; longest >= 0 {
 		p.open[longest].cluster.rest.Client.CloseIdleConnections()

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"sync/atomic"
 	"testing"
 
@@ -108,5 +109,28 @@ func TestClustersThatNobodyUsesKeepNoConnections(t *testing.T) {
 	}
 	if most.Load() > 100 { // a closed one is counted a moment later
 		t.Errorf("%d connections at once", most.Load())
+	}
+}
+
+func TestPoolReopensOnlyARewrittenKubeconfig(t *testing.T) {
+	pool, dir := NewPool(setting.Process{Env: connecttest.Variables{}.Lookup}), t.TempDir()
+	write := func(server string) string {
+		return connecttest.WriteFile(t, dir, "config", connecttest.Kubeconfig("c", server, "", testToken))
+	}
+	path := write("https://old.test")
+	open := func() *Cluster {
+		c, err := pool.Open(kubeconfig.Settings{ConfigPath: path})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c
+	}
+	old := open()
+	if open() != old || os.Remove(path) != nil || open() != old {
+		t.Error("an unchanged or deleted kubeconfig was opened again")
+	}
+	write("https://rebuilt.test")
+	if rebuilt := open(); rebuilt.Address() == old.Address() || open() != rebuilt {
+		t.Errorf("after the rewrite: %s", rebuilt.Address())
 	}
 }

@@ -120,8 +120,8 @@ func (c *Cluster) ungranted(op operation, last *exchange, err error) *RequestErr
 		e.PluginFailure = e.said
 	}
 	if last != nil && last.status == http.StatusUnauthorized {
-		e.Note = "It was asked for because the server refused the credential before it (HTTP 401), " +
-			"which has expired or was withdrawn"
+		e.Note = "The server rejected the previous credential (HTTP 401), which may have expired " +
+			"or been revoked"
 	}
 	return e
 }

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// Role returns a manifest that grants what was refused, for pasting: a Role, or for the namespace
-// of the guard and for a list of all namespaces a ClusterRole, with a comment on how to bind it. needs
-// are the verbs on Secrets that the configured object takes besides: one Role grants all of them, so
-// that nobody pastes one and is refused the next. It is limited by resourceNames wherever the API server
-// can do that: it cannot for create, since the name is not a part of that request's path. It holds no
-// "---" and ends with a newline.
+// Role returns a paste.Block with a Role or ClusterRole that grants the denied request. needs are
+// the other verbs that the resource uses on its Secret, so that one manifest is enough. Rules are
+// limited by resourceNames, except for create, which RBAC cannot limit by name. Two blocks cannot be
+// joined into one YAML stream, because an indented "---" is not a separator.
 func (e *RequestError) Role(needs ...string) string {
 	if e.Resource == "namespaces" {
 		return role("ClusterRole", "", "billet-memberlist", rule("namespaces", e.Name, e.Verb))
@@ -67,8 +67,8 @@ func role(kind, namespace, name, rules string) string {
 	if namespace != "" {
 		head += fmt.Sprintf("  namespace: %q\n", namespace)
 	}
-	return "# Bind it with a " + kind + "Binding to the user that the API server names in the " +
-		"original error.\n" + head + "rules:\n" + rules
+	return paste.Block("# Apply as its own file, then bind to the user with a "+kind+"Binding.",
+		head+"rules:", rules)
 }
 
 func rule(resource, name string, verbs ...string) string {

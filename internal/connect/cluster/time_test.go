@@ -32,7 +32,7 @@ func TestASilentServerOrProxyIsGivenUpAndNamed(t *testing.T) {
 		settings kubeconfig.Settings
 		waited   string
 	}{
-		"plain": {plain, "for an answer of the API server"},
+		"plain": {plain, "for the API server's response"},
 		"tls":   {overTLS, "for a connection to the API server"},
 		"socks": {proxied, "a connection to the API server (through the proxy " + address + ")"},
 	} {
@@ -66,7 +66,7 @@ func TestTheWordsOfAProgramAreShownWhenTheTimeOrTheRunIsOver(t *testing.T) {
 	}{
 		"time": {func(ctx context.Context) (context.Context, context.CancelFunc) {
 			return context.WithTimeout(ctx, 700*time.Millisecond)
-		}, "no reply when the time for the operation was over", context.DeadlineExceeded},
+		}, "no reply before the operation timed out", context.DeadlineExceeded},
 		"interrupt": {func(ctx context.Context) (context.Context, context.CancelFunc) {
 			ctx, cancel := context.WithCancel(ctx)
 			time.AfterFunc(700*time.Millisecond, cancel)
@@ -186,7 +186,7 @@ func TestAProxyThatRefusesIsNamed(t *testing.T) {
 	}
 	_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
 	want := "the proxy " + strings.TrimPrefix(proxy, "http://") + " did not connect to 198.51.100.7:443: " +
-		"it answered 502 Bad Gateway"
+		"HTTP 502 Bad Gateway"
 	if err == nil || !strings.Contains(err.Error(), want) || cause.Of(err) != cause.Unreachable {
 		t.Errorf("%v: %v", cause.Of(err), err)
 	}

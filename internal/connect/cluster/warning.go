@@ -60,7 +60,7 @@ func (c *Cluster) warn(ctx context.Context, x *exchange) {
 		if warning.Code == 299 && warning.Text != "" {
 			text := c.known.Clean(warning.Text)
 			text = strings.ToValidUTF8(text[:min(len(text), maxWarning)], "")
-			w.add(text + "\n\nIt came with an answer of " + c.known.Clean(c.target) + ".")
+			w.add(text + "\n\nCluster: " + c.known.CleanMessage(c.target) + ".")
 		}
 	}
 }

@@ -33,7 +33,7 @@ type ExecError struct {
 
 // Error shows the program's standard error, never its standard output.
 func (e *ExecError) Error() string {
-	text := fmt.Sprintf("credential program %q: %s", e.Command, e.Problem)
+	text := fmt.Sprintf("credential plugin %q: %s", e.Command, e.Problem)
 	if e.Stderr != "" {
 		text += "\nIts standard error: " + e.Stderr
 	}

@@ -18,19 +18,18 @@ func parseReply(data []byte, version string) (*Grant, string) {
 		return nil, "it printed nothing on its standard output"
 	}
 	if err := json.Unmarshal(data, &reply); err != nil {
-		return nil, "its standard output is not one ExecCredential in JSON"
+		return nil, "its standard output must be one JSON ExecCredential, with no other text"
 	}
 	switch {
 	case reply.Kind != execKind:
 		return nil, fmt.Sprintf("its reply is not of kind %s", execKind)
 	case kubeconfig.CheckExecVersion(reply.APIVersion).Found():
-		return nil, "its reply is of a version that is not supported, and " + version +
-			" was asked for"
+		return nil, "its reply has an unsupported apiVersion; expected " + version
 	case reply.APIVersion != version:
-		return nil, fmt.Sprintf("its reply is of version %s, and %s was asked for; "+
-			"set the version that the program speaks", reply.APIVersion, version)
+		return nil, fmt.Sprintf("its reply has apiVersion %s; expected %s. Configure the version "+
+			"that the plugin uses", reply.APIVersion, version)
 	case reply.Status == nil:
-		return nil, "its reply has no status, so no credential"
+		return nil, "its reply has no status field"
 	}
 	return readStatus(reply.Status)
 }
@@ -42,11 +41,11 @@ func readStatus(status *clientauthv1.ExecCredentialStatus) (*Grant, string) {
 	case status.Token == "" && cert == "" && key == "":
 		return nil, "its reply has neither a token nor a client certificate"
 	case (cert == "") != (key == ""):
-		return nil, "its reply has one of client certificate and client key without the other"
+		return nil, "its reply has only one of clientCertificateData and clientKeyData"
 	}
 	if status.Token != "" {
 		if kubeconfig.CheckToken(status.Token).Found() {
-			return nil, "the token in its reply has a character that cannot stand in one"
+			return nil, "the token in its reply has an invalid character"
 		}
 		found.Authorization = setting.NewSecret("Bearer " + status.Token)
 		found.Expires = tokenExpiry(status.Token)

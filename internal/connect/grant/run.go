@@ -60,18 +60,17 @@ func (p command) failed(
 	var exit *exec.ExitError
 	switch {
 	case errors.Is(context.Cause(ctx), errOwnTime):
-		failure.Problem = "no reply within " + timeout.String() + "; it was ended"
+		failure.Problem = "no reply within " + timeout.String()
 		failure.Err = context.DeadlineExceeded
 	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
-		failure.Problem = "no reply when the time for the operation was over; it was ended"
+		failure.Problem = "no reply before the operation timed out"
 		failure.Err = context.DeadlineExceeded
 	case ctx.Err() != nil:
-		failure.Problem, failure.Err = "it was ended because the run was cancelled", ctx.Err()
+		failure.Problem, failure.Err = "stopped because the run was cancelled", ctx.Err()
 	case errors.As(err, &exit):
 		failure.Problem = exit.ProcessState.String()
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, os.ErrNotExist):
-		failure.Problem = "there is no such program on this machine (looked for in PATH, " +
-			"or at the path given)"
+		failure.Problem = "executable not found in PATH or at the given path"
 		failure.Hint = program.Printable(p.InstallHint)
 	default:
 		failure.Problem = "it cannot be started: " + reason(err)

@@ -41,7 +41,7 @@ func (k Settings) choose(
 	user := pick(k.ConfigContextAuthInfo, attrAuthInfo, "KUBE_CTX_AUTH_INFO")
 	for _, name := range []value{context, cluster, user} {
 		if setting.IsToken(name.text) {
-			return nil, name.at.err(setting.Wrong("it holds a token where a name belongs", "Give the name"))
+			return nil, name.at.err(setting.Wrong("holds a token instead of a name", "Use the entry's name"))
 		}
 	}
 	if context.text == "" {
@@ -113,7 +113,7 @@ const maxNames = 20
 func known[T any](intro string, entries map[string]T) string {
 	names := slices.Sorted(maps.Keys(entries))
 	if len(names) == 0 {
-		return "There is none in it"
+		return "The kubeconfig defines none"
 	}
 	more := ""
 	if len(names) > maxNames {

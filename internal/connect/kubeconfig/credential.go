@@ -136,7 +136,7 @@ func (u user) transportConfig() (*transport.Config, error) {
 
 // CheckExecVersion knows the versions that a credential program can be asked in.
 func CheckExecVersion(version string) setting.Fault {
-	supported := "Supported are " + execGroup + "v1 and " + execGroup + "v1beta1"
+	supported := "Use " + execGroup + "v1 or " + execGroup + "v1beta1"
 	switch version {
 	case execGroup + "v1", execGroup + "v1beta1":
 		return setting.Fault{}
@@ -144,7 +144,7 @@ func CheckExecVersion(version string) setting.Fault {
 		return setting.Wrong("is not set", supported)
 	case execGroup + "v1alpha1":
 		return setting.Wrong("is "+execGroup+"v1alpha1, which Kubernetes has removed", supported+
-			"; newer versions of the program speak them")
+			", and upgrade the plugin if necessary")
 	}
 	return setting.Wrong(
 		fmt.Sprintf("is %q, which is not a version of ExecCredential", version), supported)

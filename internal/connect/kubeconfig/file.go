@@ -37,8 +37,8 @@ func fileFault(at place, file string, err error) *setting.Error {
 	var inPath *fs.PathError
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		problem, cure = "does not exist", "Correct the path; or let it be unknown until this run has "+
-			"written the file"
+		problem, cure = "does not exist", "Correct the path. If this apply creates the file, make "+
+			"the path depend on a value that is unknown until apply"
 	case errors.As(err, &tooLarge):
 		problem, cure = tooLarge.Error(), "Check that the path names the right file"
 	case errors.As(err, &inPath):

@@ -87,5 +87,5 @@ func (s *resolved) resolveTrust(layers []layer) *setting.Error {
 	return nil
 }
 
-var insecureWithCA = setting.Wrong("turns off the check of the server's certificate, beside a "+
-	"certificate authority to check it with", "Keep one of the two")
+var insecureWithCA = setting.Wrong("disables TLS verification, but a CA certificate is also "+
+	"set", "Remove one of the two")

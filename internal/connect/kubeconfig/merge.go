@@ -102,7 +102,7 @@ func (f *files) load(env setting.Environment) (*clientcmdapi.Config, *setting.Er
 	}
 	if len(configs) == 0 {
 		return nil, f.at.err(setting.Wrong(
-			"no file of the list exists: "+strings.Join(missing, ", "), "Correct the paths"))
+			"none of these files exists: "+strings.Join(missing, ", "), "Correct the paths"))
 	}
 	merged := clientcmdapi.NewConfig()
 	for _, config := range slices.Backward(configs) {
@@ -118,7 +118,7 @@ func (f *files) load(env setting.Environment) (*clientcmdapi.Config, *setting.Er
 type invalidKubeconfig struct{ line string }
 
 func (e *invalidKubeconfig) Error() string {
-	text := "is not a kubeconfig: it cannot be parsed, or has two entries of one name"
+	text := "is not a kubeconfig: it cannot be parsed, or has duplicate entry names"
 	if e.line != "" {
 		text += " (" + e.line + ")"
 	}

@@ -37,6 +37,14 @@ func (p place) name() string {
 	return p.attribute
 }
 
+// describe names a kind of credential that is set by an argument or an environment variable.
+func (p place) describe(kind string) string {
+	if p.variable != "" {
+		return "the " + kind + " in " + p.variable
+	}
+	return "the configured " + kind
+}
+
 // value is a text and where it was set. The empty text is "not set".
 type value struct {
 	text string

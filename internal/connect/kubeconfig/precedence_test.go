@@ -200,7 +200,7 @@ func TestFaultsOfTheEnvironmentNameTheVariable(t *testing.T) {
 func TestAnEntryOfNoKubeconfigIsAnErrorThatSaysSo(t *testing.T) {
 	for _, k := range []Settings{{ConfigContext: "b"}, {ConfigContextAuthInfo: "b"}} {
 		_, _, err := k.Resolve(machineIn(connecttest.Variables{"KUBE_HOST": "https://e"}))
-		if !errors.Is(err, ErrNotConfigured) || !strings.Contains(err.Error(), "nothing names the kubeconfig") {
+		if !errors.Is(err, ErrNotConfigured) || !strings.Contains(err.Error(), "no kubeconfig file") {
 			t.Errorf("error: %v", err)
 		}
 	}

@@ -46,7 +46,7 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 		for _, attribute := range k.Unknown {
 			faults = append(faults, &setting.Error{Attribute: attribute,
 				Problem: "its value is not known yet",
-				Cure:    "It becomes known when the resource that it comes from is applied"})
+				Cure:    "First apply the resource that provides the value"})
 		}
 		return nil, nil, faults
 	}
@@ -118,18 +118,18 @@ func (m Machine) layers(k Settings) ([]layer, *selection, *setting.Error) {
 func (k Settings) notConfigured() *setting.Error {
 	if k.namesContext() {
 		return &setting.Error{
-			Problem: "kubernetes: nothing says which cluster to use: the configuration names an entry of a " +
-				"kubeconfig, and nothing names the kubeconfig",
-			Cure: "Set config_path or config_paths, or one of the environment variables KUBE_CONFIG_PATH, " +
+			Problem: "The kubernetes settings select a context, cluster or user, but no kubeconfig file",
+			Cure: "Set config_path or config_paths, or one of the environment variables " +
+				"KUBE_CONFIG_PATH, " +
 				"KUBE_CONFIG_PATHS or KUBECONFIG",
 			Cause: ErrNotConfigured,
 		}
 	}
 	return &setting.Error{
-		Problem: "kubernetes: nothing says which cluster to use",
+		Problem: "The kubernetes settings do not select a cluster",
 		Cure: "Set one of host, config_path, config_paths or in_cluster = true, or one of the " +
 			"environment variables KUBE_HOST, KUBE_CONFIG_PATH, KUBE_CONFIG_PATHS or KUBECONFIG. " +
-			"Neither ~/.kube/config nor localhost nor the account of a pod is used by itself",
+			"The provider never defaults to ~/.kube/config, localhost or a pod's service account",
 		Cause: ErrNotConfigured,
 	}
 }

@@ -34,7 +34,7 @@ func (k Settings) own() layer {
 			if k.Exec != nil {
 				return user{
 					AuthInfo: clientcmdapi.AuthInfo{Exec: k.Exec.config()}, at: place{attribute: attrExec},
-					describe: "the credential of the exec program " + k.Exec.Command,
+					describe: "the credential from plugin " + k.Exec.Command,
 				}, nil
 			}
 			return staticUser(at(attrToken, k.Token.Reveal()),
@@ -74,11 +74,11 @@ func staticUser(token, name, password, cert, key value) (user, *setting.Error) {
 	u.Token, u.Username, u.Password = token.text, name.text, password.text
 	switch {
 	case token.text != "":
-		u.describe, u.at = "the token in "+token.at.name(), token.at
+		u.describe, u.at = token.at.describe("token"), token.at
 	case name.text != "":
-		u.describe, u.at = "the user in "+name.at.name(), name.at
+		u.describe, u.at = name.at.describe("user"), name.at
 	case cert.text != "":
-		u.describe, u.at = "the client certificate in "+cert.at.name(), cert.at
+		u.describe, u.at = cert.at.describe("client certificate"), cert.at
 	}
 	return u, cmp.Or(onlyOne(token, name, cert), whole(name, password), whole(cert, key))
 }
@@ -88,7 +88,7 @@ func onlyOne(kinds ...value) *setting.Error {
 	if len(set) < 2 {
 		return nil
 	}
-	return set[1].at.err(setting.Wrong("is a second credential beside "+set[0].at.name(),
+	return set[1].at.err(setting.Wrong("conflicts with "+set[0].at.name(),
 		"Unset one of the two"))
 }
 

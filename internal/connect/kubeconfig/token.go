@@ -11,10 +11,11 @@ import (
 func CheckToken(token string) setting.Fault {
 	token = strings.TrimSpace(token)
 	if token == "" {
-		return setting.Wrong("has nothing but white space", "Set the token, or leave the attribute out")
+		return setting.Wrong("contains only white space", "Set the token, or remove the argument")
 	}
 	if strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r >= 0x7f }) {
-		return setting.Wrong("has a character that cannot stand in a bearer token", "")
+		return setting.Wrong("has a character that is invalid in a bearer token", "Remove any "+
+			"Bearer prefix, spaces and line breaks")
 	}
 	return setting.Fault{}
 }

@@ -43,7 +43,7 @@ func (k Settings) set() map[string]bool {
 func (v *validation) sources() {
 	v.Exclude(attrPath, attrPaths, "Put all the files into config_paths")
 	if slices.Contains(v.k.ConfigPaths, "") {
-		v.Add(attrPaths, setting.Wrong("has an empty path", "Leave it out"))
+		v.Add(attrPaths, setting.Wrong("has an empty path", "Remove the element"))
 	}
 	v.Path(attrPath, v.k.ConfigPath)
 	for _, path := range v.k.ConfigPaths {
@@ -51,7 +51,7 @@ func (v *validation) sources() {
 	}
 	for _, attribute := range []string{attrPath, attrPaths, attrContext, attrAuthInfo, attrCluster} {
 		v.Exclude(attrHost, attribute,
-			"Give either the address of the cluster or a kubeconfig that has it")
+			"Use either host or a kubeconfig")
 	}
 	for _, attribute := range []string{
 		attrHost, attrPath, attrPaths, attrContext, attrAuthInfo, attrCluster, attrUsername,
@@ -95,7 +95,7 @@ func (v *validation) credentials() {
 		case kind.set && first == "":
 			first = kind.name
 		case kind.set:
-			v.Add(kind.name, setting.Wrong("is a second credential beside "+first,
+			v.Add(kind.name, setting.Wrong("conflicts with "+first,
 				"Keep one of token, username with password, client_certificate with client_key, exec"))
 		}
 	}
@@ -127,7 +127,7 @@ func (v *validation) exec() {
 		return
 	}
 	if v.k.Exec.Command == "" && v.State(attrCommand) != setting.Unknown {
-		v.Add(attrCommand, setting.Wrong("is not set", "Name the program that prints the credential"))
+		v.Add(attrCommand, setting.Wrong("is not set", "Set the plugin's executable"))
 	}
 	v.Path(attrCommand, v.k.Exec.Command)
 	if v.State(attrVersion) != setting.Unknown {
@@ -149,13 +149,13 @@ func (v *validation) limits() {
 		v.Add(attrTimeout, setting.Wrong("is negative", `Set a duration such as "30s"`))
 	}
 	v.Guard(attrUIDs, v.k.AllowedClusterUIDs,
-		"Name the UIDs, or leave the attribute out to allow every cluster", checkUID)
+		"List the UIDs, or remove the argument to allow every cluster", checkUID)
 }
 
 func checkUID(uid string) setting.Fault {
 	if uid != strings.TrimSpace(uid) {
 		return setting.Wrong("has an element with white space around it",
-			"kubectl get namespace kube-system -o jsonpath={.metadata.uid} prints the UID")
+			"Remove the white space, for example with trimspace()")
 	}
 	return setting.Fault{}
 }

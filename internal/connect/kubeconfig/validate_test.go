@@ -154,7 +154,7 @@ func TestARemovedExecVersionIsToldFromAMistypedOne(t *testing.T) {
 	} {
 		found := CheckExecVersion(version)
 		if !strings.Contains(found.Problem, says) ||
-			!strings.Contains(found.Cure, execGroup+"v1 and "+execGroup+"v1beta1") {
+			!strings.Contains(found.Cure, execGroup+"v1 or "+execGroup+"v1beta1") {
 			t.Errorf("%q: %s. %s", version, found.Problem, found.Cure)
 		}
 	}

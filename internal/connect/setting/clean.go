@@ -12,45 +12,50 @@ import (
 // chain: whoever unwraps must not find what the outermost text left out. Faults of settings stay
 // what they are. Any other error that says too much is replaced; errors.Is still finds its causes,
 // and errors.As does not, since a type would bring the text back.
-func Clean(err error, known *mask.Mask) error {
+func Clean(err error, known *mask.Mask) error { return cleanWith(err, known.Clean) }
+
+// CleanMessage is Clean for an error in our own words, whose external parts are already redacted.
+func CleanMessage(err error, known *mask.Mask) error { return cleanWith(err, known.CleanMessage) }
+
+func cleanWith(err error, redact func(string) string) error {
 	var all Errors
 	var one *Error
 	switch {
-	case err == nil || !says(err, known):
+	case err == nil || !says(err, redact):
 		return err
 	case errors.As(err, &all):
 		clean := make(Errors, len(all))
 		for i, fault := range all {
-			clean[i] = fault.clean(known)
+			clean[i] = fault.clean(redact)
 		}
 		return clean
 	case errors.As(err, &one):
-		return one.clean(known)
+		return one.clean(redact)
 	}
-	return &cleaned{text: known.Clean(err.Error()), err: err}
+	return &cleaned{text: redact(err.Error()), err: err}
 }
 
-func (e *Error) clean(known *mask.Mask) *Error {
+func (e *Error) clean(redact func(string) string) *Error {
 	return &Error{
-		Attribute: e.Attribute, Variable: e.Variable, Problem: known.Clean(e.Problem),
-		Cure: known.Clean(e.Cure), Content: e.Content, Cause: Clean(e.Cause, known),
+		Attribute: e.Attribute, Variable: e.Variable, Problem: redact(e.Problem),
+		Cure: redact(e.Cure), Content: e.Content, Cause: cleanWith(e.Cause, redact),
 	}
 }
 
 // says reports whether a text of the chain holds anything that the mask knows.
-func says(err error, known *mask.Mask) bool {
+func says(err error, redact func(string) string) bool {
 	if err == nil {
 		return false
 	}
-	if known.Holds(err.Error()) {
+	if text := err.Error(); redact(text) != text {
 		return true
 	}
 	switch wrapper := err.(type) { //nolint:errorlint // it walks the chain itself
 	case interface{ Unwrap() error }:
-		return says(wrapper.Unwrap(), known)
+		return says(wrapper.Unwrap(), redact)
 	case interface{ Unwrap() []error }:
 		for _, inner := range wrapper.Unwrap() {
-			if says(inner, known) {
+			if says(inner, redact) {
 				return true
 			}
 		}

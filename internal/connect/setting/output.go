@@ -15,6 +15,7 @@ const maxOutput = 16 << 10
 // LearnOutput adds what a program printed in place of a credential, since nobody knows which part of
 // it is the secret: the long texts of a JSON value, else the long words.
 func LearnOutput(known *mask.Mask, printed []byte) {
+	known = known.Suspected()
 	printed = printed[:min(len(printed), maxOutput)]
 	var value any
 	if json.Unmarshal(printed, &value) == nil {

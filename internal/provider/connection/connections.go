@@ -32,8 +32,8 @@ func (c *Connections) settingsFor(own types.Object) (kubeconfig.Settings, error)
 	}
 	if !settings.NamesCluster() && c.Kubernetes.NamesCluster() {
 		return settings, &setting.Error{Attribute: "kubernetes",
-			Problem: "names no cluster, and takes the place of the provider's, which does",
-			Cure:    "Name one by host, config_path or config_context, or leave kubernetes out here"}
+			Problem: "replaces the provider's kubernetes settings, but names no cluster",
+			Cure:    "Set host, config_path or config_context, or remove this argument"}
 	}
 	const guard = "allowed_cluster_uids"
 	if settings.AllowedClusterUIDs == nil && !slices.Contains(settings.Unknown, guard) {

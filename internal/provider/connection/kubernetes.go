@@ -40,41 +40,35 @@ type execModel struct {
 // KubernetesField is the object that says how to reach a cluster.
 func KubernetesField(description string) attrs.Field {
 	return attrs.Field{Kind: attrs.Object, Description: description, Fields: map[string]attrs.Field{
-		"host": text("URL of the API server (`KUBE_HOST`). With it, the paths and contexts in the " +
-			"environment are ignored."),
-		"username": text("User name for basic authentication (`KUBE_USER`)."),
-		"password": hidden("Password for basic authentication (`KUBE_PASSWORD`)."),
-		"token":    hidden("Bearer token (`KUBE_TOKEN`)."),
-		"insecure": flag("Do not verify the API server's certificate (`KUBE_INSECURE`)."),
-		"tls_server_name": text("Name to expect in the API server's certificate, instead of that in " +
-			"the URL (`KUBE_TLS_SERVER_NAME`)."),
+		"host":                   text("API server URL (`KUBE_HOST`). If configured, no kubeconfig is read."),
+		"username":               text("Basic authentication user (`KUBE_USER`)."),
+		"password":               hidden("Basic authentication password (`KUBE_PASSWORD`)."),
+		"token":                  hidden("Bearer token (`KUBE_TOKEN`)."),
+		"insecure":               flag("Skip TLS verification (`KUBE_INSECURE`)."),
+		"tls_server_name":        text("Server name for TLS verification (`KUBE_TLS_SERVER_NAME`)."),
 		"client_certificate":     text("Client certificate, PEM (`KUBE_CLIENT_CERT_DATA`)."),
-		"client_key":             hidden("Key of the client certificate, PEM (`KUBE_CLIENT_KEY_DATA`)."),
-		"cluster_ca_certificate": text("CA of the API server, PEM (`KUBE_CLUSTER_CA_CERT_DATA`)."),
-		"config_path": text("Path of a kubeconfig file; `~` is expanded (`KUBE_CONFIG_PATH`). A file " +
-			"that cannot be read is an error."),
+		"client_key":             hidden("Client key, PEM (`KUBE_CLIENT_KEY_DATA`)."),
+		"cluster_ca_certificate": text("API server CA, PEM (`KUBE_CLUSTER_CA_CERT_DATA`)."),
+		"config_path":            text("Kubeconfig file, which must exist; `~` is expanded (`KUBE_CONFIG_PATH`)."),
 		"config_paths": {Kind: attrs.Texts,
-			Description: "Paths of kubeconfig files, merged as kubectl does (`KUBE_CONFIG_PATHS`)."},
-		"config_context":           text("Context of the kubeconfig to use (`KUBE_CTX`)."),
-		"config_context_auth_info": text("User of the kubeconfig to use (`KUBE_CTX_AUTH_INFO`)."),
-		"config_context_cluster":   text("Cluster of the kubeconfig to use (`KUBE_CTX_CLUSTER`)."),
-		"proxy_url": hidden("Proxy to the API server (`KUBE_PROXY_URL`). It takes precedence over the " +
-			"usual proxy variables."),
-		"in_cluster": flag("Use the service account of the pod that Terraform runs in. It is never " +
-			"used without this."),
+			Description: "Kubeconfig files, merged as by kubectl (`KUBE_CONFIG_PATHS`)."},
+		"config_context":           text("Kubeconfig context (`KUBE_CTX`)."),
+		"config_context_auth_info": text("Kubeconfig user (`KUBE_CTX_AUTH_INFO`)."),
+		"config_context_cluster":   text("Kubeconfig cluster (`KUBE_CTX_CLUSTER`)."),
+		"proxy_url":                hidden("Proxy URL (`KUBE_PROXY_URL`). Overrides `HTTPS_PROXY` and `NO_PROXY`."),
+		"in_cluster":               flag("Use the pod's service account. Default `false`."),
 		"allowed_cluster_uids": {Kind: attrs.TextSet,
-			Description: "UIDs of the `kube-system` namespaces of the clusters that may be used, as a " +
-				"guard against a wrong context. Any other cluster is refused before the first write. It " +
-				"needs permission to get that namespace."},
-		"request_timeout": text("How long one request may take, such as `10s`. Default `30s`."),
-		"exec": {Kind: attrs.Object, Description: "A program that prints a credential. It runs again " +
-			"when the credential expires, and gets no terminal.", Fields: map[string]attrs.Field{
+			Description: "Refuse clusters whose `kube-system` namespace UID is not listed. Requires " +
+				"`get` on that namespace."},
+		"request_timeout": text("Timeout per request. Default `30s`."),
+		"exec": {Kind: attrs.Object, Description: "Credential plugin. Runs without a terminal, and " +
+			"again when the credential expires.", Fields: map[string]attrs.Field{
 			"api_version": {Required: true, Description: "`client.authentication.k8s.io/v1` or " +
 				"`client.authentication.k8s.io/v1beta1`."},
-			"command": {Required: true, Description: "The program."},
-			"args":    {Kind: attrs.Texts, Description: "Its arguments. A credential belongs in `env`."},
+			"command": {Required: true, Description: "Executable."},
+			"args":    {Kind: attrs.Texts, Description: "Arguments. Pass secrets in `env`."},
 			"env": {Kind: attrs.TextMap, Sensitive: true,
-				Description: "Environment variables for it, in addition to Terraform's own."},
+				Description: "Additional environment variables."},
 		}},
 	}}
 }

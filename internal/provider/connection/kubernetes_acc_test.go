@@ -60,10 +60,10 @@ func TestAccKubernetes_no_failure_to_read_changes_the_state_or_plans_a_new_Secre
 		"deadline": {config(`request_timeout = "200ms"`), func(_ http.ResponseWriter, r *http.Request) {
 			<-r.Context().Done()
 		}, "request_timeout"},
-		"200 HTML of a proxy":       {"", harness.Body(200, "text/html", "<html>log in</html>"), "not one of the Kubernetes API"},
+		"200 HTML of a proxy":       {"", harness.Body(200, "text/html", "<html>log in</html>"), "not a Kubernetes API response"},
 		"404 for the namespace":     {"", harness.Status(404, "NotFound", `"kind":"namespaces","name":"x"`), "as the server says"},
-		"404 of a load balancer":    {"", harness.Body(404, "text/html", "<html>no site</html>"), "not a Status"},
-		"404 of a gateway, as JSON": {"", harness.Body(404, "application/json", `{"message":"no route"}`), "not a Status"},
+		"404 of a load balancer":    {"", harness.Body(404, "text/html", "<html>no site</html>"), "without a Kubernetes Status"},
+		"404 of a gateway, as JSON": {"", harness.Body(404, "application/json", `{"message":"no route"}`), "without a Kubernetes Status"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s.T = t
@@ -158,7 +158,7 @@ func TestAccKubernetes_the_Role_in_a_denial_is_the_cure(t *testing.T) {
 		t.Fatalf("%+v", faults)
 	}
 	detail := faults[0].Detail
-	for _, part := range []string{"get of", w.Namespace + "/" + keys.DefaultName, account.User} {
+	for _, part := range []string{"may not get", w.Namespace + "/" + keys.DefaultName, account.User} {
 		if !strings.Contains(detail, part) {
 			t.Errorf("no %q in\n%s", part, detail)
 		}
@@ -189,8 +189,8 @@ func TestAccKubernetes_a_denied_guard_names_the_namespace_that_it_reads(t *testi
 	s := harness.NewSession(t, harness.Gated(gate, fmt.Sprintf("token = %q\nallowed_cluster_uids = [\"x\"]", account.Token))+
 		w.TestResource(""))
 	faults := s.Errors("plan")
-	if len(faults) != 1 || faults[0].Summary != "The API server denies access" ||
-		!strings.Contains(faults[0].Detail, "get of the namespace kube-system (for allowed_cluster_uids) was denied") ||
+	if len(faults) != 1 || faults[0].Summary != "Kubernetes access denied" ||
+		!strings.Contains(faults[0].Detail, "may not get namespace kube-system (for allowed_cluster_uids)") ||
 		!strings.Contains(faults[0].Detail, "kind: ClusterRole") {
 		t.Errorf("%+v", faults)
 	}

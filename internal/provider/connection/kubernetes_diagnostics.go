@@ -3,6 +3,7 @@ package connection
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -29,9 +30,10 @@ func Diagnostics(own types.Object, err error) diag.Diagnostics {
 	switch {
 	case errors.As(err, &request) && request.PluginFailure != "":
 		return report.One(diag.NewErrorDiagnostic("Kubernetes credential plugin failed", fmt.Sprintf(
-			"The %s\n\nThe %s request to %s needed the credential. %s Run the plugin in a terminal to "+
-				"see whether it fails or waits for a login.\n\n%s", request.PluginFailure, request.Verb,
-			request.Target, report.Sentence(sent.Of(err), "The next plan reads the Secret again."),
+			"Error from %s\n\nThe %s request to %s needed the credential. %s Run the plugin in "+
+				"a terminal to check its output and whether it needs a login.\n\n%s",
+			request.PluginFailure, request.Verb, request.Target,
+			report.Sentence(sent.Of(err), "The next plan reads the Secret again."),
 			request.Note)))
 	case errors.As(err, &refused):
 		return report.One(refusedCluster(own, refused))
@@ -68,11 +70,10 @@ func IsUnasked(err error) bool {
 // refusedCluster names whose guard it is: an object without one has that of the provider.
 func refusedCluster(own types.Object, err *cluster.RefusedError) diag.Diagnostic {
 	detail := func(whose string) string {
-		return fmt.Sprintf("%s. %s Choose another context, or add that UID to allowed_cluster_uids of "+
-			"%s.",
-			err, sent.Unwritten, whose)
+		return fmt.Sprintf("The API server at %s. %s\n\nSelect the intended cluster, or add this UID "+
+			"to allowed_cluster_uids of %s.", err, sent.Unwritten, whose)
 	}
-	const summary = "Refusing to write to this cluster"
+	const summary = "Cluster is not in allowed_cluster_uids"
 	if guard, ok := own.Attributes()["allowed_cluster_uids"]; ok && !guard.IsNull() {
 		return diag.NewAttributeErrorDiagnostic(path.Root("kubernetes").AtName("allowed_cluster_uids"),
 			summary, detail("this resource"))
@@ -80,22 +81,30 @@ func refusedCluster(own types.Object, err *cluster.RefusedError) diag.Diagnostic
 	return diag.NewErrorDiagnostic(summary, detail("the provider"))
 }
 
-// Denied names what was denied: the Secret, or the namespace that the guard reads. role grants all
-// that the configured object takes. wrote says what became of what was sent.
-func Denied(request *cluster.RequestError, wrote, role string) diag.Diagnostic {
-	what := request.Namespace + "/" + request.Name
+// Denied explains an RBAC denial. outcome says whether anything was written, and role is one or
+// more blocks from RequestError.Role.
+func Denied(request *cluster.RequestError, outcome, role string) diag.Diagnostic {
+	object := "Secret " + request.Namespace + "/" + request.Name
 	if request.Namespace == "" {
-		what = "the namespace " + request.Name + " (for allowed_cluster_uids)"
+		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
 	}
+	finding := fmt.Sprintf("may not %s %s at %s. %s\n\nAPI server: %s\n\n",
+		request.Verb, object, request.Target, outcome, request.Message())
 	if request.Identity == kubeconfig.Anonymous {
-		return diag.NewErrorDiagnostic("The API server denies access", fmt.Sprintf(
-			"%s of %s was denied, for no credential was sent: neither the configuration nor the "+
-				"environment gives one. %s Give one. Access rights for everybody would be no cure: whoever "+
-				"reaches the API server could use them.\n\nOriginal error: %s",
-			request.Verb, what, wrote, request))
+		return diag.NewErrorDiagnostic("Kubernetes credential is missing",
+			"Because no credential was sent, the provider "+finding+"Set token, exec or a client "+
+				"certificate, or use a kubeconfig with a user. Do not grant access to anonymous users.")
 	}
-	return diag.NewErrorDiagnostic("The API server denies access", fmt.Sprintf(
-		"%s of %s was denied to %s. %s If the denial below is about access rights, this grants all that "+
-			"is needed here:\n\n%s\nOriginal error: %s", request.Verb, what, request.Identity, wrote,
-		role, request))
+	if strings.Contains(request.Message(), " cannot impersonate ") {
+		return diag.NewErrorDiagnostic("Kubernetes impersonation denied",
+			capitalize(request.Identity)+" "+finding+
+				`Grant the impersonate verb, or remove the "as" fields from the kubeconfig user.`)
+	}
+	return diag.NewErrorDiagnostic("Kubernetes access denied",
+		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role)
+}
+
+func capitalize(message string) string {
+	first := min(1, len(message))
+	return strings.ToUpper(message[:first]) + message[first:]
 }

@@ -51,8 +51,8 @@ func TestAccKubernetes_a_401_within_an_apply_is_answered_by_one_more_run(t *test
 	issuer.Refuses(2)
 	before := issuer.Runs()
 	gate.Forget()
-	harness.Wants(t, s.ApplySaved(harness.Refused), "request to the API server failed", "create of", w.Namespace,
-		"The server does not accept", "nor did it accept the one before: it has expired")
+	harness.Wants(t, s.ApplySaved(harness.Refused), "request to the API server failed", "cannot create", w.Namespace,
+		"The server does not accept", "even after renewal: it has expired")
 	if issuer.Runs() != before+2 || harness.Wrote(gate) != 2 || issuer.Refusals() != 2 {
 		t.Errorf("%d runs, %d writes", issuer.Runs()-before, harness.Wrote(gate))
 	}
@@ -88,8 +88,8 @@ func TestAccKubernetes_a_withdrawn_token_is_an_error_that_names_it(t *testing.T)
 	unused := account.NewToken(t) // the API server remembers for ten seconds those that it has seen
 	account.Delete(t)
 	s.Configure(config(unused))
-	harness.Wants(t, s.Plan(harness.Refused), "The server does not accept the token in token",
-		"it has expired, was withdrawn, or is not for this cluster")
+	harness.Wants(t, s.Plan(harness.Refused), "The server does not accept the configured token",
+		"it has expired, was revoked, or is for another cluster")
 	if s.State() != state {
 		t.Error("the state changed")
 	}
@@ -112,7 +112,7 @@ func TestAccKubernetes_a_failing_program_is_quoted_by_its_stderr_alone(t *testin
 	trace := filepath.Join(t.TempDir(), "trace.log")
 	s := harness.NewSession(t, harness.Gated(gate, config)+w.TestResource(""), "TF_LOG=TRACE", "TF_LOG_PATH="+trace)
 	printed := s.Plan(harness.Refused)
-	harness.Wants(t, printed, "credential program", "exit status 3", "please log in first")
+	harness.Wants(t, printed, "credential plugin", "exit status 3", "please log in first")
 	log, err := os.ReadFile(trace)
 	if err != nil || len(log) == 0 {
 		t.Fatalf("no log: %v", err)

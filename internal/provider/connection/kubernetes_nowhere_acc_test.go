@@ -42,13 +42,13 @@ func TestAccKubernetes_no_broken_configuration_leads_anywhere(t *testing.T) {
 	for name, test := range map[string]struct {
 		arguments, variable, on, says string
 	}{
-		"nothing":                  {"", "", "", "nothing says which cluster"},
-		"a token alone":            {`token = "t"`, "", "", "nothing says which cluster"},
-		"a token of the env alone": {"", "KUBE_TOKEN=t", "", "nothing says which cluster"},
-		"a context alone":          {`config_context = "c"`, "", "", "nothing says which cluster"},
-		"a CA alone":               {`insecure = true`, "", "", "nothing says which cluster"},
-		"empty texts":              {`host = "", config_path = ""`, "KUBE_HOST=", "", "nothing says which cluster"},
-		"empty KUBECONFIG":         {"", "KUBECONFIG=::", "", "nothing says which cluster"},
+		"nothing":                  {"", "", "", "do not select a cluster"},
+		"a token alone":            {`token = "t"`, "", "", "do not select a cluster"},
+		"a token of the env alone": {"", "KUBE_TOKEN=t", "", "do not select a cluster"},
+		"a context alone":          {`config_context = "c"`, "", "", "no kubeconfig file"},
+		"a CA alone":               {`insecure = true`, "", "", "do not select a cluster"},
+		"empty texts":              {`host = "", config_path = ""`, "KUBE_HOST=", "", "do not select a cluster"},
+		"empty KUBECONFIG":         {"", "KUBECONFIG=::", "", "do not select a cluster"},
 		"missing file": {
 			`config_path = "/nonexistent/kc"`,
 			"KUBECONFIG=" + good, "config_path", "/nonexistent/kc does not exist",
@@ -91,16 +91,16 @@ func TestAccKubernetes_no_broken_configuration_leads_anywhere(t *testing.T) {
 		},
 		"token and exec": {
 			`host = "https://h", token = "t", ` + fmt.Sprintf(exec, "client.authentication.k8s.io/v1"),
-			"", "exec", "second credential",
+			"", "exec", "conflicts with",
 		},
 		"username only": {`host = "https://h", username = "u"`, "", "username", "without password"},
 		"exec v1alpha1": {
 			`host = "https://h", ` + fmt.Sprintf(exec, "client.authentication.k8s.io/v1alpha1"),
-			"", "exec.api_version", "Supported are",
+			"", "exec.api_version", "Use client.authentication.k8s.io/v1",
 		},
 		"exec of a bare v1": {
 			`host = "https://h", ` + fmt.Sprintf(exec, "v1"),
-			"", "exec.api_version", "Supported are",
+			"", "exec.api_version", "Use client.authentication.k8s.io/v1",
 		},
 		"a CA in base64": {
 			fmt.Sprintf("host = \"https://h\", cluster_ca_certificate = %q", "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUIK"),

@@ -202,7 +202,7 @@ func TestAccKubernetes_where_the_credential_is_can_change_alone(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Configure(config("token = var.token"))
-	harness.Wants(t, s.Plan(harness.Refused), "denies access")
+	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes access denied")
 	s.Apply(0, "-refresh=false")
 	s.Plan(harness.Empty)
 }
@@ -256,10 +256,10 @@ func TestAccKubernetes_the_guard_is_inherited_and_an_import_uses_the_provider(t 
 		return e.TestResource(strings.Replace(e.Own("var.token"), "token =", guard+"\ntoken =", 1))
 	}
 	s.Configure(provider(wrong) + own(""))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to write to this cluster", e.Gate.URL, uid, wrong,
+	harness.Wants(t, s.Plan(harness.Refused), "Cluster is not in allowed_cluster_uids", e.Gate.URL, uid, wrong,
 		"allowed_cluster_uids of the provider")
 	s.Configure(provider(uid) + own(fmt.Sprintf("allowed_cluster_uids = [%q]", wrong)))
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to write to this cluster", e.Gate.URL, uid, wrong,
+	harness.Wants(t, s.Plan(harness.Refused), "Cluster is not in allowed_cluster_uids", e.Gate.URL, uid, wrong,
 		"allowed_cluster_uids of this resource")
 	for _, request := range e.Gate.Seen() {
 		if request.Path != "/api/v1/namespaces/kube-system" {
@@ -270,7 +270,7 @@ func TestAccKubernetes_the_guard_is_inherited_and_an_import_uses_the_provider(t 
 	s.Apply(0)
 
 	s.Run(0, "state", "rm", harness.SecretAddress)
-	harness.Wants(t, s.Run(harness.Refused, "import", harness.SecretAddress, e.Namespace), "Refusing to write to this cluster", wrong)
+	harness.Wants(t, s.Run(harness.Refused, "import", harness.SecretAddress, e.Namespace), "Cluster is not in allowed_cluster_uids", wrong)
 	s.Configure(provider(uid) + own(""))
 	s.Run(0, "import", harness.SecretAddress, e.Namespace)
 	if got := s.Attributes(harness.SecretAddress); got["primary_key_fingerprint"] != harness.Print("a") || got["kubernetes"] != nil {

@@ -36,7 +36,7 @@ provider "billet" {
 `, e.Gate.CA, e.Account.Token, proxy.URL, more) + e.TestResource("")
 	}
 	s := harness.NewSession(t, config(""), "HTTPS_PROXY="+around.URL)
-	harness.Wants(t, s.Plan(harness.Refused), "certificate is valid for", "api.example.test", "set by tls_server_name")
+	harness.Wants(t, s.Plan(harness.Refused), "certificate is valid for", "api.example.test", "set tls_server_name")
 	if len(e.Gate.Seen()) != 0 {
 		t.Errorf("sent to a server that is not trusted: %v", e.Gate.Seen())
 	}

@@ -163,8 +163,8 @@ resource "terraform_data" "uid" { input = %q }
 		!harness.Says("The cluster is not known yet", "kubernetes.allowed_cluster_uids").MatchString(printed) {
 		t.Errorf("%d connections:\n%s", at.Gate.Connections(), printed)
 	}
-	harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to write to this cluster", at.Gate.URL,
-		"is the cluster with the UID", at.Uid(), wrong)
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Cluster is not in allowed_cluster_uids", at.Gate.URL,
+		"has cluster UID", at.Uid(), wrong)
 	for _, request := range at.Gate.Seen() {
 		if request.Method != "GET" || request.Path != "/api/v1/namespaces/kube-system" {
 			t.Errorf("%s %s before the guard", request.Method, request.Path)

@@ -71,7 +71,7 @@ func (f *Faults) Duration(attribute string, value types.String) time.Duration {
 	parsed, err := time.ParseDuration(value.ValueString())
 	if err != nil || parsed <= 0 {
 		*f = append(*f, &setting.Error{Attribute: attribute, Problem: "is not a positive duration",
-			Cure: "Write it as 10s or 1m30s"})
+			Cure: "Use a value such as 10s or 1m30s"})
 		return 0
 	}
 	return parsed
@@ -82,7 +82,7 @@ func (f *Faults) Duration(attribute string, value types.String) time.Duration {
 func (f *Faults) Texts(attribute string, elements []attr.Value) []string {
 	if slices.ContainsFunc(elements, attr.Value.IsNull) {
 		*f = append(*f, &setting.Error{Attribute: attribute, Problem: "has an element that is null",
-			Cure: "Leave it out"})
+			Cure: "Remove the element"})
 	}
 	return attrs.KnownTexts(elements)
 }

@@ -23,14 +23,14 @@ func SettingNames(object string, unknown []string) string {
 // CannotReadYet is an error: Terraform takes no unknown answer of a data source, and a guess would
 // be read as a fact.
 func CannotReadYet(object string, unknown []string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("This cannot be read yet", fmt.Sprintf(
-		"Not known before apply: %s of the provider. Nothing was dialled. Add depends_on with the "+
-			"resource that those settings come from: Terraform then reads during the apply, after it.",
+	return diag.NewErrorDiagnostic("Connection is unknown until apply", fmt.Sprintf(
+		"These provider settings are unknown until apply: %s. No request was sent. To defer the "+
+			"read, add depends_on with the resource that provides them.",
 		SettingNames(object, unknown)))
 }
 
 func OpenedAtApply(object string, unknown []string) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("This is not read before apply", fmt.Sprintf(
-		"Not known before apply: %s of the provider. Nothing was dialled, and the values are unknown "+
-			"in this plan.", SettingNames(object, unknown)))
+	return diag.NewWarningDiagnostic("Read is deferred until apply", fmt.Sprintf(
+		"These provider settings are unknown until apply: %s. No request was sent, and the results "+
+			"are unknown in this plan.", SettingNames(object, unknown)))
 }

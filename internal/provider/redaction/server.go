@@ -1,6 +1,6 @@
-// Package redaction is the last thing that every answer to Terraform passes. Whatever a diagnostic
-// quotes, and whoever wrote it, no stretch of a secret that the run knows gets past it: a text that
-// was forgotten further down is as harmless as one that was thought of.
+// Package redaction is middleware that checks every diagnostic for registered secrets. External text
+// is redacted where it enters the provider; this second pass catches what was missed there, and
+// leaves the provider's own words readable (see mask.Mask.CleanMessage).
 package redaction
 
 import (
@@ -57,7 +57,7 @@ func passedOn(texts []string) []*tfprotov6.Diagnostic {
 	var all []*tfprotov6.Diagnostic
 	for _, text := range texts {
 		all = append(all, &tfprotov6.Diagnostic{
-			Severity: tfprotov6.DiagnosticSeverityWarning, Summary: "The API server warns", Detail: text,
+			Severity: tfprotov6.DiagnosticSeverityWarning, Summary: "Kubernetes API server warning", Detail: text,
 		})
 	}
 	return all
@@ -66,8 +66,8 @@ func passedOn(texts []string) []*tfprotov6.Diagnostic {
 // clean masks the diagnostics in place: nobody but Terraform gets them after this.
 func (s *server) clean(diagnostics []*tfprotov6.Diagnostic) {
 	for _, one := range diagnostics {
-		one.Summary = s.known.Clean(one.Summary)
-		one.Detail = paste.Tidy(s.known.Clean(one.Detail))
+		one.Summary = s.known.CleanMessage(one.Summary)
+		one.Detail = paste.Tidy(s.known.CleanMessage(one.Detail))
 		if steps := one.Attribute.Steps(); len(steps) == 1 && HoldsCredentials(steps[0]) {
 			one.Attribute = nil
 		}
@@ -90,7 +90,7 @@ func (s *server) failure(err error) error {
 	if err == nil || !s.known.Holds(err.Error()) {
 		return err
 	}
-	return errors.New(s.known.Clean(err.Error()))
+	return errors.New(s.known.CleanMessage(err.Error()))
 }
 
 // CallFunction has an error of a kind of its own.
@@ -99,7 +99,7 @@ func (s *server) CallFunction(
 ) (*tfprotov6.CallFunctionResponse, error) {
 	resp, err := s.ProviderServer.CallFunction(ctx, req)
 	if resp != nil && resp.Error != nil {
-		resp.Error.Text = s.known.Clean(resp.Error.Text)
+		resp.Error.Text = s.known.CleanMessage(resp.Error.Text)
 	}
 	return resp, s.failure(err)
 }

@@ -1,0 +1,92 @@
+package mask
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Suspected returns the Mask for text that only might be secret, such as the unparsable output of a
+// credential plugin. m.Clean redacts what is added there, and m.CleanMessage does not.
+func (m *Mask) Suspected() *Mask {
+	if m == nil {
+		return nil
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.suspected == nil {
+		m.suspected = New()
+	}
+	return m.suspected
+}
+
+// CleanMessage redacts a message of our own, whose external parts have already passed Clean. It
+// keeps ordinary words that also occur in a password or token: a gap in a known sentence would
+// reveal the word, and a gap in a path would break a command. Fragments of key material, fragments
+// that are not words, and complete secrets other than a single word are still redacted.
+func (m *Mask) CleanMessage(message string) string {
+	found := m.find(message, nil)
+	for start := 0; start < len(found); {
+		end := start + 1
+		for end < len(found) && found[end] == found[start] {
+			end++
+		}
+		if match := message[start:end]; found[start] && readsAsWords(match) &&
+			!m.containsWholeSecret(match) && !m.keyMaterial().Holds(match) {
+			clear(found[start:end])
+		}
+		start = end
+	}
+	return redact(message, found)
+}
+
+// maxCoincidence is the longest match, in bytes, that is taken for a coincidence and not a quote.
+const maxCoincidence = 24
+
+var (
+	letters    = regexp.MustCompile(`[A-Za-z]{3}`)
+	singleWord = regexp.MustCompile(`^[A-Za-z][a-z]{2,13}$`)
+	// namePart is a part of a sentence, identifier or path: "roleBinding", "prod01", "KUBE", "k8s".
+	namePart = regexp.MustCompile(
+		`^([a-z]{0,14}([A-Z][a-z]{2,13})*([A-Z][a-z]?)?[0-9]{0,4}|[A-Z]{1,14}|[a-z0-9]{1,3})$`)
+	// encodedKey is base64 of 16 bytes or more, possibly on several lines.
+	encodedKey = regexp.MustCompile(`^(([A-Za-z0-9+/]{22,}={1,2}|[A-Za-z0-9+/]{32,})\s*)+$`)
+)
+
+func readsAsWords(match string) bool {
+	separator := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) }
+	for part := range strings.FieldsFuncSeq(match, separator) {
+		if !namePart.MatchString(part) {
+			return false
+		}
+	}
+	return len(match) <= maxCoincidence && letters.MatchString(match)
+}
+
+func (m *Mask) containsWholeSecret(match string) bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for secret := range m.known {
+		if strings.Contains(match, secret) && !singleWord.MatchString(secret) {
+			return true
+		}
+	}
+	return false
+}
+
+// keyMaterial returns a Mask of the binary and base64 secrets, in which a word is never innocent.
+// Few runs need this Mask, so it is filled on demand.
+func (m *Mask) keyMaterial() *Mask {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.keys == nil {
+		m.keys = New()
+	}
+	for secret := range m.known {
+		if !utf8.ValidString(secret) || encodedKey.MatchString(secret) {
+			m.keys.Add(secret)
+		}
+	}
+	return m.keys
+}
