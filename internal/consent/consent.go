@@ -10,7 +10,7 @@ import (
 )
 
 // ErrNumber says that what follows "#" is not the number of a time, 1 or more.
-var ErrNumber = errors.New("after # comes which time it is, 1 or more, without leading zeros")
+var ErrNumber = errors.New("# must be followed by a positive integer without leading zeros")
 
 // Consent is one value. The zero Consent is none.
 type Consent struct {

@@ -73,7 +73,7 @@ func (c *call) run(ctx context.Context) (Result, error) {
 	if c.doubted() {
 		return Result{}, c.lost
 	}
-	return Result{}, fmt.Errorf("%w: %s/%s, %d attempts, the last one: %w",
+	return Result{}, fmt.Errorf("%w: %s/%s, %d attempts, last error: %w",
 		ErrRace, c.namespace, c.name, attempts, c.lost)
 }
 

@@ -79,7 +79,7 @@ func (e *NotAcceptedError) Error() string {
 	text := fmt.Sprintf("the accepted primary key of the Secret %s/%s is %s, and it %s",
 		e.Namespace, e.Name, e.Accepted, found)
 	if e.Anew() {
-		text += fmt.Sprintf(". It is another Secret (UID %s, and the accepted one had %s): it was made anew, "+
+		text += fmt.Sprintf(". It is another Secret (UID %s, and the accepted one had %s): it was recreated, "+
 			"or this is another cluster", e.LiveUID, e.AcceptedUID)
 	}
 	if e.By != "" {
@@ -134,7 +134,7 @@ func (d *removal) run(ctx context.Context) (Deleted, error) {
 	if d.doubted() {
 		return Deleted{}, d.lost
 	}
-	return Deleted{}, fmt.Errorf("%w: %s/%s, %d attempts, the last one: %w",
+	return Deleted{}, fmt.Errorf("%w: %s/%s, %d attempts, last error: %w",
 		ErrRace, d.namespace, d.name, attempts, d.lost)
 }
 

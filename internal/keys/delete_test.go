@@ -132,14 +132,14 @@ func TestDeleteAccepted_whose_answer_is_lost_finds_what_it_did(t *testing.T) {
 		return secret
 	}
 	successor := accepted()
-	successor.UID = "made anew"
+	successor.UID = "recreated"
 	for name, test := range map[string]struct {
 		then *corev1.Secret
 		want Deleted
 	}{
 		"gone":              {nil, Deleted{End: Gone}},
 		"waiting":           {ending("example.com/hold"), Deleted{End: Deleting, Finalizers: []string{"example.com/hold"}}},
-		"put back by other": {successor, Deleted{End: Gone, Successor: "made anew"}},
+		"put back by other": {successor, Deleted{End: Gone, Successor: "recreated"}},
 	} {
 		for how, failure := range lost() {
 			t.Run(name+" "+how, func(t *testing.T) {

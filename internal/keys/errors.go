@@ -15,10 +15,10 @@ import (
 
 // ErrInvalidSecret says that the Secret holds something which only a person can put right. It was
 // left byte for byte as it is.
-var ErrInvalidSecret = errors.New("the Secret needs a person to fix it")
+var ErrInvalidSecret = errors.New("invalid Secret")
 
 // ErrRace says that the Secret kept changing under every attempt. Nothing was overwritten.
-var ErrRace = errors.New("the Secret kept changing while it was being ensured")
+var ErrRace = errors.New("the Secret kept changing")
 
 // ErrNamespaceMissing says that the namespace of the Secret does not exist.
 var ErrNamespaceMissing = errors.New("the namespace does not exist")
@@ -28,11 +28,11 @@ var ErrNamespaceTerminating = errors.New("the namespace is being terminated")
 
 // errNotTheSecret says that an answer without an error was not the Secret asked for, as from a
 // proxy that answers 200. Taking it for a Secret without keys would put new ones over those in use.
-var errNotTheSecret = errors.New("the answer is not that Secret")
+var errNotTheSecret = errors.New("the response is not the requested Secret")
 
 // errOtherKeys says that the answer to a write holds other keys than were sent, as after a webhook has
 // changed them. What is stored only a read can tell.
-var errOtherKeys = errors.New("the answer holds other keys than were sent")
+var errOtherKeys = errors.New("the response holds different keys than the request")
 
 // errUnseen says that a Secret or its keys are gone and the watch has not shown yet how: the last keys
 // may be in what it has yet to tell.
@@ -103,7 +103,7 @@ type InDoubtError struct {
 }
 
 func (e *InDoubtError) Error() string {
-	return fmt.Sprintf("whether the %s was carried out is not known: %s. Looking again: %s",
+	return fmt.Sprintf("whether the %s was carried out is not known: %s. The follow-up read failed: %s",
 		e.Request, e.Lost, e.Reread)
 }
 

@@ -42,8 +42,8 @@ const (
 func (e *KeyError) Error() string {
 	switch e.Length {
 	case -2:
-		return fmt.Sprintf("the key at index %d (counting from 0) begins with a byte order mark, as "+
-			"Windows saves texts: save it as UTF-8 without one", e.Index)
+		return fmt.Sprintf("the key at index %d (counting from 0) begins with a byte order mark: "+
+			"save the file as UTF-8 without a BOM", e.Index)
 	case -1:
 		return fmt.Sprintf("the key at index %d (counting from 0) is not standard base64 with padding",
 			e.Index)

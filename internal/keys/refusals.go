@@ -69,7 +69,7 @@ func (e *GoneError) Error() string {
 	text := "the key is gone; the last accepted primary key is " + e.Accepted
 	if e.Anew() {
 		text += fmt.Sprintf(". The Secret there is another one (UID %s, and the accepted one had %s): "+
-			"it was made anew, or this is another cluster", e.LiveUID, e.AcceptedUID)
+			"it was recreated, or this is another cluster", e.LiveUID, e.AcceptedUID)
 	}
 	return text
 }
@@ -123,13 +123,13 @@ type ChangedError struct {
 func (e *ChangedError) Error() string {
 	switch {
 	case len(e.Added) > 0:
-		return fmt.Sprintf("the plan did not show that %s would go", strings.Join(e.Added, ", "))
+		return fmt.Sprintf("the plan did not show the removal of %s", strings.Join(e.Added, ", "))
 	case e.Planned == "":
 		return fmt.Sprintf("the plan was to write a new key, and now the Secret holds %s", e.Live)
 	case e.Live == "":
-		return fmt.Sprintf("the plan was made for the primary key %s, and now there is no key", e.Planned)
+		return fmt.Sprintf("the plan expected primary key %s, and now there is no key", e.Planned)
 	}
-	return fmt.Sprintf("the plan was made for the primary key %s, and now it is %s", e.Planned, e.Live)
+	return fmt.Sprintf("the plan expected primary key %s, and now it is %s", e.Planned, e.Live)
 }
 
 // ImmutableError refuses to change the keys of an immutable Secret, as the API server would.

@@ -115,7 +115,7 @@ func (r *requests) mayGoOn(ctx context.Context) error {
 		return nil
 	}
 	if ctx.Err() != nil {
-		return r.inDoubt(fmt.Errorf("it was not to be seen, and then %w", context.Cause(ctx)))
+		return r.inDoubt(fmt.Errorf("the write was not visible yet: %w", context.Cause(ctx)))
 	}
 	var status apierrors.APIStatus
 	if errors.As(r.lost, &status) && status.Status().Code >= 500 &&

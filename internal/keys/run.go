@@ -46,7 +46,7 @@ func (e *RestoredError) Error() string {
 	if e.By != "" {
 		by = fmt.Sprintf(" (last changed by the field manager %q)", e.By)
 	}
-	return fmt.Sprintf("the Secret %s/%s %s%s; the primary key %s was put back from memory",
+	return fmt.Sprintf("the Secret %s/%s %s%s; the primary key %s was restored from memory",
 		e.Namespace, e.Name, what, by, e.Fingerprint)
 }
 

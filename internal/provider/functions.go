@@ -56,10 +56,9 @@ func textParameter(name, description string) function.Parameter {
 func newMemberlistKeyFingerprints() function.Function {
 	return call{name: "memberlist_key_fingerprints", definition: function.Definition{
 		Summary: "Fingerprints of memberlist keys",
-		MarkdownDescription: "Names each key in a text without revealing it, in the order of the text: " +
-			"the first is the primary key. A text that Antrea's agents would not accept is an error, " +
-			"which gives the position of the key. Terraform itself shows the values of an expression that " +
-			"fails, unless they are sensitive: so give it `sensitive(...)`.",
+		MarkdownDescription: "Returns the fingerprint of each key, primary first. An invalid key " +
+			"is an error that gives its position. Wrap the argument in `sensitive(...)`, because " +
+			"Terraform prints the values of a failed expression.",
 		Parameters: []function.Parameter{textParameter("text", "The `keys` entry of the Secret: one "+
 			"key per line, in base64 with padding, of 16, 24 or 32 bytes.")},
 		Return: function.ListReturn{ElementType: types.StringType},
@@ -75,11 +74,10 @@ func newMemberlistKeyFingerprints() function.Function {
 func newCAFingerprint() function.Function {
 	return call{name: "ca_fingerprint", definition: function.Definition{
 		Summary: "Fingerprint of a certificate's public key",
-		MarkdownDescription: "The fingerprint of a certificate, as `billet_wire_authority` shows it: " +
-			"`SHA256:` and the unpadded base64 of SHA-256 over its public key. A certificate that was " +
-			"reissued for the same key keeps its fingerprint. Terraform itself shows the values of an " +
-			"expression that fails, unless they are sensitive: declare a variable so if somebody may put " +
-			"a private key into it by mistake.",
+		MarkdownDescription: "Returns `SHA256:` and the unpadded base64 SHA-256 of the " +
+			"certificate's public key, as `billet_wire_authority` does. Reissuing with the same key " +
+			"keeps the fingerprint. If the input could be a private key, mark it sensitive: Terraform " +
+			"prints the values of a failed expression.",
 		Parameters: []function.Parameter{textParameter("pem", "One certificate in PEM, with nothing but "+
 			"blank lines around it.")},
 		Return: function.StringReturn{},
@@ -95,11 +93,11 @@ func newCAFingerprint() function.Function {
 func newSameFingerprint() function.Function {
 	return call{name: "same_fingerprint", definition: function.Definition{
 		Summary: "Whether two fingerprints are the same",
-		MarkdownDescription: "Whether two fingerprints are the same. Case matters, and white space " +
-			"around them does not. A text that is no fingerprint, such as one in hexadecimal or without " +
-			"`SHA256:`, is an error rather than a difference.",
+		MarkdownDescription: "Compares two fingerprints case-sensitively, ignoring surrounding " +
+			"white space. A malformed fingerprint, such as hexadecimal or without `SHA256:`, is an " +
+			"error.",
 		Parameters: []function.Parameter{
-			textParameter("a", "A fingerprint."), textParameter("b", "Another one."),
+			textParameter("a", "A fingerprint."), textParameter("b", "The fingerprint to compare."),
 		},
 		Return: function.BoolReturn{},
 	}, run: func(arguments []string) (any, *function.FuncError) {

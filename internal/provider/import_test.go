@@ -29,9 +29,9 @@ func TestAnImportTakesTheSecretOfTheResourcesOwnCluster(t *testing.T) {
 			}
 			config.Imports = []terraform.Import{{To: there.Address, ID: "kube-system"}}
 			_, said := w.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-			refusal := "There is nothing to import"
+			refusal := "No key to import"
 			if providers { // the import has accepted a key there
-				refusal = "Refusing to replace a key that agents may be using"
+				refusal = "Imported key is missing"
 			}
 			if !strings.Contains(said.String(), refusal) || len(w.other.Writes()) > 0 {
 				t.Errorf("an import made a key: %s", said)
@@ -44,7 +44,7 @@ func TestAnImportTakesTheSecretOfTheResourcesOwnCluster(t *testing.T) {
 			wrote := len(w.other.Writes())
 			state, said := w.core.Run(t.Context(), config, terraform.State{}, terraform.Options{})
 			w.well(said)
-			if strings.Contains(said.String(), "another key") || len(w.other.Writes()) != wrote {
+			if strings.Contains(said.String(), "different key") || len(w.other.Writes()) != wrote {
 				t.Errorf("%d writes: %s", len(w.other.Writes())-wrote, said)
 			}
 			held, err := keys.ParseKeys(w.other.Secret("kube-system", keys.DefaultName).Data["keys"])

@@ -22,7 +22,7 @@ func TestAPieceOfAKeyIsNoTriggerAndItsHashIs(t *testing.T) {
 		r.Values = map[string]any{"keys_wo": []any{key}, "rotate_when_changed": map[string]any{"key": trigger}}
 		_, said := w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}),
 			terraform.State{}, terraform.Options{})
-		if strings.Contains(said.String(), "A key would be kept in the state") != refused || said.HasErrors() != refused {
+		if strings.Contains(said.String(), "Key would be stored in state") != refused || said.HasErrors() != refused {
 			t.Errorf("%q: refused should be %v: %s", trigger, refused, said)
 		}
 	}

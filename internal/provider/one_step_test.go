@@ -86,7 +86,7 @@ func TestApplyLooksAtAClusterThatWasNotKnownInThePlan(t *testing.T) {
 	plan, said := w.core.Plan(t.Context(), w.byFile(terraform.Unknown{Value: path}, nil), state, terraform.Options{})
 	w.well(said)
 	w.other.Restore(empty)
-	if _, said = w.core.Apply(t.Context(), plan, state); !strings.Contains(said.String(), "Refusing to replace a key") {
+	if _, said = w.core.Apply(t.Context(), plan, state); !strings.Contains(said.String(), "Memberlist Secret is missing") {
 		t.Errorf("apply was content with a cluster that has no key: %s", said)
 	}
 	// And is content where nothing has changed.
@@ -115,7 +115,7 @@ func TestARotationThatAReplacementSwallowsIsWarnedOf(t *testing.T) {
 	w := newTroubled(t, "")
 	path := kubeconfigOfOther(t)
 	state, _ := w.ran(w.byFile(path, map[string]any{"rotate_when_changed": at("1")}), terraform.State{})
-	const warning = "The key will not be rotated"
+	const warning = "Key will not be rotated"
 	if _, said := w.ran(w.byFile(path, map[string]any{"rotate_when_changed": at("1")}), state.Taint(byFileAddress)); strings.Contains(said, warning) {
 		t.Error(said)
 	}

@@ -11,7 +11,7 @@ import (
 
 var offeredPromotion = regexp.MustCompile(`promote_key = "(SHA256:[^"]+)"`)
 
-// What "Refusing to rotate and to promote at once" advises replaces the primary key that it says stays in front.
+// What "Cannot rotate and promote in one apply" advises replaces the primary key that it says stays in front.
 func TestTheCureOfARefusedRotationKeepsThePrimaryKey(t *testing.T) {
 	w := newTroubled(t, "")
 	path := kubeconfigOfOther(t)
@@ -25,7 +25,7 @@ func TestTheCureOfARefusedRotationKeepsThePrimaryKey(t *testing.T) {
 	state, _ = w.ran(terms("b", "2", a), state) // undone, and promote_key stays in the configuration
 	w.holds("ab")
 	_, said := w.core.Plan(t.Context(), terms("c", "3", harness.Print("b")), state, terraform.Options{})
-	if !strings.Contains(said.String(), "To put the new one behind the present one") {
+	if !strings.Contains(said.String(), "To stage the new key") {
 		t.Fatal(said)
 	}
 	offered := offeredPromotion.FindStringSubmatch(said.String())
@@ -36,7 +36,7 @@ func TestTheCureOfARefusedRotationKeepsThePrimaryKey(t *testing.T) {
 	w.holds("abc")
 }
 
-// What "The supplied keys are not those in the Secret" advises takes a key out that it was to go behind.
+// What "keys_wo does not match the Secret" advises takes a key out that it was to go behind.
 func TestTheCureOfSuppliedKeysPutsThemBehind(t *testing.T) {
 	w := newTroubled(t, "")
 	path := kubeconfigOfOther(t)

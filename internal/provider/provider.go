@@ -66,14 +66,13 @@ func (p *billetProvider) Schema(
 	_ context.Context, _ provider.SchemaRequest, resp *provider.SchemaResponse,
 ) {
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "Provisions two secrets that a running system has to agree on: the " +
-			"gossip keys of an Antrea cluster, and the certificate authority of a billet deployment. " +
-			"Every drift of them shows in a plan. No key material is in state, plan, logs or " +
-			"diagnostics; plan never writes; nothing in use is replaced without consent.",
+		MarkdownDescription: "Manages Antrea's gossip keys and billet's certificate authority. Key " +
+			"material stays out of state, plans, logs and diagnostics. Plan never writes, and nothing " +
+			"in use is replaced without consent.",
 		Attributes: attrs.Build(map[string]attrs.Field{
-			"kubernetes": connection.KubernetesField("How to reach the cluster. Attributes beat the " +
-				"environment variables named with them, and those beat `KUBECONFIG`. Nothing configured is " +
-				"an error: there is no default cluster. No cluster is dialled unless an object in it is used."),
+			"kubernetes": connection.KubernetesField("Cluster connection, opened only when needed. " +
+				"Arguments override their environment variables, which override `KUBECONFIG`. There is " +
+				"no default cluster."),
 			"aws": connection.AWSField(),
 		}, attrs.ProviderAttribute),
 	}

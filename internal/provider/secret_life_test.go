@@ -172,7 +172,7 @@ func TestAReplacementKnowsWhichKeysWereKept(t *testing.T) {
 		state, said := w.core.Run(t.Context(), w.byFile(path, rotated), state, options)
 		w.well(said)
 		w.holds("ba")
-		if strings.Contains(said.String(), "supplied keys are not") {
+		if strings.Contains(said.String(), "keys_wo does not match") {
 			t.Errorf("%s: the supplied key is the first one: %s", name, said)
 		}
 		w.ran(w.byFile(path, map[string]any{"rotate_when_changed": at("2"), "keep_previous_key": false}), state)
@@ -208,7 +208,7 @@ func TestARotationThatARestoredKeySwallowsIsWarnedOf(t *testing.T) {
 	w.other.Restore(empty)
 	_, said := w.ran(w.byFile(path, map[string]any{"keys_wo": wantKeys("a"), "rotate_when_changed": at("2")}), state)
 	w.holds("a")
-	if !strings.Contains(said, "The key will not be rotated") || !strings.Contains(said, "once more after this apply") {
+	if !strings.Contains(said, "Key will not be rotated") || !strings.Contains(said, "once more after this apply") {
 		t.Error(said)
 	}
 }
@@ -252,7 +252,7 @@ func TestAnUnknownTriggerIsPlannedByEitherOutcome(t *testing.T) {
 	}
 	state, _ := w.ran(w.byFile(path, map[string]any{"keys_wo": wantKeys("a"), "rotate_when_changed": at("1")}), terraform.State{})
 	_, said := w.core.Plan(t.Context(), config("a", "2", nil), state, terraform.Options{})
-	if !strings.Contains(said.String(), "There is no other key to rotate to") {
+	if !strings.Contains(said.String(), "Rotation has no new key") {
 		t.Errorf("the apply will refuse, and the plan says: %s", said)
 	}
 	state, _ = w.ran(config("b", "2", harness.Print("b")), state)
@@ -302,7 +302,7 @@ func TestAFirstTriggerSaysThatItRotatesNothing(t *testing.T) {
 	state, _ := w.ran(w.byFile(path, map[string]any{"keys_wo": wantKeys("a")}), terraform.State{})
 	state, said := w.ran(w.byFile(path, map[string]any{"keys_wo": wantKeys("b"), "rotate_when_changed": at("1")}), state)
 	w.holds("a")
-	if !strings.Contains(said, "A first value rotates nothing") {
+	if !strings.Contains(said, "First rotate_when_changed value does not rotate") {
 		t.Error(said)
 	}
 	if _, said = w.ran(w.byFile(path, map[string]any{"rotate_when_changed": at("1")}), state); strings.Contains(said, "first value") {

@@ -24,9 +24,11 @@ func WithReadTimeout(ctx context.Context, of timeouts.Value) (context.Context, c
 func Timeouts(ctx context.Context) rschema.SingleNestedAttribute {
 	attribute := timeouts.Attributes(ctx, timeouts.Opts{
 		Create: true, Read: true, Update: true, Delete: true,
+		CreateDescription: "Time limit for create.", ReadDescription: "Time limit for refresh and plan.",
+		UpdateDescription: "Time limit for update.", DeleteDescription: "Time limit for destroy.",
 	}).(rschema.SingleNestedAttribute)
 	attribute.Computed = true
-	attribute.MarkdownDescription = "How long each operation may take. Default `5m` each."
+	attribute.MarkdownDescription = "Time limits, such as `30s`. Default `5m` each."
 	return attribute
 }
 

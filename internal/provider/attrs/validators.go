@@ -42,7 +42,7 @@ func (v textValidator) ValidateString(
 }
 
 func AbsolutePath() validator.String {
-	return textValidator{"a path that names one place", func(path string) []string {
+	return textValidator{"a valid path", func(path string) []string {
 		if problem := pathname.Check(path); problem != nil {
 			return []string{"it " + problem.What + ". " + problem.Cure}
 		}
@@ -51,7 +51,7 @@ func AbsolutePath() validator.String {
 		case wrong.Found():
 			return []string{wrong.Problem + ". " + wrong.Cure}
 		case !filepath.IsAbs(expanded):
-			return []string{"it has to be absolute, or to begin with ~/"}
+			return []string{"it must be absolute or begin with ~/"}
 		case filepath.Dir(filepath.Clean(expanded)) == filepath.Clean(expanded):
 			return []string{"it is the root of the file system"}
 		}
@@ -74,7 +74,7 @@ func (nullValidator) ValidateMap(
 	for name, value := range req.ConfigValue.Elements() {
 		if value.IsNull() {
 			resp.Diagnostics.AddAttributeError(req.Path.AtMapKey(name), "Invalid value",
-				"This is null. Leave the name out instead.")
+				"The value is null. Remove the entry.")
 		}
 	}
 }
@@ -82,7 +82,7 @@ func (nullValidator) ValidateMap(
 func Duration() validator.String {
 	return textValidator{"a duration", func(value string) []string {
 		if parsed, err := time.ParseDuration(value); err != nil || parsed < 0 {
-			return []string{"write it as 10s or 1m30s"}
+			return []string{"use a value such as 10s or 1m30s"}
 		}
 		return nil
 	}}
@@ -107,9 +107,9 @@ func Valid(description string, check func(string) error) validator.String {
 // OneOf accepts these texts alone.
 func OneOf(texts ...string) validator.String {
 	allowed := strings.Join(texts, " or ")
-	return TextCheck("one of its values", func(value string) []string {
+	return TextCheck("a supported value", func(value string) []string {
 		if !slices.Contains(texts, value) {
-			return []string{"write " + allowed}
+			return []string{"use " + allowed}
 		}
 		return nil
 	})
@@ -131,7 +131,7 @@ func fingerprintProblems(value string) []string {
 // IsConsent accepts a fingerprint, and behind it, as #2, which time this is. An empty text consents
 // to nothing, like null: so a variable that a run leaves empty refuses nothing.
 func IsConsent() validator.String {
-	return TextCheck("a fingerprint, perhaps with #2 behind it",
+	return TextCheck("a fingerprint with an optional suffix such as #2",
 		func(value string) []string {
 			given, err := consent.Parse(value)
 			if err != nil {

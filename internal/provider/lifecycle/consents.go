@@ -6,41 +6,44 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// Consents are those that were used, as private state keeps them.
+// Consents records the spent consents in private state.
 type Consents struct{ consent.Ledger }
 
-// Allows says whether the value of the attribute consents to the replacing of the fingerprint now.
-// A value that is no consent, which validation refuses, allows nothing.
+// Allows reports whether value is an unspent consent for the fingerprint. A malformed value allows
+// nothing.
 func (c Consents) Allows(attribute, value, fingerprint string) bool {
 	given, err := consent.Parse(value)
 	return err == nil && fingerprint != "" &&
 		given.Effective(fingerprint, c.Of(attribute, fingerprint).Count)
 }
 
-// Spend returns them with the one that the value of the attribute gives spent now.
+// Spend returns a copy in which the consent in value is spent.
 func (c Consents) Spend(attribute, value string) Consents {
-	given, _ := consent.Parse(value) // validation refuses what is none
+	given, _ := consent.Parse(value) // validation refuses malformed values
 	return Consents{c.Ledger.Spend(consent.Use{Attribute: attribute, Consent: given}, time.Now())}
 }
 
-// HowToConsent ends a refusal: the value that consents, ready to paste, and why the one that is
-// there does not. gone is the fingerprint whose replacing takes a consent.
-func (c Consents) HowToConsent(attribute, value, gone string) string {
-	spent := c.Of(attribute, gone)
-	text := fmt.Sprintf("%s = %q", attribute, consent.Next(gone, spent.Count))
-	given, err := consent.Parse(value)
-	switch {
+// Assignment returns the HCL line that gives the next consent for the fingerprint.
+func (c Consents) Assignment(attribute, fingerprint string) string {
+	next := consent.Next(fingerprint, c.Of(attribute, fingerprint).Count)
+	return fmt.Sprintf("%s = %q", attribute, next)
+}
+
+// HowToConsent returns paragraphs with the line to paste and the reason why the configured value,
+// if any, does not consent.
+func (c Consents) HowToConsent(attribute, value, fingerprint string) string {
+	spent, block := c.Of(attribute, fingerprint), paste.Block(c.Assignment(attribute, fingerprint))
+	switch given, err := consent.Parse(value); {
 	case err != nil || given.Fingerprint == "":
-		return text
-	case given.Names(gone) && spent.Last.IsZero():
-		return fmt.Sprintf("%s = %q (which is there, but no plan has shown what it allows: plan again)",
-			attribute, strings.TrimSpace(value))
-	case given.Names(gone):
-		return fmt.Sprintf("%s (the consent that is there, %q, was used on %s, or overtaken by "+
-			"another change then, and is spent)",
-			text, strings.TrimSpace(value), spent.Last.Format(time.RFC3339))
+		return block
+	case !given.Names(fingerprint):
+		return block + "The configured value names a different key.\n\n"
+	case spent.Last.IsZero():
+		return paste.Block(fmt.Sprintf("%s = %q", attribute, strings.TrimSpace(value))) +
+			"This value is already set, but no plan has shown its effect. Plan again.\n\n"
 	}
-	return text + " (the consent that is there names something else)"
+	return block + "The configured value was spent on " + spent.Last.Format(time.RFC3339) + ".\n\n"
 }

@@ -72,7 +72,7 @@ func Diagnostic(err error) diag.Diagnostic {
 	}
 	if e, ok := errors.AsType[*SuccessorError](err); ok {
 		return diag.NewErrorDiagnostic("Accepted key was replaced during apply", fmt.Sprintf(
-			"The accepted %s for %s was %s. Terraform created the new resource before it mentioned the "+
+			"The accepted %s for %s was %s. Terraform created the new resource before it destroyed the "+
 				"old resource, and the new resource uses %s.\n\nIf you have a backup, restore it before "+
 				"anything restarts. Otherwise apply again to remove the old resource from state.",
 			e.Old.Kind, e.Old.Label, e.Old.Accepted, e.Fingerprint))

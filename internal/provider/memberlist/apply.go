@@ -109,7 +109,7 @@ func (op *operation) ensure(
 			terms.PlannedWrite, terms.Planned = false, other.Planned // a second address wrote the key
 		}
 	}
-	offered, _, _ := supplied(op.config.KeysWO)            // load has reported invalid keys
+	offered, _, _ := parseSupplied(op.config.KeysWO)       // load has reported invalid keys
 	prior.State.deletedKeys = op.prior().State.deletedKeys // an import can follow a delete too
 	var reports holdReports
 	provisioner := keys.NewProvisionerWith(cluster.Secrets(op.subject.namespace), op.subject.namespace,
@@ -133,7 +133,7 @@ func (op *operation) ensure(
 
 	claim := op.configClaim(intent, result.Live)
 	if result.Action == keys.Provide {
-		consented, _ := standing(consentAttribute, op.config.AllowReplacingKey, op.private)
+		consented, _ := parseConsent(consentAttribute, op.config.AllowReplacingKey, op.private)
 		claim.Source, claim.Succeeds = claims.Generate, []string{consented}
 	}
 	op.steps().AfterApply(claim)
@@ -164,7 +164,7 @@ func (op *operation) spendConsents(terms keys.Terms, result keys.Result, err err
 	spent, primary := &op.private.Consents, result.Live.Primary()
 	mayHaveWritten := err != nil && terms.Planned != terms.Accepted &&
 		sent.Of(err).State() >= sent.Written
-	named, valid := standing(consentAttribute, op.config.AllowReplacingKey, op.private)
+	named, valid := parseConsent(consentAttribute, op.config.AllowReplacingKey, op.private)
 	if valid && (err == nil && named != primary || mayHaveWritten && named == terms.AllowReplacing) {
 		*spent = spent.Spend(consentAttribute, op.config.AllowReplacingKey.ValueString())
 	}

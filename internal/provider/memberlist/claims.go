@@ -99,6 +99,6 @@ func (op *operation) warnOfAdoption(prior priorRecord, create claims.Claim, live
 	}
 	before := prior.State.model.trigger()
 	if before != "" && create.Trigger != "" && before != create.Trigger {
-		op.diags.Append(notRotated(op.subject, live.Primary(), false))
+		op.diags.Append(rotationSkippedByReplacement(op.subject, live.Primary()))
 	}
 }

@@ -71,13 +71,13 @@ func (op *operation) setPlannedValues(c change) {
 
 // markUndecidedUnknown marks what an unknown argument may still change, and warns of that change.
 func (op *operation) markUndecidedUnknown(ifRotated change) {
-	switch _, mayRotate := rotation(op.plan, op.state); {
+	switch mayRotate := compareTriggers(op.plan, op.state) == triggerUnknown; {
 	case mayRotate && ifRotated.action == keys.Append:
-		op.diags.Append(behindWarning(op.subject, ifRotated))
+		op.diags.Append(secondaryKeysWarning(op.subject, ifRotated))
 	case mayRotate:
-		op.diags.Append(rotationWarning(op.subject, op.state, ifRotated.supply, true))
+		op.diags.Append(rotationWarning(op.subject, op.state, ifRotated.supply, triggerUnknown))
 	case op.config.PromoteKey.IsUnknown():
-		op.diags.Append(promotionPerhaps(op.subject, op.state))
+		op.diags.Append(mayPromoteKey(op.subject, op.state))
 	case op.plan.KeepPreviousKey.IsUnknown():
 		op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 		return
@@ -102,10 +102,11 @@ func (op *operation) hideLiveValues(live model) {
 // known, so that apply stops at any other key, unless the configuration allows a change.
 func (op *operation) setUnreadValues() {
 	accepted := attrs.Fingerprint(op.state.PrimaryKeyFingerprint)
-	rotates, mayRotate := rotation(op.plan, op.state)
+	trigger := compareTriggers(op.plan, op.state)
+	rotates, mayRotate := trigger == triggerChanged, trigger == triggerUnknown
 	promoted, asks := promotion(op.config, op.private)
 	promotes := op.config.PromoteKey.IsUnknown() || asks && promoted != accepted
-	consented := consents(op.config, accepted, op.private)
+	consented := allowsReplacing(op.config, accepted, op.private)
 	// Without Unread, the second plan reads the Secret and shows the key that it finds.
 	if rotates || mayRotate || promotes || consented || op.config.AllowReplacingKey.IsUnknown() ||
 		!op.private.Unread || op.mayChangeCluster() && op.clusterUID == "" {
@@ -118,13 +119,13 @@ func (op *operation) setUnreadValues() {
 		op.diags.Append(op.rebuildWarning())
 	}
 	if rotates || mayRotate {
-		op.diags.Append(rotationWarning(op.subject, op.state, supply{}, mayRotate))
+		op.diags.Append(rotationWarning(op.subject, op.state, supply{}, trigger))
 	}
 	if promotes {
-		op.diags.Append(promotionPerhaps(op.subject, op.state))
+		op.diags.Append(mayPromoteKey(op.subject, op.state))
 	}
 	if consented {
-		op.diags.Append(consentPerhaps(op.state))
+		op.diags.Append(mayReplaceKey(op.state))
 	}
 	if len(op.private.KeptKeys) > 0 && !op.plan.KeepPreviousKey.ValueBool() {
 		op.diags.Append(mayDrop(op.subject, op.private.KeptKeys))

@@ -19,20 +19,20 @@ func TestAccMemberlistSecret_a_consent_is_spent(t *testing.T) {
 	s.Apply(0)
 	w.Remove()
 	said := s.Apply(harness.Refused)
-	harness.Wants(t, said, "Refusing to replace", "is gone", "reached through", allows(a))
+	harness.Wants(t, said, "Memberlist Secret is missing", "reached through", "no longer exists", allows(a))
 	harness.WantsNot(t, said, "remove primary_key_fingerprint")
 	s.Configure(w.Config(fmt.Sprintf("primary_key_fingerprint = %q", a)))
 	harness.Wants(t, s.Apply(harness.Refused), "remove primary_key_fingerprint", allows(a))
 	s.Configure(w.Config(allows(harness.Print("x"))))
-	harness.Wants(t, s.Apply(harness.Refused), allows(a), "names something else")
+	harness.Wants(t, s.Apply(harness.Refused), allows(a), "names a different key")
 	s.Configure(w.Config(allows(a)))
-	harness.Wants(t, s.Apply(0), "A new key will be written", a, "kept nowhere", "cannot hear each other")
+	harness.Wants(t, s.Apply(0), "A new key will be written", a, "not kept", "cannot communicate")
 	s.Plan(harness.Empty)
 	w.Put(harness.Line("a")) // restored by hand
 	s.Apply(0)
 	s.Plan(harness.Empty)
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to replace", allows(a+"#2"), "was used on")
+	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", allows(a+"#2"), "was spent on")
 	s.Configure(w.Config(allows(a + "#2")))
 	s.Apply(0)
 	if string(w.Secret().Data["keys"]) == harness.Line("a") {
@@ -48,14 +48,14 @@ func TestAccMemberlistSecret_accepting_another_key_spends_the_consent(t *testing
 	a := harness.Print("a")
 	s := harness.NewSession(t, w.Config(allows(a)))
 	harness.Wants(t, s.Apply(0), "Apply complete")
-	harness.Wants(t, s.Plan(harness.Empty), "A consent names the key in use")
+	harness.Wants(t, s.Plan(harness.Empty), "allow_replacing_key names the key in use")
 	w.Put(harness.Line("b"))
 	s.Apply(0)
 	w.Put(harness.Line("a"))
 	s.Apply(0)
-	harness.WantsNot(t, s.Plan(harness.Empty), "A consent names the key in use")
+	harness.WantsNot(t, s.Plan(harness.Empty), "allow_replacing_key names the key in use")
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to replace", allows(a+"#2"))
+	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", allows(a+"#2"))
 }
 
 // W5: taint and -replace make the object anew, and its private state with it. What authorised a step
@@ -74,7 +74,7 @@ func TestAccMemberlistSecret_a_consent_stays_spent_when_the_object_is_replaced(t
 	w.Put(harness.Line("a"))
 	s.Apply(0)
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to replace", allows(a+"#2"))
+	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", allows(a+"#2"))
 }
 
 // A new resource adopts what is there, also with a promote_key that an earlier state has left behind.
@@ -83,17 +83,17 @@ func TestAccMemberlistSecret_promotes_nothing_when_it_adopts(t *testing.T) {
 	w := harness.NewWorld(t)
 	before := w.Put(harness.Line("a") + harness.Line("b"))
 	s := harness.NewSession(t, w.Config(promotes("b")))
-	const later, again = "promote_key promotes nothing in this apply", "#2"
+	const later, again = "promote_key has no effect in this apply", "#2"
 	harness.Wants(t, s.Plan(harness.Changes), later, harness.Print("a"), harness.Print("b"))
 	harness.WantsNot(t, s.Apply(0), again) // nothing is spent before it is applied
-	harness.Wants(t, s.Plan(harness.Empty), "promote_key asks for nothing any more", harness.Print("b")+again)
+	harness.Wants(t, s.Plan(harness.Empty), "promote_key is already spent", harness.Print("b")+again)
 	w.Unchanged(before)
 }
 
 func TestAccMemberlistSecret_says_so_where_there_is_no_key_to_promote_yet(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
-	const none = "There is no key to promote yet"
+	const none = "No key to promote yet"
 	s := harness.NewSession(t, w.Config(promotes("b")))
 	harness.Wants(t, s.Plan(harness.Changes), none, harness.Print("b"), "keys_wo")
 	s.Configure(w.Config(promotes("b") + wo("b")))

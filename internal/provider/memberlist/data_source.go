@@ -46,30 +46,28 @@ func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
 	attributes := attrs.With(sourceFields(
-		"When the time is over the Secret is shown as it is, with a warning.",
-		"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are null in the state. A saved "+
-			"plan may hold them, because Terraform keeps variables, and what it reads only during apply. "+
-			"`config_path`, or `exec` without `env`, avoids that.",
+		"A timeout is a warning.",
+		"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are null in state, but a "+
+			"saved plan may hold them. To avoid that, use `config_path`, or `exec` without `env`.",
 	), map[string]attrs.Field{
 		"id": attrs.Computed("`namespace/name`."),
-		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether the Secret exists. It is " +
-			"`false` only when the API server says so; a failure to read is an error."},
+		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether the Secret exists. A " +
+			"failed read is an error, never `false`."},
 		"valid": {Kind: attrs.Flag, Computed: true,
-			Description: "Whether it holds keys that Antrea's agents read, and is not being deleted."},
-		"problem": attrs.Computed("Why it is not valid, without any content; null when it is."),
+			Description: "Whether the Secret holds valid keys and is not being deleted."},
+		"problem": attrs.Computed("Why the Secret is invalid, or null."),
 		"uid":     attrs.Computed("UID of the Secret; null when it does not exist."),
-		"fingerprints": {Kind: attrs.Texts, Computed: true, Description: "Fingerprints of the keys in " +
-			"file order: the first is the primary key. Empty when it holds no valid keys."},
+		"fingerprints": {Kind: attrs.Texts, Computed: true, Description: "Fingerprints of the " +
+			"keys, primary first. Empty without valid keys."},
 		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "; null when there is none."),
 		"key_count": {Kind: attrs.Number, Computed: true,
-			Description: "Number of keys; 0 when there is no valid one."},
-		"primary_key_bits": {Kind: attrs.Number, Computed: true, Description: "Length of the primary key " +
-			"in bits: 128, 192 or 256; null when there is none."},
+			Description: "Number of valid keys."},
+		"primary_key_bits": {Kind: attrs.Number, Computed: true, Description: "Length of the primary " +
+			"key in bits: 128, 192 or 256; null when there is none."},
 	})
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "Which gossip keys an Antrea cluster uses, by fingerprint and without " +
-			"the keys. It only reads, and `get` on this one Secret is all it needs. A Secret that is " +
-			"absent or invalid is an answer, for `check` blocks to judge.",
+		MarkdownDescription: "Reads the fingerprints of Antrea's gossip keys. A missing or invalid " +
+			"Secret is not an error, so `check` blocks can test for it. Needs `get` on the Secret.",
 		Attributes: attrs.Build(attributes, attrs.DataSourceAttribute),
 	}
 }
@@ -106,7 +104,7 @@ func (d *dataSource) Read(
 	}
 	resp.Diagnostics.Append(model.show(ctx, live, err)...)
 	if live.Primary() == "" && model.wait() > 0 {
-		resp.Diagnostics.Append(waitedInVain(
+		resp.Diagnostics.Append(waitExpired(
 			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString()))
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)

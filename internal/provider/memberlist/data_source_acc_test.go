@@ -76,7 +76,7 @@ func TestAccMemberlistSecretData_a_Secret_in_deletion_is_not_valid(t *testing.T)
 			"exists": true, "valid": false, "problem": knownvalue.StringRegexp(harness.Says("being deleted", "example.com/wait")),
 		})})
 	s := harness.NewSession(t, w.Kube()+w.Object("ephemeral", "billet_memberlist_keys", ""))
-	harness.Wants(t, s.Plan(harness.Empty), "The Secret is being deleted", "example.com/wait")
+	harness.Wants(t, s.Plan(harness.Empty), "Secret is being deleted", "example.com/wait")
 	held = w.Secret()
 	held.Finalizers = nil
 	if _, err := secrets.Update(context.Background(), held, metav1.UpdateOptions{}); err != nil {

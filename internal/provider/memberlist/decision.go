@@ -18,24 +18,23 @@ import (
 // terms are the inputs of the decision table.
 func (op *operation) terms() keys.Terms {
 	config, plan, state, private := op.config, op.plan, op.state, op.private
-	asked, _ := rotation(plan, state)
+	rotates := compareTriggers(plan, state) == triggerChanged
 	terms := keys.Terms{
-		Accepted:     inUse(state, private),
+		Accepted:     keyInUse(state, private),
 		AcceptedUID:  ktypes.UID(private.AcceptedUID),
-		Unseen:       state.unseen(),
+		Unseen:       state.keyNeverRead(),
 		Pinned:       attrs.Fingerprint(config.PrimaryKeyFingerprint),
-		Rotate:       asked,
+		Rotate:       rotates,
 		KeepPrevious: plan.KeepPreviousKey.ValueBool(),
 		Relabel:      !plan.Labels.Equal(state.Labels) || !plan.Annotations.Equal(state.Annotations),
 	}
-	// A new object has accepted none that another one could go before. Beside a rotation the accepted
-	// key may be named again, and again: that changes nothing which a consent would be for.
-	if promoted, asks := promotion(config, private); asks && terms.Accepted != "" ||
-		asked && plan.appends(state, terms.Accepted) {
+	// A new instance adopts and never promotes. Staging keeps the primary key, so it needs no
+	// unspent consent.
+	if promoted, unspent := promotion(config, private); unspent && terms.Accepted != "" ||
+		rotates && plan.stagesRotation(state, terms.Accepted) {
 		terms.Promote = promoted
 	}
-	// Only where the refresh has looked, or neither it nor the plan could, does the apply know what
-	// the plan has shown.
+	// Apply knows what the plan showed only if the refresh read the Secret, or if nothing read it.
 	terms.PromoteNow = !plan.PromoteKey.Equal(state.PromoteKey) && (private.Unread || op.stateIsLive())
 	used := state.livePrimary()
 	if used == terms.Accepted && private.UsedKey != "" { // an apply has found it since
@@ -44,9 +43,9 @@ func (op *operation) terms() keys.Terms {
 	if terms.Accepted != "" && used != terms.Accepted && !op.refreshReadOtherConnection() {
 		terms.Used = used
 	}
-	for _, one := range []string{terms.Accepted, terms.Used} {
-		if consents(config, one, private) {
-			terms.AllowReplacing = one
+	for _, key := range []string{terms.Accepted, terms.Used} {
+		if allowsReplacing(config, key, private) {
+			terms.AllowReplacing = key
 		}
 	}
 	if !terms.KeepPrevious && !plan.KeepPreviousKey.IsUnknown() {
@@ -55,64 +54,74 @@ func (op *operation) terms() keys.Terms {
 	return terms
 }
 
-// appends says that a rotation is to put the new key behind the accepted one. A promote_key that
-// was there before is left from another step.
-func (m *model) appends(state model, accepted string) bool {
+// stagesRotation reports whether a rotation appends its key after the accepted key. An unchanged
+// promote_key is left over from an earlier step and does not count.
+func (m *model) stagesRotation(state model, accepted string) bool {
 	named, _ := consent.Parse(m.PromoteKey.ValueString())
 	return m.KeepPreviousKey.ValueBool() && named.Names(accepted) &&
 		!m.PromoteKey.Equal(state.PromoteKey)
 }
 
-// inUse is the accepted key, or that which took its place before the Secret was lost: to restore
-// the accepted one would partition the cluster.
-func inUse(state model, private privateState) string {
+// keyInUse returns the accepted key, or the key that replaced it before the Secret was lost.
+// Restoring the accepted key would then partition the cluster.
+func keyInUse(state model, private privateState) string {
 	if private.UsedKey != "" && state.livePrimary() == "" {
 		return private.UsedKey
 	}
 	return attrs.Fingerprint(state.PrimaryKeyFingerprint)
 }
 
-// consents says that the configuration allows the replacing of the accepted key, and that this
-// consent was not used before.
-func consents(config model, accepted string, private privateState) bool {
+// allowsReplacing reports whether allow_replacing_key names the key and is unspent.
+func allowsReplacing(config model, accepted string, private privateState) bool {
 	return private.Consents.Allows(consentAttribute, config.AllowReplacingKey.ValueString(), accepted)
 }
 
-// promotion is the key that promote_key names, and whether that still asks for a step. It is a
-// consent like any other: one that counted again would undo whatever rotation comes next.
-func promotion(config model, private privateState) (fingerprint string, asks bool) {
-	return standing(promoteAttribute, config.PromoteKey, private)
+// promotion returns the key that promote_key names. promote_key is spent like any consent, because
+// it would otherwise undo the next rotation.
+func promotion(config model, private privateState) (fingerprint string, unspent bool) {
+	return parseConsent(promoteAttribute, config.PromoteKey, private)
 }
 
-// standing is the fingerprint that the attribute consents to, and whether that counts still.
-func standing(attribute string, value types.String, private privateState) (fingerprint string, counts bool) {
-	given, _ := consent.Parse(value.ValueString()) // validation refuses what is none
-	return given.Fingerprint, private.Consents.Allows(attribute, value.ValueString(), given.Fingerprint)
+// parseConsent returns the fingerprint that a consent argument names.
+func parseConsent(
+	attribute string, value types.String, private privateState,
+) (fingerprint string, unspent bool) {
+	given, _ := consent.Parse(value.ValueString()) // validation refuses malformed values
+	return given.Fingerprint,
+		private.Consents.Allows(attribute, value.ValueString(), given.Fingerprint)
 }
 
-// rotation says whether the plan asks for other keys. A first value of rotate_when_changed asks
-// for nothing: there was none to change, as after an import. An empty map is as good as none, and
-// so is a value that is null, as that of a variable which is not set.
-func rotation(plan, state model) (asked, perhaps bool) {
-	before, after := setIn(state.RotateWhenChanged), plan.RotateWhenChanged
+// triggerState says whether rotate_when_changed requests a rotation.
+type triggerState int
+
+const (
+	triggerUnchanged triggerState = iota
+	triggerChanged
+	triggerUnknown
+)
+
+// compareTriggers ignores null elements. A first value, as after an import, is not a change, and
+// neither is removing all values.
+func compareTriggers(plan, state model) triggerState {
+	before, after := nonNull(state.RotateWhenChanged), nonNull(plan.RotateWhenChanged)
 	switch {
-	case len(before) == 0, after.IsNull():
-		return false, false
-	case !attrs.Known(after):
-		return false, true
+	case len(before) == 0, plan.RotateWhenChanged.IsNull():
+	case !attrs.Known(plan.RotateWhenChanged):
+		return triggerUnknown
+	case len(after) > 0 && !maps.EqualFunc(before, after, attr.Value.Equal):
+		return triggerChanged
 	}
-	now := setIn(after)
-	return len(now) > 0 && !maps.EqualFunc(before, now, attr.Value.Equal), false
+	return triggerUnchanged
 }
 
-// setIn are the elements that are not null.
-func setIn(value types.Map) map[string]attr.Value {
+// nonNull returns the elements that are not null.
+func nonNull(value types.Map) map[string]attr.Value {
 	all := value.Elements() // a copy
 	maps.DeleteFunc(all, func(_ string, element attr.Value) bool { return element.IsNull() })
 	return all
 }
 
-// change is one that was decided to be made to the keys.
+// change is a decided action with its inputs.
 type change struct {
 	action keys.Action
 	live   keys.Seen
@@ -120,14 +129,14 @@ type change struct {
 	supply supply
 }
 
-// after is what the Secret will hold, "" standing for a key that only apply will know.
+// after returns the fingerprints after the change, with "" for a key unknown until apply.
 func (c change) after() []string {
 	return keys.Arrange(c.action, c.live.Fingerprints, c.supply.fingerprints, c.terms)
 }
 
 // trigger is rotate_when_changed as comparable text, or "" if no value is set.
 func (m *model) trigger() string {
-	if values := setIn(m.RotateWhenChanged); len(values) > 0 || m.RotateWhenChanged.IsUnknown() {
+	if values := nonNull(m.RotateWhenChanged); len(values) > 0 || m.RotateWhenChanged.IsUnknown() {
 		return fmt.Sprint(values)
 	}
 	return ""

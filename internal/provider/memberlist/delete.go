@@ -46,7 +46,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	prior.State.deletedKeys = deleted.Keys
 	op.claims.RecordPrior(claim.IDs, prior)
 	if err == nil {
-		op.diags.Append(endOf(op.subject, deleted)...)
+		op.diags.Append(deletionWarnings(op.subject, deleted)...)
 		return nil
 	}
 	if sent.Of(err).State() >= sent.Written {
@@ -61,7 +61,8 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 }
 
 // isMissing reports whether the key is known to be gone or about to go. Without the resource's
-// write-only credentials nothing is read: the environment's credentials are for a different cluster.
+// write-only credentials nothing is read: the environment's credentials are for a different
+// cluster.
 func (op *operation) isMissing(ctx context.Context) bool {
 	if op.private.WriteOnlyCredentials {
 		return false

@@ -57,7 +57,7 @@ func TestAccMemberlistSecret_a_destroy_that_was_cut_off_is_ended_by_the_next(t *
 			harness.WantsNot(t, text, "Nothing was written")
 			gate.Answers(nil)
 			text = s.Run(0, "destroy", "-auto-approve")
-			harness.WantsNot(t, text, "The Secret is not deleted")
+			harness.WantsNot(t, text, "Secret is retained")
 			if finalizers == nil {
 				gone(t, w)
 			} else {
@@ -82,10 +82,10 @@ func TestAccMemberlistSecret_destroy_says_that_the_Secret_waits_for_its_finalize
 	secret := w.Secret()
 	secret.Finalizers = []string{"example.com/wait"}
 	w.Update(secret)
-	harness.Wants(t, s.Run(0, "destroy", "-auto-approve"), "is still there", "example.com/wait")
+	harness.Wants(t, s.Run(0, "destroy", "-auto-approve"), "waiting for finalizers", "example.com/wait")
 	secret = w.Secret()
 	// Neither healthy nor absent: it is not adopted.
-	harness.Wants(t, s.Apply(harness.Refused), "The Secret is being deleted", "example.com/wait", "Nothing was written")
+	harness.Wants(t, s.Apply(harness.Refused), "Secret is being deleted", "example.com/wait", "Nothing was written")
 	w.Unchanged(secret)
 	secret.Finalizers = nil
 	w.Update(secret)
@@ -107,11 +107,11 @@ func TestAccMemberlistSecret_destroy_deletes_no_key_that_was_not_accepted(t *tes
 	}
 	rotated := rotate("n")
 	text := s.ApplySaved(harness.Refused)
-	harness.Wants(t, text, "Refusing to delete another key", harness.Print("n"), "field manager", "Nothing was written")
+	harness.Wants(t, text, "Cannot delete a Secret whose key changed", harness.Print("n"), "field manager", "Nothing was written")
 	w.Unchanged(rotated)
 	// The plan refuses already, and says how to get on.
 	text = s.Run(harness.Refused, "plan", "-destroy")
-	harness.Wants(t, text, "Refusing to delete another key", harness.Print("n"), "terraform state rm")
+	harness.Wants(t, text, "Cannot delete a Secret whose key changed", harness.Print("n"), "terraform state rm")
 	w.Unchanged(rotated)
 	s.Apply(0)
 	s.Run(0, "destroy", "-auto-approve")
@@ -126,10 +126,10 @@ func TestAccMemberlistSecret_what_lost_its_key_can_be_forgotten(t *testing.T) {
 	s.Apply(0)
 	w.Put("")
 	const forget = "terraform state rm ADDRESS"
-	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Refusing to replace", forget)
+	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Memberlist Secret has lost its key", forget)
 	text := s.Run(harness.Refused, "destroy", "-auto-approve", "-refresh=false")
-	harness.Wants(t, text, "Refusing to delete", "holds no key", forget)
-	harness.WantsNot(t, text, "apply first")
+	harness.Wants(t, text, "Cannot delete", "holds no key", forget)
+	harness.WantsNot(t, text, "first accept")
 	s.Run(0, "state", "rm", harness.SecretAddress)
 }
 
@@ -141,8 +141,8 @@ func TestAccMemberlistSecret_destroy_of_what_is_gone_says_so(t *testing.T) {
 	s.Apply(0)
 	w.Remove()
 	text := s.Run(0, "destroy", "-auto-approve", "-refresh=false")
-	harness.Wants(t, text, "was gone already")
-	harness.WantsNot(t, text, "The Secret is not deleted")
+	harness.Wants(t, text, "was already deleted")
+	harness.WantsNot(t, text, "Secret is retained")
 }
 
 // A destroy that failed is no reason to take the Secret's end, weeks later, for its work.
@@ -165,7 +165,7 @@ func TestAccMemberlistSecret_a_destroy_that_came_to_nothing_is_forgotten(t *test
 		PreConfig: func() { e.Gate.Answers(nil) }, Config: config,
 	}, resource.TestStep{
 		PreConfig: e.Remove, Config: config,
-		ExpectError: harness.PlanFails("Refusing to replace a key", "allow_replacing_key"),
+		ExpectError: harness.PlanFails("Memberlist Secret is missing", "allow_replacing_key"),
 	})
 }
 
@@ -184,6 +184,6 @@ func TestAccMemberlistSecret_a_policy_that_comes_with_the_replacement_is_too_lat
 	s.Configure(w.Config(retain))
 	s.Apply(0)
 	s.Configure(moved)
-	harness.Wants(t, s.Plan(harness.Changes), "Another Secret has a key of its own")
+	harness.Wants(t, s.Plan(harness.Changes), "Key is not copied to the new Secret")
 	w.Unchanged(before)
 }

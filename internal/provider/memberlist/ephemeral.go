@@ -3,7 +3,6 @@ package memberlist
 import (
 	"context"
 	"encoding/base64"
-	"errors"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/ephemeral"
@@ -42,22 +41,21 @@ func (e *keysOpened) Metadata(
 func (e *keysOpened) Schema(
 	_ context.Context, _ ephemeral.SchemaRequest, resp *ephemeral.SchemaResponse,
 ) {
-	attributes := attrs.With(sourceFields("No keys by then is an error.", ""), map[string]attrs.Field{
+	attributes := attrs.With(sourceFields("A timeout is an error.", ""), map[string]attrs.Field{
 		"keys": {Kind: attrs.Texts, Computed: true, Sensitive: true,
 			Description: "The keys in file order, each in base64 with padding."},
 		"primary_key": {Computed: true, Sensitive: true,
-			Description: "The first of them, with which agents encrypt."},
+			Description: "The first key, which agents use."},
 		"text": {Computed: true, Sensitive: true,
-			Description: "The keys as Antrea writes them: each on a line of its own."},
+			Description: "The keys in Antrea's format, one per line."},
 		"fingerprints": {Kind: attrs.Texts, Computed: true,
 			Description: "Fingerprints of the keys in file order."},
 		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "."),
 	})
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "The gossip keys of an Antrea cluster, to pass them to a write-only " +
-			"argument, a provider or a program. They are in no state and no plan. It only reads: having " +
-			"no valid key is an error. It needs Terraform 1.10 or OpenTofu 1.11, and `get` on this one " +
-			"Secret.",
+		MarkdownDescription: "Reads Antrea's gossip keys without storing them in state or plan. A " +
+			"missing or invalid Secret is an error. Needs Terraform 1.10 or OpenTofu 1.11, and `get` " +
+			"on the Secret.",
 		Attributes: attrs.Build(attributes, attrs.EphemeralAttribute),
 	}
 }
@@ -94,12 +92,10 @@ func (e *keysOpened) Open(
 		resp.Diagnostics.Append(beingDeleted(subject, live.Seen))
 	}
 	switch {
-	case errors.Is(err, keys.ErrInvalidSecret):
-		resp.Diagnostics.Append(unreadableKeys(subject, err))
 	case err != nil:
 		resp.Diagnostics.Append(diagnostics(subject, err)...)
 	case len(found) == 0:
-		resp.Diagnostics.Append(noKeys(model.source, live))
+		resp.Diagnostics.Append(noKeys(subject, live))
 	default:
 		resp.Diagnostics.Append(model.reveal(ctx, live, found)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)

@@ -40,13 +40,13 @@ func TestAccMemberlistKeys_without_valid_keys_is_an_error_and_writes_nothing(t *
 	config := w.Kube() + w.Object("ephemeral", keysType, "")
 	secret := base64.StdEncoding.EncodeToString([]byte("no key, and yet a secret"))
 	harness.Run(t,
-		resource.TestStep{Config: config, ExpectError: harness.Says("There are no keys to read", w.Namespace, "does not exist")},
-		resource.TestStep{PreConfig: func() { w.Put("") }, Config: config, ExpectError: harness.Says("There are no keys to read", "holds no key")},
-		resource.TestStep{PreConfig: func() { w.Put(secret + "\nAAAA") }, Config: config, ExpectError: harness.Says("needs a person to fix it", "index 1")},
+		resource.TestStep{Config: config, ExpectError: harness.Says("No memberlist keys to read", w.Namespace, "does not exist")},
+		resource.TestStep{PreConfig: func() { w.Put("") }, Config: config, ExpectError: harness.Says("No memberlist keys to read", "holds no key")},
+		resource.TestStep{PreConfig: func() { w.Put(secret + "\nAAAA") }, Config: config, ExpectError: harness.Says("Secret has invalid keys", "index 1")},
 	)
 	harness.Run(t, resource.TestStep{
 		Config:      w.Kube() + w.Object("ephemeral", keysType, `wait_for = "1s"`),
-		ExpectError: harness.Says("needs a person to fix it"),
+		ExpectError: harness.Says("Secret has invalid keys"),
 	})
 	if data := string(w.Secret().Data["keys"]); data != secret+"\nAAAA" {
 		t.Error("the Secret was written")

@@ -1,9 +1,11 @@
 package memberlist
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -14,6 +16,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -45,14 +48,18 @@ func (op *operation) explain(err error) diag.Diagnostics {
 		return report.One(importedKeyMissing(op.subject))
 	case errors.Is(err, errNothingToImport):
 		return report.One(nothingToImport(op.subject))
-	case errors.Is(err, errNoCredentialsToDelete), errors.Is(err, errNoConnectionToDelete):
-		return report.One(cannotDelete(op.state, errors.Is(err, errNoConnectionToDelete)))
+	case errors.Is(err, errNoCredentialsToDelete):
+		return report.One(noCredentialsToDelete(op.state))
+	case errors.Is(err, errNoConnectionToDelete):
+		return report.One(noConnectionToDelete(op.state))
 	case errors.Is(err, errKeyNotAccepted):
-		return report.One(keyChangedBeforeDestroy(op.state, op.state.livePrimary(), false))
+		return report.One(changedBeforeDestroy(op.state, op.state.livePrimary(), keys.Identity{}))
 	}
 	diags := diagnostics(op.subject, err)
-	if op.subject.accepted != "" && isUnreadable(err) {
-		last := len(diags) - 1
+	switch last := len(diags) - 1; {
+	case diags[last].Summary() == invalidKeysSummary && !op.state.Name.IsNull():
+		diags[last] = withParagraph(diags[last], howToForget)
+	case op.subject.accepted != "" && isUnreadable(err):
 		diags[last] = withParagraph(diags[last], howToTearDown(op.state))
 	}
 	return diags
@@ -66,36 +73,26 @@ func isUnreadable(err error) bool {
 		request.Verb == "get" && !apierrors.IsForbidden(err) && cause.Of(request) != cause.Cancelled)
 }
 
-func howToTearDown(state model) string {
-	if deletes(state) {
-		return "If the cluster is gone for good, the Secret cannot be deleted. Remove the resource " +
-			"from the configuration and run:\n\n    terraform state rm ADDRESS"
-	}
-	return "If the cluster is gone for good, remove the resource from the configuration and run:" +
-		"\n\n    terraform apply -refresh=false\n\n" + howToDestroy
-}
-
 func identityDenied(a subject, request *cluster.RequestError) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root("allow_new_cluster"),
-		"Cluster identity cannot be read", fmt.Sprintf("allow_new_cluster needs the UID of the "+
-			"namespace kube-system, and the API server denied the request.%s %s\n\nRemove the "+
-			"argument, or grant this role:\n\n    %s\nOriginal error: %s", a.through(), sent.Unwritten,
-			strings.ReplaceAll(request.Role(), "\n", "\n    "), request))
+	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
+		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
+			"argument, or grant this role:%sCause: %s",
+		a, sent.Unwritten, paste.Block(request.Role()), request)
 }
 
 // subject is the context that diagnostics about one Secret need.
 type subject struct {
 	namespace, name string
-	// own is the object's own way to the cluster; null for that of the provider.
+	// own is the resource's own connection, or null if the provider's connection is used.
 	own types.Object
 	// target says how the cluster is reached; "" when that is not known.
 	target string
 	// needs are the verbs on Secrets that the configured object takes.
 	needs []string
-	// consents are those that were used, and consent is the value that is configured.
+	// consents are the spent consents, and consent is the configured allow_replacing_key.
 	consents lifecycle.Consents
 	consent  string
-	// keeps says that a rotation keeps the old key.
+	// keeps is keep_previous_key.
 	keeps bool
 	// accepted is the primary key that the state has accepted; "" without one.
 	accepted string
@@ -116,25 +113,26 @@ func (op *operation) newSubject() subject {
 	if plan.DeletionPolicy.ValueString() == policyDelete {
 		a.needs = append(a.needs, "delete")
 	}
-	if holds(plan.HoldFor) > 0 {
+	if holdDuration(plan.HoldFor) > 0 {
 		a.needs = append(a.needs, "list", "watch")
 	}
 	return a
 }
 
-// putBack says which key a Secret that lost it has to hold again.
-func (a subject) putBack() string {
-	if a.accepted == "" {
-		return "If agents run, they use a key: put exactly that one back, from a backup."
+func (a subject) String() string { return "Secret " + a.where() }
+
+// inCluster also names the connection, for findings that a wrong cluster would explain.
+func (a subject) inCluster() string {
+	if a.target == "" {
+		return a.String()
 	}
-	return "The last accepted primary key is " + a.accepted + ". If agents run, they use it: put " +
-		"exactly that key back, from a backup."
+	return fmt.Sprintf("%s (reached through %s)", a, a.target)
 }
 
 func (a subject) where() string { return a.namespace + "/" + a.name }
 
-// role grants all that the object needs. Who may not look at the namespace of the guard is asked
-// for the Secret right after that.
+// role grants every verb that the configuration needs. If the denied request was for the cluster
+// UID, role also covers the Secret, which is requested next.
 func (a subject) role(denied *cluster.RequestError) string {
 	text := denied.Role(a.needs...)
 	if denied.Namespace == "" {
@@ -155,15 +153,15 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 		return diags
 	}
 	if refusal := refusalDiagnostic(a, err); refusal != nil {
-		return report.One(withError(refusal, err))
+		return report.One(refusal)
 	}
 	switch {
 	case errors.As(err, &doubt):
 		return report.One(doubtDiagnostic(a, err, doubt))
 	case errors.As(err, &deleting):
-		return report.One(withError(deletingDiagnostic(a, err, deleting), err))
+		return report.One(deletingDiagnostic(a, err, deleting))
 	case errors.As(err, &immutable) && immutable.Live != "":
-		return report.One(withError(immutableDiagnostic(a, err, immutable), err))
+		return report.One(immutableDiagnostic(a, err, immutable))
 	case errors.Is(err, keys.ErrInvalidSecret):
 		return report.One(invalidDiagnostic(a, err))
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
@@ -173,22 +171,27 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 		if errors.Is(err, errClusterUnidentified) && request.Identity != kubeconfig.Anonymous {
 			return report.One(identityDenied(a, request))
 		}
-		return report.One(connection.Denied(request, wrote(err), a.role(request)))
+		return report.One(connection.Denied(request, outcome(err), a.role(request)))
 	case errors.As(err, &request):
-		return report.One(diag.NewErrorDiagnostic("The request to the API server failed",
-			requestDetail(a, err, request)))
+		return report.One(requestFailed(a, err, request))
+	case errors.Is(err, errWaiting):
+		return report.One(errorf("Wait for the Secret was interrupted",
+			"%s: %s. Run Terraform again.", a, err))
+	case errors.Is(err, keys.ErrRace):
+		return report.One(errorf("Secret keeps changing",
+			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
+				"again.\n\nCause: %s", a, outcome(err), err))
 	}
-	if errors.Is(err, errWaiting) {
-		return report.One(diag.NewErrorDiagnostic("There are no keys to read", fmt.Sprintf(
-			"Secret %s: %s. Run it again.", a.where(), err)))
-	}
-	return report.One(diag.NewErrorDiagnostic("The Secret could not be ensured", fmt.Sprintf(
-		"Secret %s. %s Original error: %s", a.where(), wrote(err), err)))
+	return report.One(errorf("Secret operation failed",
+		"The operation on %s did not complete. %s Plan again.\n\nCause: %s", a, outcome(err), err))
 }
 
-// withError ends a refusal as every other error ends.
-func withError(refusal diag.Diagnostic, err error) diag.Diagnostic {
-	return withParagraph(refusal, "Original error: "+err.Error())
+func errorf(summary, format string, values ...any) diag.Diagnostic {
+	return diag.NewErrorDiagnostic(summary, fmt.Sprintf(format, values...))
+}
+
+func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
+	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
 }
 
 func withParagraph(refusal diag.Diagnostic, paragraph string) diag.Diagnostic {
@@ -199,7 +202,7 @@ func withParagraph(refusal diag.Diagnostic, paragraph string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(refusal.Summary(), detail)
 }
 
-// refusalDiagnostic is for what was decided, and nil for what failed.
+// refusalDiagnostic explains a refusal of the decision table. It returns nil for other errors.
 func refusalDiagnostic(a subject, err error) diag.Diagnostic {
 	var pinned *keys.PinnedError
 	var gone *keys.GoneError
@@ -216,9 +219,7 @@ func refusalDiagnostic(a subject, err error) diag.Diagnostic {
 	case errors.As(err, &gone):
 		return goneDiagnostic(a, err, gone)
 	case errors.As(err, &changed):
-		return diag.NewErrorDiagnostic("The Secret changed since the plan", fmt.Sprintf(
-			"Secret %s: %s.%s %s Make a new plan, without -refresh=false, and review it.%s",
-			a.where(), changed, a.other(changed.Identity), wrote(err), withoutWithReadTimeout(changed)))
+		return changedDiagnostic(a, err, changed)
 	case errors.As(err, &same):
 		return sameKeysDiagnostic(a, err, same)
 	case errors.As(err, &promote):
@@ -229,90 +230,69 @@ func refusalDiagnostic(a subject, err error) diag.Diagnostic {
 	return nil
 }
 
-// withoutLooking is the way to accept a key where every plan is made before its cluster is known.
-func withoutWithReadTimeout(changed *keys.ChangedError) string {
-	if changed.Live == "" || len(changed.Added) > 0 {
-		return ""
-	}
-	return fmt.Sprintf(" If every plan says that the cluster is not known yet, accept the key that "+
-		"is there with primary_key_fingerprint = %q.", changed.Live)
-}
-
-// requestDetail says why a request failed, what to do about it, and what it leaves behind.
-func requestDetail(a subject, err error, request *cluster.RequestError) string {
-	after := "A failure to read is not an absence: the state stays as it was."
+func requestFailed(a subject, err error, request *cluster.RequestError) diag.Diagnostic {
+	next := "The state is unchanged."
 	switch {
 	case cause.Of(request) == cause.Refused:
-		after = ""
+		next = ""
 	case request.Verb != "get":
-		after = "Running it again is safe: it reads the Secret first, and what that holds decides."
+		next = "Retrying is safe, because apply reads the Secret first."
 	}
-	return fmt.Sprintf("Secret %s.%s %s %s\n\nOriginal error: %s", a.where(),
-		cause.Why(request, "the API server"), wrote(err), after, request)
+	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
+		a, cause.Why(request, "the API server"), outcome(err), next, request)
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {
-	var request *keys.RequestError
-	if errors.As(doubt.Lost, &request) && request.Verb == "delete" {
-		return diag.NewErrorDiagnostic("It is not known whether the Secret was deleted", fmt.Sprintf(
-			"Secret %s. %s Run the destroy again: it ends well where this one has deleted the Secret."+
-				"\n\nOriginal error: %s", a.where(), wrote(err), err))
+	summary := "Secret may have been written"
+	remedy := "Plan before you consent or rotate again. A new primary key is not written twice. " +
+		"A staged key can be, so check live_key_fingerprints."
+	if request, ok := errors.AsType[*keys.RequestError](doubt.Lost); ok && request.Verb == "delete" {
+		summary = "Secret may have been deleted"
+		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", a)
 	}
-	return diag.NewErrorDiagnostic("It is not known whether the Secret was written", fmt.Sprintf(
-		"Secret %s. %s A primary key that was written shows there as one to accept, and is not "+
-			"written again; one that was to go behind it is, so look first whether it is there. Do not "+
-			"give a consent, and do not rotate again, before that plan.\n\nOriginal error: %s",
-		a.where(), wrote(err), err))
+	return errorf(summary, "%s\n\n%s\n\nCause: %s\n\nThe follow-up read failed: %s",
+		outcome(err), remedy, doubt.Lost, doubt.Reread)
 }
 
 func deletingDiagnostic(a subject, err error, deleting *keys.DeletingError) diag.Diagnostic {
-	then := "Plan again then."
-	if a.accepted == "" {
-		then = "Plan again only then: a plan that finds none makes a new key, which partitions the " +
-			"cluster."
-	}
-	return diag.NewErrorDiagnostic("The Secret is being deleted", fmt.Sprintf(
-		"%s What is in it goes with it, so it is neither written nor adopted. %s\n\n%s It is gone as "+
-			"soon as whoever set its finalizers has taken them away. Then antrea-controller puts it back "+
-			"with the same key as long as it keeps running; if not, put your copy back. %s%s",
-		upper(deleting.Error())+".", wrote(err), a.saveCopy(), then, a.through()))
+	return errorf("Secret is being deleted", "%s %s. %s\n\n%s", a.inCluster(),
+		pendingDeletion(deleting.Since, deleting.Finalizers), outcome(err), a.howToSurviveDeletion())
 }
 
-func upper(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+func pendingDeletion(since time.Time, finalizers []string) string {
+	return fmt.Sprintf("was marked for deletion at %s (finalizers: %s)", timestamp(since),
+		cmp.Or(strings.Join(finalizers, ", "), "none"))
+}
 
 func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The Secret is immutable", fmt.Sprintf(
-		"The Secret %s is immutable, and the API server refuses every change of its keys. Its primary "+
-			"key stays %s. %s\n\nTo keep that key, take back what asks for another one. To rotate it, "+
-			"whoever may do so replaces the Secret by one that is not immutable and holds the same keys, "+
-			"as with kubectl replace --force; plan again then.", a.where(), immutable.Live, wrote(err)))
+	return errorf("Secret is immutable",
+		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change, or point kubectl "+
+			"at this cluster and recreate the Secret as mutable with the same keys:%sOn success, "+
+			"delete %s and plan again.",
+		a.inCluster(), immutable.Live, outcome(err), paste.Block(a.makeMutableCommand()), backupFile)
 }
 
+const invalidKeysSummary = "Secret has invalid keys"
+
 func invalidDiagnostic(a subject, err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The Secret needs a person to fix it", fmt.Sprintf(
-		"The Secret %s does not hold what Antrea's agents can read. %s\n\n%s Another one partitions the "+
-			"cluster. The data entry `keys` takes one key per line, in base64 with padding, of 16, 24 or "+
-			"32 bytes. An immutable Secret has to be replaced. If no agent uses the old key any more, "+
-			"delete the Secret and plan again: that shows the way to a new one. %s\n\nOriginal error: "+
-			"%s", a.where(), wrote(err), a.putBack(), howToForget, err))
+	accepted := ""
+	if a.accepted != "" {
+		accepted = "The last accepted primary key is " + a.accepted + ". "
+	}
+	return errorf(invalidKeysSummary,
+		"Cannot use %s: %s. %s%s\n\nPut the keys that agents use in "+backupFile+", one per line. "+
+			"If the Secret is immutable, delete it. Point kubectl at this cluster and run:%s",
+		a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "), accepted,
+		outcome(err), paste.Block(a.restoreCommand()))
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
-	state, cure := "does not exist", "Create it first, and let this resource depend on it."
+	state, remedy := "does not exist", "Create the namespace, and make this resource depend on it."
 	if errors.Is(err, keys.ErrNamespaceTerminating) {
-		state, cure = "is being terminated", "Wait until it is gone, and create it again."
+		state, remedy = "is being terminated", "Wait until the namespace is gone, then recreate it."
 	}
-	return diag.NewAttributeErrorDiagnostic(path.Root("namespace"),
-		"The namespace cannot hold the "+
-			"Secret", fmt.Sprintf("The namespace %s %s. %s %s%s\n\nOriginal error: %s",
-			a.namespace, state, wrote(err), cure, a.through(), err))
-}
-
-// saveCopy is for a Secret that still can be read, and soon not any more.
-func (a subject) saveCopy() string {
-	return fmt.Sprintf("If agents use its key, save a copy now, where only you can read it: "+
-		"kubectl get secret -n %s %s -o yaml. Take metadata.finalizers out of the copy.", a.namespace,
-		a.name)
+	return errorAt("namespace", "Namespace "+state, "Cannot create %s: namespace %s %s. %s\n\n%s",
+		a.inCluster(), a.namespace, state, outcome(err), remedy)
 }
 
 func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
@@ -320,13 +300,4 @@ func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
 		diags.Append(report.AsWarning(refusal))
 	}
 	return diags
-}
-
-// unreadableKeys is invalidDiagnostic where nothing is managed: to delete the Secret would be no
-// way to anything.
-func unreadableKeys(a subject, err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("There are no keys to read", fmt.Sprintf(
-		"The Secret %s does not hold what Antrea's agents can read. Put its keys back from a backup: "+
-			"one per line, in base64 with padding, of 16, 24 or 32 bytes.\n\nOriginal error: %s",
-		a.where(), err))
 }

@@ -3,18 +3,15 @@ package memberlist
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
-
-	"github.com/hashicorp/terraform-plugin-framework/path"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // holdReports are what a Provisioner has to say while it holds the Secret, each thing once.
@@ -48,7 +45,7 @@ func (r *holdReports) add(err error) {
 func hold(
 	ctx context.Context, provisioner *keys.Provisioner, duration types.String, reports *holdReports,
 ) string {
-	length := holds(duration)
+	length := holdDuration(duration)
 	if length == 0 {
 		return ""
 	}
@@ -70,30 +67,23 @@ func (r *holdReports) warnings(a subject) diag.Diagnostics {
 	return diags
 }
 
-// heldWarning is for what happened while apply held the Secret. The keys are in place, or were when
-// apply ensured them, so that it is never an error.
+// heldWarning reports an event during hold_for. Apply has succeeded by then, so it never fails.
 func heldWarning(a subject, err error) diag.Diagnostic {
-	where := a.where()
-	at := path.Root("hold_for")
-	var restored *keys.RestoredError
-	var request *cluster.RequestError
-	switch {
-	case errors.As(err, &restored):
-		who := "The Secret's managedFields do not tell who did it."
-		if restored.By != "" {
-			who = fmt.Sprintf("The last to change it was the field manager %q.", restored.By)
+	if restored, ok := errors.AsType[*keys.RestoredError](err); ok {
+		writer := ""
+		if restored.By == "" {
+			writer = " The Secret's managedFields do not tell who removed the keys."
 		}
-		return diag.NewAttributeWarningDiagnostic(at, "The Secret was put back while apply held it",
-			fmt.Sprintf(
-				"%s. %s Whatever did it will do it again when apply holds the Secret no longer. Keep it from "+
-					"doing so, as with an annotation that a GitOps tool takes for \"do not prune\".", restored,
-				who))
-	case errors.As(err, &request) && apierrors.IsForbidden(err):
-		return diag.NewAttributeWarningDiagnostic(at, "The Secret could not be watched", fmt.Sprintf(
-			"The keys of the Secret %s are ensured, but hold_for has no effect: %s was denied to %s. This "+
-				"grants it:\n\n%s\nOriginal error: %s",
-			where, request.Verb, request.Identity, request.Role(a.needs...), request))
+		return warningAt("hold_for", "Secret was restored during hold_for",
+			"During apply, %s.%s\n\nThe keys may be removed again after apply. If a GitOps tool "+
+				"prunes the Secret, exempt it through annotations.", restored, writer)
 	}
-	return diag.NewAttributeWarningDiagnostic(at, "Holding the Secret met an error", fmt.Sprintf(
-		"The keys of the Secret %s were ensured before. Original error: %s", where, err))
+	if request, ok := errors.AsType[*cluster.RequestError](err); ok && apierrors.IsForbidden(err) {
+		return warningAt("hold_for", "Secret could not be watched",
+			"The keys of %s were applied, but hold_for has no effect: %s may not %s the Secret. Grant "+
+				"this role:%sCause: %s",
+			a, request.Identity, request.Verb, paste.Block(request.Role(a.needs...)), request)
+	}
+	return warningAt("hold_for", "Error during hold_for",
+		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s", a, err)
 }

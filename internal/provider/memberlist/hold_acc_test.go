@@ -44,7 +44,7 @@ func TestAccMemberlistSecret_puts_a_pruned_Secret_back_while_it_holds_it(t *test
 			if err := <-done; err != nil {
 				t.Fatal(err)
 			}
-			harness.Wants(t, printed, append([]string{"The Secret was put back while apply held it"}, test.says...)...)
+			harness.Wants(t, printed, append([]string{"Secret was restored during hold_for"}, test.says...)...)
 			if err := w.HoldsKeys("a")(nil); err != nil {
 				t.Error(err)
 			}
@@ -67,7 +67,7 @@ func TestAccMemberlistSecret_says_what_holding_needs(t *testing.T) {
 	})
 	s := harness.NewSession(t, w.Config(`hold_for = "2s"`))
 	printed := s.Apply(0)
-	harness.Wants(t, printed, "The Secret could not be watched", "are ensured", "list", "verbs: [get, update, list, watch]")
+	harness.Wants(t, printed, "Secret could not be watched", "were applied", "list", "verbs: [get, update, list, watch]")
 	w.Cluster.PasteRole(t, printed)
 	if printed := s.Apply(0); harness.Says("could not be watched").MatchString(printed) {
 		t.Errorf("with that role: %s", printed)

@@ -89,21 +89,20 @@ func secretProblems(namespace, name string) []string {
 
 func badImportID(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", fmt.Sprintf(
-		"The ID is namespace/name, such as kube-system/%s, or a namespace alone: %s",
+		"The ID must be namespace/name, such as kube-system/%s, or a namespace alone: %s",
 		keys.DefaultName, strings.Join(problems, "; ")))
 }
 
 func badImportIdentity(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", fmt.Sprintf(
-		"The identity is a namespace and a name, such as kube-system and %s, or a namespace alone: %s",
-		keys.DefaultName, strings.Join(problems, "; ")))
+		"The identity must be a namespace and a name, such as kube-system and %s, or a "+
+			"namespace alone: %s", keys.DefaultName, strings.Join(problems, "; ")))
 }
 
-// notToImport is for an import that finds nothing where it looks. Terraform adds that there is no
-// such object, and does not say where.
+// notToImport names the cluster, which Terraform's own error for a missing import does not.
 func notToImport(a subject) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("The provider's cluster has no such Secret", fmt.Sprintf(
-		"There is no Secret %s to import.%s An import reads the provider's cluster, and not that of the "+
-			"resource. If the resource has a kubernetes object of its own, leave the import out: the "+
-			"resource adopts the Secret that it finds.", a.where(), a.through()))
+	return warningf("Provider's cluster has no such Secret",
+		"%s does not exist. An import reads only the provider's cluster. If the resource has its "+
+			"own kubernetes argument, leave the import out: apply adopts an existing Secret.",
+		a.inCluster())
 }

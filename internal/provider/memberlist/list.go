@@ -3,9 +3,6 @@ package memberlist
 import (
 	"context"
 	"errors"
-	"fmt"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/list"
@@ -13,10 +10,12 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -41,13 +40,12 @@ func (l *secrets) ListResourceConfigSchema(
 	_ context.Context, _ list.ListResourceSchemaRequest, resp *list.ListResourceSchemaResponse,
 ) {
 	resp.Schema = schema.Schema{
-		MarkdownDescription: "Finds the Secrets with the gossip keys of Antrea clusters, to import " +
-			"them. It asks for metadata only, so no key leaves the cluster. It needs `list` on Secrets " +
-			"of this name, which a role can grant with `resourceNames`.",
+		MarkdownDescription: "Finds memberlist Secrets to import. Reads only metadata, and needs " +
+			"`list` on Secrets of this name, which `resourceNames` can grant.",
 		Attributes: map[string]schema.Attribute{
 			"namespace": schema.StringAttribute{
 				Optional: true, Validators: []validator.String{isNamespace()},
-				MarkdownDescription: "Namespace to search. Without it, all are searched, which takes a " +
+				MarkdownDescription: "Namespace to search. Default: all namespaces, which needs a " +
 					"ClusterRole.",
 			},
 			"name": schema.StringAttribute{
@@ -135,14 +133,14 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 	if !model.Namespace.IsNull() {
 		where = "namespace " + model.Namespace.ValueString()
 	}
-	cure := cause.Why(request, "the API server")
+	remedy := cause.Why(request, "the API server")
 	if apierrors.IsForbidden(err) {
 		if model.Namespace.IsNull() {
-			cure = " A list of one namespace takes less: set namespace."
+			remedy = " To avoid a ClusterRole, set namespace."
 		}
-		cure = fmt.Sprintf("%s This grants it:\n\n%s", cure, request.Role())
+		remedy += " This role grants access:" + paste.Block(request.Role())
 	}
-	return report.One(diag.NewErrorDiagnostic("The Secrets could not be listed", fmt.Sprintf(
-		"Secrets named %s in %s, as %s.%s\n\nOriginal error: %s",
-		model.Name.ValueString(), where, request.Identity, cure, request)))
+	return report.One(errorf("Secrets could not be listed",
+		"Cannot list Secrets named %s in %s as %s.%s\n\nCause: %s",
+		model.Name.ValueString(), where, request.Identity, remedy, request))
 }

@@ -87,7 +87,7 @@ func TestMemberlistSecret_listing_needs_list_on_this_one_name_only(t *testing.T)
 		t.Fatalf("%d results", len(refused))
 	}
 	one := refused[0].Diagnostics[0]
-	if one.Summary != "The Secrets could not be listed" || !harness.Says("all namespaces", "set namespace", "kind: ClusterRole",
+	if one.Summary != "Secrets could not be listed" || !harness.Says("all namespaces", "set namespace", "kind: ClusterRole",
 		`resourceNames: ["antrea-memberlist-keys"]`, "list", "forbidden").MatchString(one.Detail) {
 		t.Errorf("%s: %s", one.Summary, one.Detail)
 	}

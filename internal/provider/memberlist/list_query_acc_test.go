@@ -82,5 +82,5 @@ func TestAccMemberlistSecret_query_names_the_role_that_it_lacks(t *testing.T) {
 	harness.Wants(t, s.Run(0, "query"), w.Namespace+"/"+keys.DefaultName)
 	s.Write("main.tfquery.hcl", listBlock(""))
 	harness.Wants(t, s.Run(harness.Refused, "query"),
-		"The Secrets could not be listed", "set namespace", "kind: ClusterRole")
+		"Secrets could not be listed", "set namespace", "kind: ClusterRole")
 }

@@ -80,7 +80,7 @@ func TestAccMemberlistSecret_claims_nothing_after_a_lost_answer(t *testing.T) {
 	w.Put(harness.Line("a"))
 	s.Apply(0)
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused), "Refusing to replace", harness.Print("a")+"#2")
+	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", harness.Print("a")+"#2")
 }
 
 // W14: a create that is answered 500 and was carried out is read again, and is this resource's own.

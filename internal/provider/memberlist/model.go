@@ -75,20 +75,20 @@ func (m *model) livePrimary() string {
 	return ""
 }
 
-// isIn says that this is the very Secret, and that it has a key.
-func (m *model) isIn(live keys.Live) bool {
+// isSameSecret reports whether the live Secret has the UID in state and holds a key.
+func (m *model) isSameSecret(live keys.Live) bool {
 	return live.Primary() != "" && string(live.UID) == m.UID.ValueString()
 }
 
-// moved says that this is the state as a move made it, before anything was read.
+// moved reports whether the state comes from a moved block and has not been refreshed.
 func (m *model) moved() bool {
 	return m.Origin.ValueString() == originAdopted && m.PrimaryKeyBits.IsNull() &&
 		(m.PrimaryKeyFingerprint.IsNull() || m.livePrimary() != "")
 }
 
-// unseen says that the Secret was imported or moved, and that nobody has ever seen a key of it. One
-// that was read, and held none, is an imported one to fill.
-func (m *model) unseen() bool {
+// keyNeverRead reports whether no key of an imported or moved Secret was ever read. An imported
+// Secret that was read and found empty does not count, and may be filled.
+func (m *model) keyNeverRead() bool {
 	return !m.Namespace.IsNull() && m.PrimaryKeyFingerprint.IsNull() &&
 		(m.Origin.ValueString() != originImported || m.UID.IsNull())
 }
@@ -96,6 +96,7 @@ func (m *model) unseen() bool {
 const (
 	consentAttribute = "allow_replacing_key"
 	promoteAttribute = "promote_key"
+	rotateAttribute  = "rotate_when_changed"
 
 	policyDelete = "delete"
 
@@ -108,8 +109,8 @@ const (
 // noHold is the default of hold_for.
 const noHold = "0s"
 
-// seen is the Secret as the state tells of it.
-func (m *model) seen(o obstacles) keys.Seen {
+// observation returns the last observation of the Secret, from state.
+func (m *model) observation(o obstacles) keys.Seen {
 	namespace, name := m.where()
 	return keys.Seen{
 		Namespace: namespace, Name: name, UID: ktypes.UID(m.UID.ValueString()),
@@ -118,8 +119,8 @@ func (m *model) seen(o obstacles) keys.Seen {
 	}
 }
 
-// holds is for how long; 0 for what is not a duration, which validation refuses.
-func holds(duration types.String) time.Duration {
+// holdDuration parses hold_for. An invalid value, which validation refuses, gives 0.
+func holdDuration(duration types.String) time.Duration {
 	length, err := time.ParseDuration(duration.ValueString())
 	if err != nil {
 		return 0
@@ -128,7 +129,8 @@ func holds(duration types.String) time.Duration {
 }
 
 func (m *model) hasWriteOnlyCredentials() bool {
-	return !m.Kubernetes.IsNull() && attrs.SecretsIn(connection.KubernetesField("").Fields, m.Kubernetes)
+	return !m.Kubernetes.IsNull() &&
+		attrs.SecretsIn(connection.KubernetesField("").Fields, m.Kubernetes)
 }
 
 // location is the text of the arguments that select the Secret. A plan holds no credentials.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"fmt"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -13,13 +12,16 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 var (
 	kubernetesSecret = lifecycle.MoveSource{
 		Provider: "hashicorp/kubernetes", Types: []string{"kubernetes_secret_v1", "kubernetes_secret"},
 	}
-	terraformData = lifecycle.MoveSource{Provider: "builtin/terraform", Types: []string{"terraform_data"}}
+	terraformData = lifecycle.MoveSource{
+		Provider: "builtin/terraform", Types: []string{"terraform_data"},
+	}
 )
 
 // movedSecret is what the state of a source tells about its Secret, without the keys.
@@ -107,24 +109,9 @@ func secretOfValue(value json.RawMessage) movedSecret {
 	return movedSecret{namespace: namespace, name: name}
 }
 
-// The texts about what comes from elsewhere: a moved block, an identity, a list.
-
 func notMovable(source string, problems []string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("The state of the moved resource names no Secret", fmt.Sprintf(
-		"The state of the %s does not say which Secret it is: %s. The state stays as it was, and "+
-			"nothing was written.\n\nA kubernetes_secret_v1 says it in its metadata. A terraform_data "+
-			"says it in its input, as an object with namespace and name or as the text namespace/name. "+
-			"Otherwise remove the moved block, and import the Secret.", source, strings.Join(problems,
-			"; ")))
-}
-
-func unseenDiagnostic(a subject, err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Refusing to make a key for a Secret that was taken over",
-		fmt.Sprintf(
-			"The Secret %s was moved or imported here, and no key of it was ever seen. It is gone, or its "+
-				"keys entry is, so nobody knows which key agents use: a new one could partition the cluster. "+
-				"%s\n\nAn antrea-controller that keeps running puts the Secret back, so wait for that, or "+
-				"restore the Secret from a backup. If no agent uses the old key any more, take the resource "+
-				"out of the state with terraform state rm, or one that is moved with a removed block in place "+
-				"of the moved block: then a new key is planned.", a.where(), wrote(err)))
+	return errorf("Moved resource names no Secret",
+		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
+			"import the Secret. To move a terraform_data, first apply namespace/name as its input.",
+		source, strings.Join(problems, "; "), sent.Unwritten)
 }

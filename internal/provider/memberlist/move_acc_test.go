@@ -129,12 +129,12 @@ func TestAccMemberlistSecret_moved_never_generates_a_key(t *testing.T) {
 	t.Run("key in state", func(t *testing.T) {
 		s, w := createdByKubernetes(t, secretV1, "data")
 		refuses(s, w, fmt.Sprintf("primary_key_fingerprint = %q", harness.Print("b")),
-			"Refusing another primary key", harness.Print("b"), harness.Print("a"))
+			"Primary key does not match", harness.Print("b"), harness.Print("a"))
 		w.Remove()
-		refuses(s, w, "", "Refusing to replace a key", harness.Print("a"), "allow_replacing_key")
+		refuses(s, w, "", "Memberlist Secret is missing", harness.Print("a"), "allow_replacing_key")
 	})
 	t.Run("write-only key", func(t *testing.T) {
-		const summary = "Refusing to make a key for a Secret that was taken over"
+		const summary = "Moved or imported Secret has no key"
 		s, w := createdByKubernetes(t, secretV1, "data_wo")
 		w.Put("")
 		refuses(s, w, "", summary, keys.DefaultName)

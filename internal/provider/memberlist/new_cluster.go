@@ -15,7 +15,8 @@ func (op *operation) mayChangeCluster() bool {
 	return op.private.ClusterUID != "" && (allow.ValueBool() || allow.IsUnknown())
 }
 
-// identifyCluster sets op.clusterUID if allow_new_cluster needs the UID and the connection is known.
+// identifyCluster sets op.clusterUID if allow_new_cluster needs the UID and the connection is
+// known.
 func (op *operation) identifyCluster(ctx context.Context) error {
 	needed := op.plan.AllowNewCluster.ValueBool() || op.mayChangeCluster()
 	if !needed || op.clusterUID != "" || len(op.connections.UnknownCluster(op.config.Kubernetes)) > 0 {
@@ -64,7 +65,9 @@ func (op *operation) planNewCluster(ctx context.Context) error {
 	op.plan = fresh.plan
 	op.plan.ID = op.state.id()
 	op.plan.markLiveUnknown()
-	op.diags.Append(op.newClusterWarning(live))
+	op.connections.Show(op.private.ClusterUID)
+	op.diags.Append(
+		newClusterWarning(op.subject, op.private.ClusterUID, op.clusterUID, live.Primary()))
 	return nil
 }
 

@@ -20,7 +20,7 @@ const (
 	allowNew     = "allow_new_cluster = true\n"
 	deletePolicy = "deletion_policy = \"delete\"\n"
 	triggered    = "lifecycle { replace_triggered_by = [terraform_data.cluster] }\n"
-	keyLost      = "Refusing to replace a key"
+	keyLost      = "Memberlist Secret is missing"
 )
 
 // rebuild is one way to replace a cluster.
@@ -234,7 +234,7 @@ func TestAccMemberlistSecret_in_a_rebuilt_cluster(t *testing.T) {
 		accepted := c.Attributes(harness.SecretAddress)["primary_key_fingerprint"]
 		c.replaceCluster(t)
 		c.configure(allowNew + fmt.Sprintf("primary_key_fingerprint = %q", accepted))
-		harness.Wants(t, c.Apply(harness.Refused), "than the pinned one")
+		harness.Wants(t, c.Apply(harness.Refused), "does not match primary_key_fingerprint")
 		uid := (&harness.Site{T: t, Cluster: c.old.Cluster}).Uid()
 		c.Configure(harness.Gated(c.gate, fmt.Sprintf("allowed_cluster_uids = [%q]", uid)) +
 			c.old.TestResource(allowNew))

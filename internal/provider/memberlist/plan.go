@@ -32,7 +32,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	op.plan.ID, claim.Name = op.plan.id(), op.subject.where()
 	if unknown := op.connections.UnknownCluster(op.config.Kubernetes); len(unknown) > 0 {
-		op.diags.Append(checksMoveToApply(unknown))
+		op.diags.Append(clusterUnknown(unknown))
 		return register(claim)
 	}
 
@@ -76,7 +76,7 @@ func (op *operation) decideCreate(
 	}
 	if !c.action.Writes() {
 		op.warnOfAdoption(prior, claim, live)
-		op.diags.Append(notTaken(op.subject, op.config, op.private, live, c.supply)...)
+		op.diags.Append(ignoredByAdoption(op.subject, op.config, op.private, live, c.supply)...)
 		op.setPlannedPrimary(live.Primary())
 		return nil
 	}
@@ -92,7 +92,7 @@ func (op *operation) decideCreate(
 // decide consults the decision table and logs the result.
 func (op *operation) decide(ctx context.Context, live keys.Seen, terms keys.Terms) (change, error) {
 	offered := supplyOf(op.config)
-	action, err := keys.Decide(live, offered.orTrusted(terms), terms)
+	action, err := keys.Decide(live, offered.orAssumed(terms), terms)
 	op.logDecision(ctx, connection.InPlan, live, terms, action, err)
 	return change{action, live, terms, offered}, err
 }
@@ -115,7 +115,8 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		defer func() { op.plan.Namespace, op.plan.Name = proposed.Namespace, proposed.Name }()
 		op.plan = named
 	}
-	if !op.plan.HoldFor.IsUnknown() && holds(op.plan.HoldFor) == holds(op.state.HoldFor) {
+	if !op.plan.HoldFor.IsUnknown() &&
+		holdDuration(op.plan.HoldFor) == holdDuration(op.state.HoldFor) {
 		op.plan.HoldFor = op.state.HoldFor
 	}
 
@@ -127,9 +128,9 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		return op.planNewCluster(ctx)
 	case op.private.Unread:
 	case len(unknown) > 0 && op.config.Kubernetes.IsNull() && op.state.Kubernetes.IsNull():
-		op.diags.Append(nobodyLooks(unknown))
+		op.diags.Append(checksMayBeSkipped(unknown))
 	case len(unknown) > 0:
-		op.diags.Append(checksMoveToApply(unknown))
+		op.diags.Append(clusterUnknown(unknown))
 	case !op.stateIsLive() || op.private.PlannedCredentials:
 		return op.planFromRead(ctx)
 	case !op.config.Kubernetes.IsNull() && !op.claims.Refreshed():
@@ -170,7 +171,7 @@ func (op *operation) planWithoutRefresh(ctx context.Context) error {
 			op.diags.Append(asWarnings(op.explain(err))...) // Update reports the error
 			op.setUnreadValues()
 			return nil
-		case err == nil && (refusal != nil || !op.state.isIn(live)):
+		case err == nil && (refusal != nil || !op.state.isSameSecret(live)):
 			return op.planFromLive(ctx, live)
 		}
 	}
@@ -217,11 +218,11 @@ func (op *operation) planFromState(ctx context.Context) error {
 	if op.config.AllowReplacingKey.IsUnknown() {
 		terms.AllowReplacing = terms.Accepted // apply checks the consent
 	}
-	c, err := op.decide(ctx, op.state.seen(op.private.Obstacles), terms)
+	c, err := op.decide(ctx, op.state.observation(op.private.Obstacles), terms)
 	ifRotated := c
-	if _, perhaps := rotation(op.plan, op.state); perhaps {
+	if compareTriggers(op.plan, op.state) == triggerUnknown {
 		// With an unknown trigger, the plan refuses only what apply would refuse either way.
-		if terms.Rotate = true; op.plan.appends(op.state, terms.Accepted) {
+		if terms.Rotate = true; op.plan.stagesRotation(op.state, terms.Accepted) {
 			terms.Promote = terms.Accepted
 		}
 		var refusal error
@@ -264,7 +265,7 @@ func (op *operation) planReplacement() error {
 		op.plan.DeletionPolicy)
 	if err == nil {
 		err = op.planDestroy()
-		op.diags.Append(anotherSecret(op.plan, op.state))
+		op.diags.Append(keyNotCopied(op.plan, op.state))
 	}
 	return err
 }

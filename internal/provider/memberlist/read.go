@@ -25,7 +25,7 @@ func (op *operation) read(ctx context.Context) error {
 	switch unknown := op.connections.UnknownCluster(op.state.Kubernetes); {
 	case op.private.WriteOnlyCredentials: // only the plan has the credentials, so the plan reads
 	case len(unknown) > 0:
-		op.diags.Append(stateKept(unknown))
+		op.diags.Append(refreshDeferred(unknown))
 		op.private.Unread = true
 	default:
 		if live, err = op.observe(ctx); err != nil {
@@ -137,11 +137,11 @@ func (op *operation) deferRead(err error) error {
 	switch {
 	case unconfigured && (op.private.Imported || op.state.moved()):
 	case unusable && !ends, end.Intent == claims.Forget:
-		op.diags.Append(notAsked(err))
+		op.diags.Append(refreshSkipped(err))
 	default:
 		// A warning would let plan -refresh-only pass, and Read cannot tell that run from a removal.
 		if ownConnection && !errors.Is(err, keys.ErrInvalidSecret) {
-			op.diags.Append(lastApplied())
+			op.diags.Append(refreshUsesState())
 		}
 		return err
 	}
@@ -158,11 +158,7 @@ func (op *operation) warnIfDeleteWillFail(live keys.Live) {
 	if !deletes(op.state) || sameKey && !uids.Anew() {
 		return
 	}
-	switch end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); {
-	case end.Intent != claims.Delete:
-	case sameKey:
-		op.diags.Append(report.AsWarning(anotherBeforeDestroy(op.subject, uids)))
-	default:
-		op.diags.Append(report.AsWarning(keyChangedBeforeDestroy(op.state, live.Primary(), uids.Anew())))
+	if end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); end.Intent == claims.Delete {
+		op.diags.Append(report.AsWarning(changedBeforeDestroy(op.state, live.Primary(), uids)))
 	}
 }

@@ -42,7 +42,7 @@ func TestAccMemberlistSecret_a_renamed_one_whose_key_is_gone_is_not_forgotten(t 
 			}
 			if s.Attributes(renamed) != nil {
 				s.Run(0, "untaint", renamed)
-				harness.Wants(t, s.Plan(harness.Refused), "Refusing to replace a key", "allow_replacing_key")
+				harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing", "allow_replacing_key")
 			}
 			if w.Secrets() != "" {
 				t.Errorf("a key was made in the place of that of %s", before.UID)

@@ -45,7 +45,7 @@ func TestAccMemberlistSecret_a_replacement_by_another_Secret_deletes_the_first(t
 	s := harness.NewSession(t, config(w))
 	s.Apply(0)
 	s.Configure(config(other))
-	harness.Wants(t, s.Apply(0), "The Secret will be deleted")
+	harness.Wants(t, s.Apply(0), "Secret will be deleted")
 	other.Secret()
 	list, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).List(t.Context(), metav1.ListOptions{})
 	if err != nil || slices.ContainsFunc(list.Items, harness.IsTheSecret) {
@@ -63,7 +63,7 @@ func TestAccMemberlistSecret_a_replacement_warns_of_a_key_that_was_changed_outsi
 	w.Put(harness.Line("b"))
 	warned := func() {
 		t.Helper()
-		harness.Wants(t, s.Plan(harness.Changes), "The key was rotated since the last apply", harness.Print("b"),
+		harness.Wants(t, s.Plan(harness.Changes), "Key was rotated since the last apply", harness.Print("b"),
 			harness.Print("a"))
 	}
 	s.Run(0, "taint", harness.SecretAddress)

@@ -78,7 +78,7 @@ func (r *secret) ValidateConfig(
 ) {
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
-	if _, _, err := supplied(config.KeysWO); err != nil {
+	if _, _, err := parseSupplied(config.KeysWO); err != nil {
 		resp.Diagnostics.Append(badKeys(err))
 	}
 	resp.Diagnostics.Append(source{Kubernetes: config.Kubernetes}.validate()...)
@@ -191,12 +191,12 @@ func (r *secret) load(
 	op := &operation{secret: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	offered, _, err := supplied(op.config.KeysWO)
+	offered, _, err := parseSupplied(op.config.KeysWO)
 	if err != nil {
 		diags.Append(badKeys(err))
 	}
 	r.connections.Hide(offered) // before any request whose response could quote the keys
-	diags.Append(op.plan.storesNone(offered)...)
+	diags.Append(op.plan.rejectStoredKeys(offered)...)
 	op.subject = op.newSubject()
 	return op
 }

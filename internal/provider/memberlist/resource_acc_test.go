@@ -117,11 +117,11 @@ func TestAccMemberlistSecret_refuses_another_key_than_the_pinned_one(t *testing.
 		return w.Config(fmt.Sprintf("primary_key_fingerprint = %q", harness.Print(letter)))
 	}
 	harness.Run(t,
-		resource.TestStep{Config: pin("b"), ExpectError: harness.Says("Refusing another primary key", harness.Print("b"), harness.Print("a"))},
+		resource.TestStep{Config: pin("b"), ExpectError: harness.Says("Primary key does not match", harness.Print("b"), harness.Print("a"))},
 		resource.TestStep{Config: pin("a"), ConfigStateChecks: []statecheck.StateCheck{is("origin", "adopted")}},
 		resource.TestStep{
 			PreConfig: func() { before = w.Put(harness.Line("c")) },
-			Config:    pin("a"), ExpectError: harness.Says("Refusing another primary key", harness.Print("a"), harness.Print("c")),
+			Config:    pin("a"), ExpectError: harness.Says("Primary key does not match", harness.Print("a"), harness.Print("c")),
 		},
 		resource.TestStep{Config: pin("c"), ConfigStateChecks: []statecheck.StateCheck{live(harness.Print("c"))}},
 	)
@@ -129,7 +129,7 @@ func TestAccMemberlistSecret_refuses_another_key_than_the_pinned_one(t *testing.
 	empty := harness.NewWorld(t)
 	harness.Run(t, resource.TestStep{
 		Config:      empty.Config(fmt.Sprintf("primary_key_fingerprint = %q", harness.Print("a"))),
-		ExpectError: harness.Says("Refusing another primary key", harness.Print("a"), "holds no key"),
+		ExpectError: harness.Says("Primary key does not match", harness.Print("a"), "holds no key"),
 	})
 }
 
@@ -144,7 +144,7 @@ func TestAccMemberlistSecret_refuses_to_replace_a_lost_key_without_consent(t *te
 			consent := func(letter string) string {
 				return w.Config(fmt.Sprintf("allow_replacing_key = %q", " "+harness.Print(letter)+"\n"))
 			}
-			refusal := harness.Says("Refusing to replace a key", harness.Print("a"), "allow_replacing_key")
+			refusal := harness.Says("Error: Memberlist Secret", harness.Print("a"), "no new key was generated", "allow_replacing_key")
 			harness.Run(t, resource.TestStep{Config: w.Config("")},
 				resource.TestStep{
 					PreConfig: func() { lose(w) }, Config: w.Config(""), ExpectError: refusal,
@@ -171,7 +171,7 @@ func TestAccMemberlistSecret_leaves_what_a_person_has_to_fix(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	before := w.Put("AAAA")
-	unfit := harness.Says("The Secret needs a person to fix it", "index 0", "3 bytes")
+	unfit := harness.Says("Secret has invalid keys", "index 0", "3 bytes")
 	harness.Run(t, resource.TestStep{Config: w.Config(""), ExpectError: unfit},
 		resource.TestStep{Config: w.Config("") + importOf(w.Namespace), ExpectError: unfit}) // T10
 	w.Unchanged(before)

@@ -181,7 +181,7 @@ func TestAccMemberlistSecret_stops_when_the_key_changed_since_the_plan(t *testin
 		want    []string
 	}{
 		"rotated": {func(w *harness.World) *corev1.Secret { return w.Put(harness.Line("b")) }, []string{harness.Print("a"), harness.Print("b")}},
-		"emptied": {func(w *harness.World) *corev1.Secret { return w.Put("") }, []string{"holds no key any more", harness.Print("a")}},
+		"emptied": {func(w *harness.World) *corev1.Secret { return w.Put("") }, []string{"now holds no key", harness.Print("a")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := harness.NewWorld(t)

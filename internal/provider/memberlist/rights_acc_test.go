@@ -56,14 +56,14 @@ func TestAccMemberlistSecret_names_the_missing_namespace(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	w.Namespace = "missing-" + w.Namespace
-	harness.Run(t, resource.TestStep{Config: w.Config(""), ExpectError: harness.Says("The namespace cannot hold the Secret", w.Namespace, "does not exist")})
+	harness.Run(t, resource.TestStep{Config: w.Config(""), ExpectError: harness.Says("Namespace does not exist", w.Namespace, "does not exist")})
 }
 
 func TestAccMemberlistSecret_says_that_its_own_time_was_over(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	s := harness.NewSession(t, w.Config(`timeouts = { create = "1ns" }`))
-	harness.Wants(t, s.Apply(harness.Refused), "The time was over", "1ns")
+	harness.Wants(t, s.Apply(harness.Refused), "Operation timed out", "1ns")
 	s.Configure(w.Config(""))
 	s.Apply(0)
 }

@@ -68,12 +68,12 @@ func TestAccMemberlistSecret_rotates_to_the_supplied_keys(t *testing.T) {
 		},
 		resource.TestStep{
 			Config:      w.Config(wo("ba") + rotateAt("4")),
-			ExpectError: harness.Says("There is no other key to rotate to", harness.Print("b"), "Nothing was written"),
+			ExpectError: harness.Says("Rotation has no new key", harness.Print("b"), "Nothing was written"),
 		},
 		resource.TestStep{
 			Config: w.Config(fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Print("b")) + rotateAt("4")),
-			ExpectError: harness.Says("Refusing another primary key than the pinned one", harness.Print("b"),
-				"rotate_when_changed asks for another one"),
+			ExpectError: harness.Says("Primary key does not match primary_key_fingerprint", harness.Print("b"),
+				"rotate_when_changed requests a different key"),
 		})
 	if err := w.HoldsKeys("ba")(nil); err != nil {
 		t.Error(err)
@@ -105,8 +105,8 @@ func TestAccMemberlistSecret_says_that_the_key_was_rotated_already(t *testing.T)
 	rotated := w.Put(harness.Line("b"))
 	s.Configure(w.Config(rotateAt("2")))
 	said := s.Plan(harness.Changes)
-	harness.Wants(t, said, "The key was rotated already", harness.Print("b"), harness.Print("a"), "not rotated again")
-	harness.WantsNot(t, said, "The key will be rotated")
+	harness.Wants(t, said, "Key was already rotated", harness.Print("b"), harness.Print("a"), "not rotated again")
+	harness.WantsNot(t, said, "Key will be rotated")
 	s.ApplySaved(0)
 	s.Plan(harness.Empty)
 	w.Unchanged(rotated)
@@ -118,7 +118,7 @@ func TestAccMemberlistSecret_does_not_put_a_lost_key_back_by_a_rotation(t *testi
 	w.Put(harness.Line("a"))
 	harness.Run(t, resource.TestStep{Config: w.Config(rotateAt("1"))}, resource.TestStep{
 		PreConfig: w.Remove, Config: w.Config(rotateAt("2")),
-		ExpectError: harness.Says("Refusing to replace a key that agents may be using", harness.Print("a")),
+		ExpectError: harness.Says("Memberlist Secret is missing", harness.Print("a")),
 	})
 }
 
@@ -130,9 +130,9 @@ func TestAccMemberlistSecret_a_saved_rotation_stops_at_another_key(t *testing.T)
 	s := harness.NewSession(t, w.Config(rotateAt("1")))
 	s.Apply(0)
 	s.Configure(w.Config(rotateAt("2")))
-	harness.Wants(t, s.Plan(harness.Changes), "The key will be rotated", harness.Print("a"), "cannot hear each other")
+	harness.Wants(t, s.Plan(harness.Changes), "Key will be rotated", harness.Print("a"), "cannot communicate")
 	stranger := w.Put(harness.Line("b"))
-	harness.Wants(t, s.ApplySaved(harness.Refused), "The Secret changed since the plan", "write a new key", harness.Print("b"),
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Secret changed since the plan", "write a new key", harness.Print("b"),
 		"Nothing was written")
 	w.Unchanged(stranger)
 }
@@ -152,7 +152,7 @@ resource "terraform_data" "year" {
 	s.Apply(0)
 	s.Configure(config("2", ""))
 	// The output is unknown in the plan; apply finds another value and rotates.
-	harness.Wants(t, s.Plan(harness.Changes), "The key will be rotated", "If it changes")
+	harness.Wants(t, s.Plan(harness.Changes), "Key may be rotated", "If it changes")
 	w.Unchanged(before)
 	s.ApplySaved(0)
 	if w.HoldsKeys("a")(nil) == nil {
@@ -188,7 +188,7 @@ provider "billet" {
 	s := harness.NewSession(t, config("1", "1"))
 	s.Apply(0)
 	s.Configure(config("2", "2"))
-	harness.Wants(t, s.Plan(harness.Changes), "The key will be rotated", harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Changes), "Key will be rotated", harness.Print("a"))
 	w.Unchanged(before)
 	s.ApplySaved(0)
 	if w.HoldsKeys("a")(nil) == nil {
@@ -204,9 +204,9 @@ func TestAccMemberlistSecret_says_what_happens_to_the_keys_behind_the_primary(t 
 	s := harness.NewSession(t, w.Config(rotateAt("1")))
 	s.Apply(0)
 	s.Configure(w.Config(rotateAt("2")))
-	harness.Wants(t, s.Plan(harness.Changes), "The key will be rotated", "Removed from behind it", harness.Print("b"))
+	harness.Wants(t, s.Plan(harness.Changes), "Key will be rotated", "Secondary keys removed", harness.Print("b"))
 	s.Configure(w.Config(wo("abc") + rotateAt("2")))
-	harness.Wants(t, s.Plan(harness.Changes), "The keys behind the primary will change", "3 keys", "stays "+harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Changes), "Secondary keys will change", "key count: 3", "stays "+harness.Print("a"))
 	s.ApplySaved(0)
 	if err := w.HoldsKeys("abc")(nil); err != nil {
 		t.Error(err)
@@ -220,9 +220,9 @@ func TestAccMemberlistSecret_warns_of_a_standing_consent(t *testing.T) {
 	w.Put(harness.Line("a"))
 	s := harness.NewSession(t, w.Config(fmt.Sprintf("allow_replacing_key = %q", harness.Print("a"))))
 	s.Apply(0)
-	harness.Wants(t, s.Plan(harness.Empty), "A consent names the key in use", harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Empty), "allow_replacing_key names the key in use", harness.Print("a"))
 	s.Configure(w.Config(fmt.Sprintf("allow_replacing_key = %q", harness.Print("b"))))
-	harness.WantsNot(t, s.Plan(harness.Changes), "A consent names the key in use")
+	harness.WantsNot(t, s.Plan(harness.Changes), "allow_replacing_key names the key in use")
 }
 
 // A variable with the default {} says no more than one without.

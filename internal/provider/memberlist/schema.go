@@ -2,7 +2,6 @@ package memberlist
 
 import (
 	"context"
-	"fmt"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
@@ -28,79 +27,70 @@ func resourceSchema(ctx context.Context) schema.Schema {
 	replace := []planmodifier.String{replaceIfKnown()}
 	none := mapdefault.StaticValue(types.MapValueMust(types.StringType, map[string]attr.Value{}))
 	return schema.Schema{
-		MarkdownDescription: "The Secret with the gossip keys of an Antrea cluster. It is made if it " +
-			"is missing, adopted if it is there, and its keys are never changed while agents may be using " +
-			"them: two nodes with different primary keys cannot hear each other, and the cluster " +
-			"partitions.\n\nReading needs `get` on this one Secret and nothing else.",
+		MarkdownDescription: "Creates or adopts the Secret that holds Antrea's gossip keys. Agents " +
+			"with different primary keys cannot communicate, so a key is replaced only on request.",
 		Attributes: map[string]schema.Attribute{
 			"namespace": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(keys.DefaultNamespace),
 				PlanModifiers: replace, Validators: []validator.String{isNamespace()},
-				MarkdownDescription: "Namespace that Antrea runs in. Default `kube-system`. Changing it " +
-					"replaces the resource: another Secret, with a key of its own. `deletion_policy` " +
-					"says what becomes of the old one.",
+				MarkdownDescription: "Namespace that Antrea runs in. Default `kube-system`. Changing " +
+					"`namespace` or `name` replaces the resource and does not copy the key.",
 			},
 			"name": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(keys.DefaultName),
 				PlanModifiers: replace, Validators: []validator.String{isSecretName()},
-				MarkdownDescription: "Name of the Secret. Default `antrea-memberlist-keys`, which is the " +
-					"one that agents read.",
+				MarkdownDescription: "Name of the Secret. Default `antrea-memberlist-keys`, which agents " +
+					"read.",
 			},
 			"labels": schema.MapAttribute{
 				Optional: true, Computed: true, Default: none, ElementType: types.StringType,
 				Validators: []validator.Map{metadataValidator{values: true}},
-				MarkdownDescription: "Labels to keep on the Secret. All others are left alone. A Secret " +
-					"created here also gets `app = \"antrea\"`.",
+				MarkdownDescription: "Labels to manage. Other labels are preserved. A new Secret also " +
+					"gets `app = \"antrea\"`.",
 			},
 			"annotations": schema.MapAttribute{
 				Optional: true, Computed: true, Default: none, ElementType: types.StringType,
 				Validators: []validator.Map{metadataValidator{}},
-				MarkdownDescription: "Annotations to keep on the Secret, such as one that stops a GitOps " +
-					"tool from pruning it. All others are left alone.",
+				MarkdownDescription: "Annotations to manage, for example to prevent GitOps pruning. " +
+					"Other annotations are preserved.",
 			},
 			"keys_wo": schema.ListAttribute{
 				Optional: true, WriteOnly: true, ElementType: types.StringType,
-				MarkdownDescription: "Keys to write, the primary key first: each of 16, 24 or 32 bytes, in " +
-					"base64 with padding. An element may hold several lines, as Antrea's `keys` file does. " +
-					"They are used when the Secret is created, filled, restored or " +
-					"rotated, and never replace other keys on their own. Without them, one key is generated. " +
-					"The state and the plan do not have them, but a saved plan has the variables that they come " +
-					"from, unless those have `ephemeral = true`. They have to be the same in plan and apply.",
+				MarkdownDescription: "Keys to write when the Secret is created, filled, restored or " +
+					"rotated. Default: one generated key. Each key is 16, 24 or 32 bytes in padded base64, " +
+					"primary first; an element may hold several lines. Must be equal in plan and apply. " +
+					"Declare source variables `ephemeral`, or a saved plan holds them.",
 			},
 			"keys_wo_version": schema.Int64Attribute{
 				Optional: true,
-				MarkdownDescription: "A number to change whenever `keys_wo` changes, since Terraform " +
-					"cannot see that. Changing it writes nothing; it warns if `keys_wo` are not the keys in " +
-					"the Secret.",
+				MarkdownDescription: "Change this number with `keys_wo` to get a warning if the Secret " +
+					"differs. Writes no key.",
 			},
 			"rotate_when_changed": schema.MapAttribute{
 				Optional: true, Computed: true, Default: none, ElementType: types.StringType,
-				MarkdownDescription: "Any values. When they change, the next apply rotates the accepted " +
-					"key: it writes `keys_wo`, or one new key, in its place. Setting them for the first " +
-					"time rotates nothing, and neither does removing them. If somebody else has rotated the " +
-					"key since, that key is accepted and nothing is rotated. Every rotation cuts agents off " +
-					"from each other until the last one has the new key.",
+				MarkdownDescription: "Arbitrary values whose change rotates to `keys_wo` or a generated " +
+					"key. Setting the map for the first time, or removing it, does not rotate. If another " +
+					"writer has already rotated, apply accepts that key instead. Rotation disrupts gossip " +
+					"until all agents have the new key.",
 			},
 			"hold_for": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(noHold),
 				Validators: []validator.String{attrs.Duration()},
-				MarkdownDescription: "How long apply keeps watching the Secret once the keys are in " +
-					"place, such as `30s`. If something prunes them, it puts the same keys back, with a " +
-					"warning. Default `0s`. It needs `list` and `watch` on this one Secret.",
+				MarkdownDescription: "How long apply watches the Secret and restores pruned keys, such " +
+					"as `30s`. Default `0s`. Needs `list` and `watch` on the Secret.",
 			},
 			"deletion_policy": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(lifecycle.PolicyRetain),
 				Validators: []validator.String{attrs.OneOf(lifecycle.PolicyRetain, policyDelete)},
-				MarkdownDescription: "What destroy does: `retain` (the default) forgets the Secret and " +
-					"leaves it; `delete` deletes it, but only if this resource created it (`origin` is " +
-					"`created`) and nobody has recreated it since. A running antrea-controller puts a " +
-					"deleted Secret back; one that restarts makes a new key.",
+				MarkdownDescription: "`retain` (default) leaves the Secret on destroy. `delete` deletes " +
+					"it if `origin` is `created` and it was not recreated since. A running " +
+					"antrea-controller restores a deleted Secret; a restarted controller generates a new " +
+					"key.",
 			},
 			"allow_replacing_key": schema.StringAttribute{
 				Optional: true, Validators: []validator.String{attrs.IsConsent()},
-				MarkdownDescription: "Consent to write a new key where the one with this fingerprint is " +
-					"gone. It allows one step: if the same key comes back and is lost again, the refusal " +
-					"prints the value for another time, which ends in `#2`.",
+				MarkdownDescription: "Fingerprint of a lost key that apply may replace. Works once: " +
+					"after a second loss, the error prints a value ending in `#2`.",
 			},
 			"allow_new_cluster": schema.BoolAttribute{
 				Optional: true, Computed: true, Default: booldefault.StaticBool(false),
@@ -111,42 +101,33 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			},
 			"keep_previous_key": schema.BoolAttribute{
 				Optional: true, Computed: true, Default: booldefault.StaticBool(false),
-				MarkdownDescription: "Whether a rotation keeps the old key in the Secret, behind the new " +
-					"one, so that `promote_key` can undo it and nobody has to know the old key. Default " +
-					"`false`. Setting it back to `false` removes the keys that were kept, never the primary " +
-					"one. It does not make a rotation free of disruption: today's agents use only the first " +
-					"key.",
+				MarkdownDescription: "Whether rotation keeps the old key as a secondary key, for " +
+					"`promote_key`. Default `false`. Changing to `false` removes the kept keys. Does not " +
+					"prevent disruption, because agents use only the primary key.",
 			},
 			"promote_key": schema.StringAttribute{
 				Optional: true, Validators: []validator.String{attrs.IsConsent()},
-				MarkdownDescription: "Fingerprint of a key in the Secret that is to become the primary " +
-					"one; the others stay behind it. It undoes a rotation that was made with " +
-					"`keep_previous_key`, and costs the same disruption. If it names the key that is the " +
-					"primary one already, the next rotation with `keep_previous_key` puts the new key behind " +
-					"it: the first of the stages append, promote, drop. It allows one step, as " +
-					"`allow_replacing_key` does.",
+				MarkdownDescription: "Fingerprint of a secondary key to make primary, which disrupts " +
+					"gossip like a rotation. Naming the current primary key makes the next rotation with " +
+					"`keep_previous_key` append its key instead. Works once, like `allow_replacing_key`.",
 			},
 			"primary_key_fingerprint": schema.StringAttribute{
 				Optional: true, Computed: true, Validators: []validator.String{attrs.IsFingerprint()},
 				MarkdownDescription: "Fingerprint of the accepted primary key: `SHA256:` and the unpadded " +
 					"base64 of SHA-256 over the decoded key. Set it to refuse any other primary key.",
 			},
-			"kubernetes": attrs.ResourceAttribute(connection.KubernetesField("How to reach the cluster of " +
-				"this Secret, instead of the provider's `kubernetes`, so that one `for_each` serves many " +
-				"clusters. It replaces that object as a whole, except for `allowed_cluster_uids`. " +
-				"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are write-only here, so " +
-				"that no credential is in the state. With one of them, the plan reads the Secret, but " +
-				"`-refresh-only` does not.")),
+			"kubernetes": attrs.ResourceAttribute(connection.KubernetesField("Replaces the provider's " +
+				"`kubernetes` settings, except `allowed_cluster_uids`, so `for_each` can span clusters. " +
+				"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are write-only: with any " +
+				"of them, `-refresh-only` does not read the Secret.")),
 			"timeouts": attrs.TimeoutsOrNone(ctx),
 			"id":       attrs.ComputedText("`namespace/name`."),
-			"uid": attrs.ComputedText("UID of the Secret as last read; null when it does not exist. " +
-				"Another UID means that somebody deleted and recreated it."),
+			"uid":      attrs.ComputedText("UID of the Secret, or null if it is missing."),
 			"origin": attrs.ComputedText("How the Secret got its keys: `created` or `filled` by this " +
 				"resource; `adopted` or `imported` if they were there before."),
 			"live_key_fingerprints": schema.ListAttribute{
 				Computed: true, ElementType: types.StringType,
-				MarkdownDescription: "Fingerprints of the keys in the Secret as last read, in file order: " +
-					"the first is the primary key. Empty when there is none.",
+				MarkdownDescription: "Fingerprints of the keys as last read, primary first.",
 			},
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
@@ -170,11 +151,11 @@ func replaceIfKnown() planmodifier.String {
 }
 
 func isNamespace() validator.String {
-	return attrs.TextCheck("the name of a namespace", validation.IsDNS1123Label)
+	return attrs.TextCheck("a valid namespace name", validation.IsDNS1123Label)
 }
 
 func isSecretName() validator.String {
-	return attrs.TextCheck("the name of a Secret", validation.IsDNS1123Subdomain)
+	return attrs.TextCheck("a valid Secret name", validation.IsDNS1123Subdomain)
 }
 
 // metadataValidator checks labels or annotations.
@@ -206,7 +187,7 @@ func (v metadataValidator) ValidateMap(
 		switch {
 		case !ok || text.IsUnknown():
 		case text.IsNull():
-			problems = append(problems, "a null value; leave the name out instead")
+			problems = append(problems, "the value is null; remove the entry")
 		case v.values:
 			problems = append(problems, validation.IsValidLabelValue(text.ValueString())...)
 		}
@@ -216,7 +197,7 @@ func (v metadataValidator) ValidateMap(
 			if len(validation.IsQualifiedName(checked)) == 0 {
 				which = req.Path.AtMapKey(name).String()
 			}
-			resp.Diagnostics.AddError("Invalid value", which+" is not as Kubernetes allows it: "+
+			resp.Diagnostics.AddError("Invalid value", which+" is not valid in Kubernetes: "+
 				strings.Join(problems, "; "))
 		}
 	}
@@ -224,9 +205,7 @@ func (v metadataValidator) ValidateMap(
 
 // notManaged is for the annotation in which kubectl keeps a copy of the whole Secret.
 func notManaged(attribute string) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("This annotation cannot be managed", fmt.Sprintf(
-		"kubectl writes the whole Secret, with its keys, into the annotation "+
-			"kubectl.kubernetes.io/last-applied-configuration: what %s shows of it would be in plan and "+
-			"state. Take it out. To remove the annotation from the Secret: kubectl annotate secret NAME "+
-			"kubectl.kubernetes.io/last-applied-configuration-", attribute))
+	return errorf("Annotation last-applied-configuration cannot be managed",
+		"kubectl copies the whole Secret into kubectl.kubernetes.io/last-applied-configuration, so "+
+			"managing that annotation would put the keys in state. Remove it from %s.", attribute)
 }

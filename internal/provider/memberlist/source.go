@@ -3,12 +3,10 @@ package memberlist
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
@@ -27,8 +25,7 @@ type source struct {
 }
 
 // fingerprintOfPrimary describes the fingerprint in both, without its end.
-const fingerprintOfPrimary = "Fingerprint of the primary key: `SHA256:` and the unpadded base64 " +
-	"of SHA-256 over the decoded key"
+const fingerprintOfPrimary = "Fingerprint of the primary key"
 
 // sourceFields are the arguments of both. They differ in what happens when wait_for is over, and in
 // what becomes of the credentials.
@@ -37,14 +34,12 @@ func sourceFields(waited, credentials string) map[string]attrs.Field {
 		"namespace": {Defaulted: true, Checks: []validator.String{isNamespace()},
 			Description: "Namespace that Antrea runs in. Default `kube-system`."},
 		"name": {Defaulted: true, Checks: []validator.String{isSecretName()},
-			Description: "Name of the Secret. Default `antrea-memberlist-keys`, which is the one that " +
-				"agents read."},
+			Description: "Name of the Secret. Default `antrea-memberlist-keys`, which agents read."},
 		"wait_for": {Checks: []validator.String{attrs.Duration()},
 			Description: "How long to wait for antrea-controller to create the Secret, such as `2m`. " +
-				waited + " Waiting needs `list` and `watch` on this one Secret, besides `get`."},
-		"kubernetes": connection.KubernetesField("How to reach the cluster of this Secret, instead of " +
-			"the provider's `kubernetes`. It replaces that object as a whole, except for " +
-			"`allowed_cluster_uids`. " + credentials),
+				waited + " Needs `list` and `watch` on the Secret."},
+		"kubernetes": connection.KubernetesField("Replaces the provider's `kubernetes` settings, " +
+			"except `allowed_cluster_uids`. " + credentials),
 	}
 }
 
@@ -131,19 +126,16 @@ func waitsFor(live keys.Seen) string {
 	return strings.Join(live.Finalizers, ", ")
 }
 
-func waitedInVain(where, waited, problem string) diag.Diagnostic {
-	return diag.NewAttributeWarningDiagnostic(path.Root("wait_for"), "The Secret holds no valid "+
-		"keys yet",
-		fmt.Sprintf("Secret %s, after %s: %s. antrea-controller creates it when it starts.",
-			where, waited, problem))
+func waitExpired(id, waited, problem string) diag.Diagnostic {
+	return warningAt("wait_for", "Timed out waiting for memberlist keys",
+		"Secret %s, after %s: %s. Check that antrea-controller is running, or increase wait_for.",
+		id, waited, problem)
 }
 
-func noKeys(s source, live keys.Live) diag.Diagnostic {
-	namespace, name := s.where()
-	return diag.NewErrorDiagnostic("There are no keys to read", fmt.Sprintf(
-		"Secret %s/%s: %s. It is never made or filled here. Set wait_for to wait for antrea-controller. "+
-			"%s", namespace, name, problemOf(live, nil), report.InTheSameRun("origin of the "+
-			"billet_memberlist_secret")))
+func noKeys(a subject, live keys.Live) diag.Diagnostic {
+	return errorf("No memberlist keys to read",
+		"Cannot read keys from %s: %s.\n\nSet wait_for to wait for antrea-controller. %s",
+		a, problemOf(live, nil), report.InTheSameRun("origin of the billet_memberlist_secret"))
 }
 
 // subject is the diagnostic context of the data source and the ephemeral resource.

@@ -34,7 +34,7 @@ func TestAccMemberlistSecret_drops_nothing_that_was_to_stay(t *testing.T) {
 	rotated := [2]string{keeps + wo("b") + rotateAt("2"), "ba"}
 	said := staged(t, rotated, [2]string{keeps + promotes("a") + rotateAt("2"), "ab"},
 		[2]string{promotes("b") + rotateAt("2"), "ba"})
-	harness.Wants(t, said, "stays in the Secret behind it")
+	harness.Wants(t, said, "stays as a secondary key")
 	staged(t, rotated, [2]string{wo("ca") + rotateAt("3"), "ca"})
 }
 
@@ -76,7 +76,7 @@ func TestAccMemberlistSecret_an_unknown_keep_previous_key_may_drop_a_key(t *test
 resource "terraform_data" "keep" {
   input = "no"
 }`)
-	harness.Wants(t, s.Plan(harness.Changes), "will perhaps go", harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Changes), "may be removed", harness.Print("a"))
 }
 
 // Terraform takes write-only credentials that ignore_changes covers out of what the provider gets.

@@ -13,9 +13,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
-// supplied are the keys of keys_wo, nil when there are none. known is false when only apply will
-// tell. The error names the element and never quotes it.
-func supplied(value types.List) (found [][]byte, known bool, err error) {
+// parseSupplied decodes keys_wo. known is false if the value is unknown until apply. The error
+// gives the position of a bad key, never its content.
+func parseSupplied(value types.List) (found [][]byte, known bool, err error) {
 	if value.IsNull() {
 		return nil, true, nil
 	}
@@ -31,19 +31,18 @@ func supplied(value types.List) (found [][]byte, known bool, err error) {
 	return found, true, err
 }
 
-// storesNone refuses a key in an argument that Terraform keeps in its state, as in a
-// rotate_when_changed that is to change with the key. It is not put on the argument, whose line
-// Terraform would print.
-func (m *model) storesNone(offered [][]byte) (diags diag.Diagnostics) {
+// rejectStoredKeys refuses a supplied key in an argument that Terraform stores. The error has no
+// attribute path, because Terraform would print the source line.
+func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 	for name, values := range map[string]types.Map{
 		"rotate_when_changed": m.RotateWhenChanged, "labels": m.Labels, "annotations": m.Annotations,
 	} {
 		for element, value := range values.Elements() {
 			text, _ := value.(types.String)
 			if connection.Quotes(element, offered) || connection.Quotes(text.ValueString(), offered) {
-				diags.AddError("A key would be kept in the state", fmt.Sprintf("%s holds a key of keys_wo, "+
-					"and Terraform writes it into the state and into plans. %s\n\nTo rotate when the key "+
-					"changes, give sha256() of it.", name, sent.Unwritten))
+				diags.AddError("Key would be stored in state", fmt.Sprintf(
+					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
+						"To rotate when the key changes, use sha256() of the key.", name, sent.Unwritten))
 				break
 			}
 		}
@@ -51,17 +50,17 @@ func (m *model) storesNone(offered [][]byte) (diags diag.Diagnostics) {
 	return diags
 }
 
-// supply is what a plan knows of the keys that the configuration offers: their names alone.
+// supply describes keys_wo without key material.
 type supply struct {
 	fingerprints []string
 	bits         int64
 	known        bool
 }
 
-// generated is in the place of a fingerprint that only apply will tell.
-const generated = "a generated one"
+// generated stands in for the fingerprint of a key that apply will generate.
+const generated = "a generated key"
 
-// primary is the key that a new Secret gets; empty as long as only apply will tell.
+// primary returns the primary key of a new Secret, or "" if keys_wo is unknown.
 func (s supply) primary() string {
 	switch {
 	case !s.known:
@@ -72,9 +71,9 @@ func (s supply) primary() string {
 	return s.fingerprints[0]
 }
 
-// orTrusted are the fingerprints to decide with at plan. Keys that are not known yet are taken for
-// those that are wanted: whether they are shows at apply.
-func (s supply) orTrusted(terms keys.Terms) []string {
+// orAssumed returns the fingerprints for a plan. Unknown keys are assumed to be the required keys,
+// and apply checks that assumption.
+func (s supply) orAssumed(terms keys.Terms) []string {
 	switch {
 	case s.known:
 		return s.fingerprints
@@ -86,30 +85,29 @@ func (s supply) orTrusted(terms keys.Terms) []string {
 	return []string{terms.Accepted}
 }
 
-// unlike says that the supplied keys are known, and that the Secret has another primary key or
-// lacks one of them. What it has beside them, as after keep_previous_key, is no difference.
-func (s supply) unlike(live []string) bool {
+// differsFrom reports whether the Secret has a different primary key or lacks a supplied key.
+// Extra live keys do not count, because keep_previous_key leaves them.
+func (s supply) differsFrom(live []string) bool {
 	return len(s.fingerprints) > 0 && len(live) > 0 &&
 		(s.fingerprints[0] != live[0] || len(missing(s.fingerprints, live)) > 0)
 }
 
-// missing are those of the wanted keys that are not among the others.
+// missing returns the wanted fingerprints that are not in others.
 func missing(wanted, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(wanted), func(one string) bool {
 		return slices.Contains(others, one)
 	})
 }
 
-// badKeys is not put on its attribute: Terraform would quote the line of the configuration, and a
-// key that is written there, along with it.
+// badKeys has no attribute path, because Terraform would print the source line and its key.
 func badKeys(err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Invalid keys", fmt.Sprintf(
+	return diag.NewErrorDiagnostic("Invalid keys_wo", fmt.Sprintf(
 		"keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes: %s.", err))
 }
 
 // supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.
 func supplyOf(config model) supply {
-	found, known, _ := supplied(config.KeysWO)
+	found, known, _ := parseSupplied(config.KeysWO)
 	offered := supply{known: known, fingerprints: keys.Fingerprints(found)}
 	if len(found) > 0 {
 		offered.bits = int64(8 * len(found[0]))

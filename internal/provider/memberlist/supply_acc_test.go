@@ -91,7 +91,7 @@ func TestAccMemberlistSecret_says_that_supplied_keys_were_not_used(t *testing.T)
 	w := harness.NewWorld(t)
 	w.Put(harness.Line("a"))
 	s := harness.NewSession(t, w.Config(wo("b")+"keys_wo_version = 1"))
-	told := harness.Says("The supplied keys are not those in the Secret", harness.Print("a"), harness.Print("b"), "rotate_when_changed")
+	told := harness.Says("keys_wo does not match the Secret", harness.Print("a"), harness.Print("b"), "rotate_when_changed")
 	if printed := s.Apply(0); !told.MatchString(printed) {
 		t.Errorf("adopting: %s", printed)
 	}
@@ -114,7 +114,7 @@ func TestAccMemberlistSecret_restores_the_accepted_key_from_the_supplied_ones(t 
 	harness.Run(t, resource.TestStep{Config: w.Config(wo("ab"))},
 		resource.TestStep{
 			PreConfig: w.Remove, Config: w.Config(wo("b")), // not the accepted one
-			ExpectError: harness.Says("Refusing to replace a key that agents may be using", harness.Print("a")),
+			ExpectError: harness.Says("Memberlist Secret is missing", harness.Print("a")),
 		},
 		resource.TestStep{
 			Config: w.Config(wo("ac")),
@@ -199,7 +199,7 @@ resource "terraform_data" "key" {
 	}
 	s := harness.NewSession(t, config("b", "1"))
 	s.Plan(harness.Changes)
-	harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing another primary key than the pinned one", harness.Print("a"))
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Primary key does not match primary_key_fingerprint", harness.Print("a"))
 	s.Configure(config("a", "2"))
 	s.Apply(0)
 	if err := w.HoldsKeys("a")(nil); err != nil {
@@ -209,7 +209,7 @@ resource "terraform_data" "key" {
 	w.Remove()
 	s.Configure(config("c", "3"))
 	s.Plan(harness.Changes)
-	harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to replace a key that agents may be using", harness.Print("a"))
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Memberlist Secret is missing", harness.Print("a"))
 	s.Configure(config("a", "4"))
 	s.Plan(harness.Changes)
 	s.ApplySaved(0)
@@ -239,7 +239,7 @@ func TestAccMemberlistSecret_a_broken_Secret_names_the_accepted_key(t *testing.T
 		Steps: []resource.TestStep{{Config: config("1")}, {
 			Config:           config("2"),
 			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
-			ExpectError: harness.ApplyFails("needs a person to fix it",
+			ExpectError: harness.ApplyFails("Secret has invalid keys",
 				"The last accepted primary key is "+harness.Print("a")),
 		}},
 	})

@@ -16,10 +16,10 @@ func TestAccMemberlistSecret_imported_without_a_cluster_is_no_first_day(t *testi
 	s.Run(0, "import", harness.SecretAddress, w.Namespace)
 	s.Around("KUBE_CONFIG_PATH=" + w.Kubeconfig)
 	w.Remove()
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to make a key for a Secret that was taken over")
+	harness.Wants(t, s.Plan(harness.Refused), "Moved or imported Secret has no key")
 	w.Put(harness.Line("a"))
 	s.Plan(harness.Empty)
 	s.Apply(0)
 	w.Remove()
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to replace a key that agents may be using", harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing", harness.Print("a"))
 }

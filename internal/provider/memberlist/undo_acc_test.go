@@ -52,7 +52,7 @@ func TestAccMemberlistSecret_undoes_a_rotation(t *testing.T) {
 		},
 		resource.TestStep{
 			Config:      w.Config(promotes("b") + rotateAt("2")),
-			ExpectError: harness.Says("There is no such key to promote", harness.Print("b"), harness.Print("a"), "Nothing was written"),
+			ExpectError: harness.Says("Key to promote is not in the Secret", harness.Print("b"), harness.Print("a"), "Nothing was written"),
 		})
 }
 
@@ -72,9 +72,9 @@ func TestAccMemberlistSecret_a_promotion_is_spent_by_the_step_it_authorised(t *t
 	s.Apply(0)
 	holds("ab")
 	w.Put(harness.Line("b") + harness.Line("a"))
-	harness.Wants(t, s.Apply(0), "The key was rotated since the last apply")
+	harness.Wants(t, s.Apply(0), "Key was rotated since the last apply")
 	again := fmt.Sprintf("promote_key = %q", harness.Print("a")+"#2")
-	harness.Wants(t, s.Plan(harness.Empty), "promote_key asks for nothing any more", again)
+	harness.Wants(t, s.Plan(harness.Empty), "promote_key is already spent", again)
 	holds("ba")
 	s.Configure(w.Config(again))
 	s.Apply(0)
@@ -126,8 +126,8 @@ func TestAccMemberlistSecret_plans_no_rotation_of_an_immutable_Secret(t *testing
 	s.Apply(0)
 	s.Configure(w.Config(rotateAt("2")))
 	text := s.Plan(harness.Refused)
-	harness.Wants(t, text, "The Secret is immutable", harness.Print("a"), "Nothing was written")
-	harness.WantsNot(t, text, "does not hold what Antrea's agents can read")
+	harness.Wants(t, text, "Secret is immutable", harness.Print("a"), "Nothing was written")
+	harness.WantsNot(t, text, "invalid keys")
 	w.Unchanged(secret)
 	s.Configure(w.Config(rotateAt("1")))
 	s.Plan(harness.Empty)
@@ -144,11 +144,11 @@ func TestAccMemberlistSecret_writes_nothing_into_a_Secret_that_goes(t *testing.T
 	s.Apply(0)
 	w.Remove()
 	secret = w.Secret()
-	harness.Wants(t, s.Plan(harness.Empty), "The Secret is being deleted", "example.com/wait")
+	harness.Wants(t, s.Plan(harness.Empty), "Secret is being deleted", "example.com/wait")
 	s.Configure(w.Config(rotateAt("2")))
-	harness.Wants(t, s.Plan(harness.Refused), "Error: The Secret is being deleted", "example.com/wait")
+	harness.Wants(t, s.Plan(harness.Refused), "Error: Secret is being deleted", "example.com/wait")
 	s.Configure(w.Config(rotateAt("1") + `labels = { a = "b" }`)) // W8: as apply would
-	harness.Wants(t, s.Plan(harness.Refused), "Error: The Secret is being deleted", "example.com/wait")
+	harness.Wants(t, s.Plan(harness.Refused), "Error: Secret is being deleted", "example.com/wait")
 	w.Unchanged(secret)
 	secret.Finalizers = nil
 	w.Update(secret)
@@ -181,13 +181,13 @@ func TestAccMemberlistSecret_another_Secret_is_not_a_rotated_one(t *testing.T) {
 	s := harness.NewSession(t, w.Config(""))
 	s.Apply(0)
 	w.Put(harness.Line("b"))
-	harness.Wants(t, s.Plan(harness.Changes), "The key was rotated since the last apply")
+	harness.Wants(t, s.Plan(harness.Changes), "Key was rotated since the last apply")
 	w.Remove()
 	w.Put(harness.Line("c"))
 	text := s.Plan(harness.Changes)
-	harness.Wants(t, text, "Another Secret has another key", "made anew", "another cluster", "reached through")
+	harness.Wants(t, text, "Secret was recreated with a different key", "reached through", "recreated", "another cluster")
 	harness.WantsNot(t, text, "was rotated since the last apply")
 	w.Remove()
 	w.Put("")
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to replace", "another cluster", "reached through")
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret has lost its key", "reached through", "another cluster")
 }

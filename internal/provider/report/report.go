@@ -19,9 +19,8 @@ func TimeIsOver(ctx context.Context, timeout time.Duration) diag.Diagnostics {
 	if !errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return nil
 	}
-	return One(diag.NewAttributeWarningDiagnostic(path.Root("timeouts"), "The time was over",
-		fmt.Sprintf(
-			"`timeouts` gives this operation %s.", timeout)))
+	return One(diag.NewAttributeWarningDiagnostic(path.Root("timeouts"), "Operation timed out",
+		fmt.Sprintf("The limit for this operation is %s. To allow longer, set timeouts.", timeout)))
 }
 
 // One is for the callers that have a single diagnostic where several can be.
@@ -31,8 +30,8 @@ func One(diagnostic diag.Diagnostic) diag.Diagnostics { return diag.Diagnostics{
 // attribute is one that every write leaves unknown in the plan, also where the fingerprint is
 // known.
 func InTheSameRun(attribute string) string {
-	return "Terraform opens this in the plan, too. Where the same run makes it, use an argument " +
-		"that is known only after that: an expression that depends on " + attribute + "."
+	return "Terraform also opens ephemeral resources during plan. If this apply creates the " +
+		"object, make an argument depend on the " + attribute + "."
 }
 
 // AsWarning is the warning, in a plan which can no longer refuse, of what apply will refuse.

@@ -21,7 +21,7 @@ func Sentence(record sent.Record, next string) string {
 	case sent.Unknown:
 		text := "Whether " + names(record, sent.Unknown) + " carried out is not known."
 		if done := names(record, sent.Written); done != "" {
-			text += " " + upper(done) + "."
+			text += " " + upper(done) + " carried out."
 		}
 		return strings.TrimSpace(text + " " + next)
 	}

@@ -16,7 +16,7 @@ func TestSentence_claims_that_nothing_was_written_only_where_that_is_known(t *te
 		"The create of x was carried out.": {{What: "create of x", State: sent.Written}},
 		"Whether the update of x was carried out is not known. " + next: {
 			{What: "update of x", State: sent.Refused}, {What: "update of x", State: sent.Unknown}},
-		"Whether the stage of x was carried out is not known. The create of x was. " + next: {
+		"Whether the stage of x was carried out is not known. The create of x was carried out. " + next: {
 			{What: "create of x", State: sent.Written}, {What: "stage of x", State: sent.Unknown}},
 		"The create of x was carried out. The stage of x was refused.": {
 			{What: "create of x", State: sent.Written}, {What: "stage of x", State: sent.Refused}},

@@ -1,0 +1,72 @@
+package memberlist
+
+import (
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// backupFile holds the plain data entry "keys", the same format as the backup in the Antrea guide.
+const backupFile = "keys.backup"
+
+var (
+	// howToForget works in every state of the Secret and under every deletion_policy.
+	howToForget = "To stop managing the Secret, run this before you remove the resource block:" +
+		paste.Block("terraform state rm ADDRESS")
+	// howToDestroy skips the normal plan with which a destroy begins. The provider cannot tell that
+	// plan from any other plan.
+	howToDestroy = "To destroy the resource instead, run:" +
+		paste.Block("terraform destroy -refresh=false")
+)
+
+func (a subject) kubectl(verb string) string {
+	return paste.Command("kubectl", "-n", a.namespace) + " " + verb + " " + paste.Quote(a.name)
+}
+
+// saveCommand leaves an earlier backup untouched if kubectl fails or finds no keys.
+func (a subject) saveCommand() string {
+	return "keys=$(" + a.kubectl("get secret") + " -o jsonpath='{.data.keys}') &&\n" +
+		`  test -n "$keys" && (umask 077; echo "$keys" | base64 -d >` + backupFile + ")"
+}
+
+// restoreCommand applies server-side, because a client-side apply copies the keys to an annotation.
+func (a subject) restoreCommand() string {
+	return "test -s " + backupFile + " && " + a.kubectl("create secret generic") + " \\\n" +
+		"  --from-file=keys=" + backupFile + " --dry-run=client -o json |\n" +
+		"  kubectl apply --server-side --force-conflicts -f -"
+}
+
+// makeMutableCommand saves the keys first, because replace --force deletes before it creates.
+func (a subject) makeMutableCommand() string {
+	return a.saveCommand() + " &&\n  " + a.kubectl("patch secret") + ` -p '{"immutable":false}' \` +
+		"\n  --dry-run=client -o json | kubectl replace --force -f -"
+}
+
+func (a subject) howToSurviveDeletion() string {
+	return "If agents use the key, point kubectl at this cluster and save it now:" +
+		paste.Block(a.saveCommand()) +
+		"After the deletion, restore the Secret:" + paste.Block(a.restoreCommand()) +
+		"Then delete " + backupFile + " and plan again."
+}
+
+// howToStage offers the arguments with which a rotation leaves the primary key in place.
+func (a subject) howToStage(primary string) string {
+	return paste.Block("keep_previous_key = true", a.consents.Assignment(promoteAttribute, primary))
+}
+
+func howToTearDown(state model) string {
+	const removal = "If the cluster is gone for good, remove the resource from the " +
+		"configuration and run:"
+	if deletes(state) {
+		return removal + paste.Block("terraform state rm ADDRESS")
+	}
+	return removal + paste.Block("terraform apply -refresh=false") + howToDestroy
+}
+
+func (op *operation) rebuildAdvice() string {
+	switch {
+	case op.mayChangeCluster():
+		return "allow_new_cluster does not apply, because this is the same cluster."
+	case op.plan.AllowNewCluster.ValueBool():
+		return "allow_new_cluster has recorded no cluster identity yet: apply it before a rebuild."
+	}
+	return "Before future rebuilds, set allow_new_cluster and apply."
+}

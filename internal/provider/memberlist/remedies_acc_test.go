@@ -1,0 +1,128 @@
+package memberlist_test
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+// operator pastes printed commands into a shell whose kubectl points at the test cluster.
+type operator struct {
+	*harness.Session
+	world *harness.World
+}
+
+func newOperator(t *testing.T, arguments string) (operator, *harness.World) {
+	t.Helper()
+	w := harness.NewWorld(t)
+	if _, err := exec.LookPath("kubectl"); err != nil {
+		t.Skip("kubectl is not on PATH")
+	}
+	w.Put(harness.Line("a") + harness.Line("b"))
+	o := operator{harness.NewSession(t, w.Config(arguments)), w}
+	o.Apply(0)
+	return o, w
+}
+
+func (o operator) paste(exitCode int, output, marker string) {
+	o.T.Helper()
+	shell := exec.CommandContext(o.T.Context(), "sh", "-c", harness.Pasted(o.T, output, marker))
+	shell.Dir = o.Path(".")
+	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.T.TempDir(), "KUBECONFIG=" + o.world.Kubeconfig}
+	printed, err := shell.CombinedOutput()
+	if shell.ProcessState.ExitCode() != exitCode {
+		o.T.Fatalf("%s: %v, want exit status %d\n%s", shell, err, exitCode, printed)
+	}
+}
+
+func (o operator) wantsOriginalKeys() {
+	o.T.Helper()
+	secret := o.world.Secret()
+	if string(secret.Data["keys"]) != harness.Line("a")+harness.Line("b") || len(secret.Annotations) > 0 {
+		o.T.Fatal("the Secret has different keys, or an annotation that may copy them")
+	}
+}
+
+func TestAccPrintedCommandMakesTheSecretMutable(t *testing.T) {
+	t.Parallel()
+	o, w := newOperator(t, `rotate_when_changed = { n = "1" }`)
+	secret := w.Secret()
+	secret.Immutable, secret.Labels = new(true), map[string]string{"team": "network"}
+	w.Update(secret)
+	o.Configure(w.Config(wo("c") + "\n" + `rotate_when_changed = { n = "2" }`))
+	o.paste(0, o.Apply(harness.Refused), "replace --force")
+	o.wantsOriginalKeys()
+	o.Apply(0)
+	if got := w.Secret(); string(got.Data["keys"]) != harness.Line("c") || got.Labels["team"] != "network" {
+		t.Error("the key was not rotated, or the label was lost")
+	}
+	if err := os.Remove(o.Path("keys.backup")); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAccPrintedCommandsSaveAndRestoreTheKeys(t *testing.T) {
+	t.Parallel()
+	const save, restore = "jsonpath", "--from-file"
+	o, w := newOperator(t, "")
+	setFinalizers := func(names ...string) {
+		secret := w.Secret()
+		secret.Finalizers = names
+		w.Update(secret)
+	}
+	setFinalizers("example.com/hold")
+	w.Remove()
+	output := o.Run(0, "plan", "-refresh-only")
+	o.Write("keys.backup", "")
+	o.paste(1, output, restore) // an empty backup is never restored
+	if err := os.Remove(o.Path("keys.backup")); err != nil {
+		t.Fatal(err)
+	}
+	o.paste(0, output, save)
+	if info, err := os.Stat(o.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
+		t.Fatalf("the backup is missing or not private: %v", err)
+	}
+	setFinalizers()
+	o.paste(1, output, save) // the Secret is gone, and the backup must survive
+	o.paste(0, output, restore)
+	o.wantsOriginalKeys()
+
+	w.Put("damaged")
+	o.paste(0, o.Apply(harness.Refused), restore)
+	o.wantsOriginalKeys()
+
+	damaged := w.Put("damaged")
+	damaged.Immutable = new(true)
+	w.Update(damaged)
+	output = o.Apply(harness.Refused)
+	harness.Wants(t, output, "If the Secret is immutable, delete it")
+	w.Remove()
+	o.paste(0, output, restore)
+	o.wantsOriginalKeys()
+	if err := os.Remove(o.Path("keys.backup")); err != nil {
+		t.Fatal(err)
+	}
+	o.Plan(harness.Empty)
+}
+
+func TestAccPrintedConsentsWork(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	s := harness.NewSession(t, w.Config(""))
+	for range 2 { // the second refusal explains that the first consent is spent
+		w.Put(harness.Line("a"))
+		s.Apply(0)
+		w.Remove()
+		s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "allow_replacing_key")))
+		harness.Wants(t, s.Apply(0), "A new key will be written")
+	}
+	s.Configure(w.Config(`primary_key_fingerprint = "` + harness.Print("a") + `"`))
+	s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "primary_key_fingerprint")))
+	s.Apply(0)
+	w.Remove()
+	destroy := strings.Fields(harness.Pasted(t, s.Apply(harness.Refused), "terraform destroy"))
+	harness.Wants(t, s.Run(0, append(destroy[1:], "-auto-approve")...), "1 destroyed")
+}
