@@ -159,7 +159,7 @@ output "seen" {
 }
 `
 	s := harness.NewSession(t, config)
-	harness.Wants(t, s.Plan(harness.Changes), "exists=false", "Warning: The Secret holds no valid keys yet", "after 1s", "does not exist")
+	harness.Wants(t, s.Plan(harness.Changes), "exists=false", "Warning: Timed out waiting for memberlist keys", "after 1s", "does not exist")
 }
 
 // Without the rights to wait there is no answer: to go on would report as missing what nobody saw.
@@ -170,7 +170,7 @@ func TestAccMemberlistSecretData_says_at_once_which_right_the_wait_needs(t *test
 	began := time.Now()
 	harness.Run(t, resource.TestStep{
 		Config:      w.Kube() + w.Object("data", secretType, `wait_for = "5m"`),
-		ExpectError: harness.Says("denies access", "list of "+w.Namespace, "verbs: [get, list, watch]"),
+		ExpectError: harness.Says("Kubernetes access denied", "may not list Secret "+w.Namespace, "verbs: [get, list, watch]"),
 	})
 	if took := time.Since(began); took > time.Minute {
 		t.Errorf("it took %s", took)
@@ -197,7 +197,7 @@ data "billet_memberlist_secret" "test" { %s }
 	}
 	harness.Run(t, resource.TestStep{
 		Config:      config(""),
-		ExpectError: harness.PlanFails("This cannot be read yet", "kubernetes.host", "depends_on"),
+		ExpectError: harness.PlanFails("Connection is unknown until apply", "kubernetes.host", "depends_on"),
 	}, resource.TestStep{
 		PreConfig: func() {
 			if asked := api.asked(); len(asked) > 0 {

@@ -69,7 +69,7 @@ func TestAccMemberlistKeys_needs_get_and_says_when_it_is_denied(t *testing.T) {
 	}
 	w.Kubeconfig = w.Cluster.Limited(t, "nobody-"+w.Namespace, w.Namespace)
 	denied := harness.Traced(t, config())
-	harness.Wants(t, denied.Plan(harness.Refused), "denies access", "get of "+w.Namespace, "kind: Role")
+	harness.Wants(t, denied.Plan(harness.Refused), "Kubernetes access denied", "may not get Secret "+w.Namespace, "kind: Role")
 	denied.LeaksNothing(key)
 	w.Unchanged(before)
 }
@@ -109,7 +109,7 @@ resource "terraform_data" "use" {
 `, api.URL))
 			if name == "provider" && acctest.UnderOpenTofu() {
 				// It takes no unknown values from an ephemeral resource.
-				harness.Wants(t, s.Plan(harness.Refused), "This is not read before apply", "kubernetes.host", "not wholly known")
+				harness.Wants(t, s.Plan(harness.Refused), "Read is deferred until apply", "kubernetes.host", "not wholly known")
 				if asked := api.asked(); len(asked) > 0 {
 					t.Errorf("asked %v in the plan", asked)
 				}
@@ -120,7 +120,7 @@ resource "terraform_data" "use" {
 				t.Errorf("asked %v in the plan", asked)
 			}
 			if name == "provider" {
-				harness.Wants(t, said, "Warning: This is not read before apply", "kubernetes.host")
+				harness.Wants(t, said, "Warning: Read is deferred until apply", "kubernetes.host")
 			}
 			s.ApplySaved(harness.Empty)
 			opened, err := os.ReadFile(s.Path("opened"))

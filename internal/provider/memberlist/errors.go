@@ -77,7 +77,7 @@ func identityDenied(a subject, request *cluster.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%sCause: %s",
-		a, sent.Unwritten, paste.Block(request.Role()), request)
+		a, sent.Unwritten, request.Role(), request)
 }
 
 // subject is the context that diagnostics about one Secret need.
@@ -138,7 +138,7 @@ func (a subject) role(denied *cluster.RequestError) string {
 	if denied.Namespace == "" {
 		next := &cluster.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
 			Name: a.name}
-		text += "---\n" + next.Role(a.needs...)
+		text += next.Role(a.needs...)
 	}
 	return text
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // holdReports are what a Provisioner has to say while it holds the Secret, each thing once.
@@ -82,7 +81,7 @@ func heldWarning(a subject, err error) diag.Diagnostic {
 		return warningAt("hold_for", "Secret could not be watched",
 			"The keys of %s were applied, but hold_for has no effect: %s may not %s the Secret. Grant "+
 				"this role:%sCause: %s",
-			a, request.Identity, request.Verb, paste.Block(request.Role(a.needs...)), request)
+			a, request.Identity, request.Verb, request.Role(a.needs...), request)
 	}
 	return warningAt("hold_for", "Error during hold_for",
 		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s", a, err)

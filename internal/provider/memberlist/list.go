@@ -15,7 +15,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -138,7 +137,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 		if model.Namespace.IsNull() {
 			remedy = " To avoid a ClusterRole, set namespace."
 		}
-		remedy += " This role grants access:" + paste.Block(request.Role())
+		remedy += " This role grants access:" + request.Role()
 	}
 	return report.One(errorf("Secrets could not be listed",
 		"Cannot list Secrets named %s in %s as %s.%s\n\nCause: %s",

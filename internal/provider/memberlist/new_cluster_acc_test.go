@@ -238,7 +238,7 @@ func TestAccMemberlistSecret_in_a_rebuilt_cluster(t *testing.T) {
 		uid := (&harness.Site{T: t, Cluster: c.old.Cluster}).Uid()
 		c.Configure(harness.Gated(c.gate, fmt.Sprintf("allowed_cluster_uids = [%q]", uid)) +
 			c.old.TestResource(allowNew))
-		harness.Wants(t, c.Apply(harness.Refused), "Refusing to write to this cluster")
+		harness.Wants(t, c.Apply(harness.Refused), "Cluster is not in allowed_cluster_uids")
 	})
 	run("not rebuilt after all", rebuild{arguments: allowNew, unknown: true},
 		func(t *testing.T, c *twoClusters) {

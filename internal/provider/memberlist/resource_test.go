@@ -235,7 +235,7 @@ func TestAccMemberlistSecret_refuses_a_cluster_that_is_not_allowed(t *testing.T)
 	}
 	harness.Run(t, resource.TestStep{
 		Config: allow("00000000-0000-0000-0000-000000000000"),
-		ExpectError: harness.Says("Refusing to write to this cluster", string(system.UID),
+		ExpectError: harness.Says("Cluster is not in allowed_cluster_uids", string(system.UID),
 			"00000000-0000-0000-0000-000000000000"),
 	})
 	harness.Run(t, resource.TestStep{Config: allow(string(system.UID))})
