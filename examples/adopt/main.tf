@@ -1,14 +1,10 @@
-# Takes over the Secret that antrea-controller made, if it holds the key that was agreed on.
-#
-# Get the fingerprint from somebody who may read the Secret, and not from a plan of this:
-#
-#   kubectl -n kube-system get secret antrea-memberlist-keys -o jsonpath='{.data.keys}' |
-#     base64 -d | head -n 1 | base64 -d | openssl dgst -sha256 -binary | base64 | tr -d =
+# Imports the Secret that antrea-controller created, if it holds the expected key. Compute the
+# fingerprint with the command in docs/guides/import.md; do not copy it from this plan.
 #
 #   terraform apply -var kubeconfig="$HOME/.kube/config" -var primary_key=SHA256:...
 #
-# Nothing is written to the cluster: `get` on this one Secret is enough. The plan refuses if
-# the Secret holds another key, or is not there.
+# Nothing is written to the cluster, so `get` on the Secret is enough. The plan fails if the
+# Secret is missing or holds a different key.
 
 terraform {
   required_version = ">= 1.8"
@@ -21,12 +17,12 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig of the cluster."
+  description = "Path to the kubeconfig."
   type        = string
 }
 
 variable "context" {
-  description = "Context of the kubeconfig. By default the current one."
+  description = "Kubeconfig context. Defaults to the current context."
   type        = string
   default     = null
 }
@@ -38,7 +34,7 @@ variable "namespace" {
 }
 
 variable "primary_key" {
-  description = "Fingerprint of the agreed key: SHA256: and what the command above prints."
+  description = "Expected fingerprint of the primary key, including the SHA256: prefix."
   type        = string
   nullable    = false
 }
@@ -50,7 +46,7 @@ provider "billet" {
   }
 }
 
-# This may stay. Without it, the plan would show a create instead of an import.
+# This block can stay after the import. Without it, the first plan would show a create.
 import {
   to = billet_memberlist_secret.antrea
   id = "${var.namespace}/antrea-memberlist-keys"
@@ -61,8 +57,7 @@ resource "billet_memberlist_secret" "antrea" {
   primary_key_fingerprint = var.primary_key
 }
 
-# The pin covers the primary key, the only one that today's agents use. Another key that
-# nobody knows of deserves a warning all the same.
+# The pin covers only the primary key, which agents use. This check warns about additional keys.
 check "one_key" {
   assert {
     condition = alltrue([
@@ -74,6 +69,6 @@ check "one_key" {
 }
 
 output "origin" {
-  description = "imported: somebody else made the keys, so no destroy ever deletes them."
+  description = "How the resource got its keys. Destroy never deletes an imported Secret."
   value       = billet_memberlist_secret.antrea.origin
 }

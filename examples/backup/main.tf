@@ -1,14 +1,10 @@
-# A backup of the whole authority: all files, whenever the authority changes. The private keys go from the
-# store through Terraform's memory to a program that encrypts, and are in no state and no plan.
+# Writes an encrypted backup whenever the published authority changes. The private keys pass
+# through Terraform's memory to the encryption command, and never enter the state or a plan.
 #
 #   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
 #
-# The backup has the format of a file store. To restore it on a host, as root:
-#
-#   (umask 077; gpg --batch --decrypt node-wire-authority.gpg >/root/authority.json)
-#   terraform-provider-billet adopt --deployment ... --state-dir /var/lib/billet/server \
-#     --store file=/root/authority.json
-#   rm /root/authority.json
+# The backup has the format of a file store, so the adopt command restores it: see
+# docs/guides/ca-rotation.md. For an older backup of "name base64" lines, run convert.sh first.
 terraform {
   required_version = ">= 1.10"
 
@@ -18,19 +14,19 @@ terraform {
 }
 
 variable "deployment" {
-  description = "Id of the billet deployment."
+  description = "billet deployment ID."
   type        = string
 }
 
 variable "published" {
-  description = "File in which the authority is published."
+  description = "Path of the file store."
   type        = string
 }
 
-# --batch asks no question, and --trust-model always takes the recipient's key as it was imported.
-# Without gpg: openssl enc -aes-256-cbc -pbkdf2 -pass file:backup.pass >node-wire-authority.enc
+# --batch disables prompts, and --trust-model always trusts the imported key. Without gpg:
+#   openssl enc -aes-256-cbc -pbkdf2 -pass file:backup.pass >node-wire-authority.enc
 variable "encrypt" {
-  description = "Command that encrypts its standard input and keeps the result."
+  description = "Command that encrypts its standard input and saves the result."
   type        = string
   default     = "gpg --batch --yes --trust-model always --recipient ops@example.com --output node-wire-authority.gpg --encrypt"
 }
@@ -48,8 +44,8 @@ ephemeral "billet_wire_authority" "published" {
 }
 
 resource "terraform_data" "backup" {
-  # Another certificate, also one of the same key or of the authority that is being retired, is another
-  # backup.
+  # Unlike the fingerprint, the bundle also changes when a certificate is reissued or the
+  # previous authority is retired.
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {

@@ -1,11 +1,9 @@
-# The memberlist Secrets of a fleet: one provider block, one resource, any number of
-# clusters.
+# Manages the memberlist Secrets of many clusters with one provider block.
 #
 #   cp clusters.tfvars.example clusters.tfvars
 #   terraform apply -var kubeconfig="$HOME/.kube/fleet" -var-file=clusters.tfvars
 #
-# A cluster that is added to the variable gets its Secret; one that is taken out keeps it,
-# since destroy forgets a Secret and deletes nothing.
+# Adding a cluster creates or adopts its Secret. Removing a cluster leaves its Secret in place.
 
 terraform {
   required_providers {
@@ -16,41 +14,40 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig with a context for each cluster that has one."
+  description = "Path to the kubeconfig that defines the clusters' contexts."
   type        = string
 }
 
 variable "clusters" {
   description = "The clusters by name, each reached by a context or by an address."
   type = map(object({
-    # A context of the kubeconfig. Null for a cluster with an address of its own.
+    # Either a kubeconfig context...
     context = optional(string)
 
-    # Or the address, the CA (PEM), and a program that prints a short-lived credential, such
-    # as ["aws", "eks", "get-token", "--cluster-name", "production"]. No credential is in
-    # the state: the program runs again for each run of Terraform.
+    # ...or the API server's URL, its CA certificate (PEM) and a credential plugin command. The
+    # plugin runs on every Terraform run, so no credential is stored in state.
     host  = optional(string)
     ca    = optional(string)
     login = optional(list(string))
 
-    # UID of the namespace kube-system, which no two clusters share:
+    # UID of the kube-system namespace, which identifies the cluster:
     #   kubectl get namespace kube-system -o jsonpath={.metadata.uid}
-    # A context that came to mean another cluster is refused before the first write. Clusters behind one
-    # address, as that of an access proxy, are told apart by it.
+    # The UID prevents writes through a context that points at the wrong cluster, and
+    # distinguishes clusters that share an access proxy's address.
     uid = optional(string)
 
-    # The namespace that Antrea runs in.
+    # Namespace that Antrea runs in.
     namespace = optional(string, "kube-system")
   }))
 
-  # With neither, KUBECONFIG would choose, if it is set.
+  # With neither, KUBECONFIG could select an unintended cluster.
   validation {
-    condition     = alltrue([for one in var.clusters : (one.context == null) != (one.host == null)])
+    condition     = alltrue([for c in var.clusters : (c.context == null) != (c.host == null)])
     error_message = "Each cluster takes either a context or a host."
   }
 }
 
-# No cluster here. Nothing is taken from ~/.kube/config or from the pod that this runs in.
+# No default cluster: the provider does not fall back to ~/.kube/config or the pod's account.
 provider "billet" {}
 
 resource "billet_memberlist_secret" "fleet" {
@@ -58,7 +55,7 @@ resource "billet_memberlist_secret" "fleet" {
 
   namespace = each.value.namespace
 
-  # All settings of one cluster. They take the place of the provider's as a whole.
+  # These settings replace the provider's connection; the two are not merged.
   kubernetes = {
     config_path    = each.value.context == null ? null : var.kubeconfig
     config_context = each.value.context
@@ -75,8 +72,8 @@ resource "billet_memberlist_secret" "fleet" {
   }
 }
 
-# Another key in each cluster is as it should be. The same key in two of them would be a
-# copy of a Secret, which lets the agents of one cluster join the gossip of the other.
+# A shared key means that a Secret was copied, and lets one cluster's agents join the other
+# cluster's gossip.
 check "no_key_is_shared" {
   assert {
     condition     = length(distinct(values(billet_memberlist_secret.fleet)[*].primary_key_fingerprint)) == length(var.clusters)

@@ -1,4 +1,4 @@
-# Before: the Secret was made with the kubernetes provider, which has its keys in the state.
+# Replaces this resource, which stores the key in state:
 #
 #   resource "kubernetes_secret_v1" "memberlist" {
 #     metadata {
@@ -8,8 +8,8 @@
 #     data = { keys = "${random_bytes.key.base64}\n" }
 #   }
 #
-# After: the same Secret with its fingerprint in the state. The plan moves the Secret
-# unchanged and destroys random_bytes.key, which exists only in the state.
+# The plan moves the Secret unchanged and destroys random_bytes.key, which exists only in state.
+# The new state holds the fingerprint instead of the key.
 
 terraform {
   required_version = ">= 1.8"

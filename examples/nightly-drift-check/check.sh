@@ -1,29 +1,36 @@
 #!/bin/sh
-# Plans the configuration in the current directory. It ends with 0 only if Terraform ended
-# with 0, said that the plan is finished, and reported no warning and no error. Everything
-# else is an alarm, so that a check that did not run is never taken for one that found
-# nothing.
+# Plans the configuration in the current directory. Exits with status 0 only if the plan
+# finished without a warning or an error. Anything else exits with status 1, so a check that
+# did not run is never mistaken for "no drift".
 #
-# TERRAFORM names another program, such as tofu.
+# Set TERRAFORM to use another program, such as tofu.
 set -u
 terraform=${TERRAFORM:-terraform}
-said=
+log=
+
+# Prints the diagnostics as text, and any line that is not JSON. The exit status of the check
+# does not depend on jq: without it, the log is printed as it is.
+report() {
+    jq -Rr '. as $line
+        | try (fromjson | select(.diagnostic) | "\(.["@message"])\n\(.diagnostic.detail)\n")
+          catch $line' "$log" 2>/dev/null || cat "$log"
+}
 
 alarm() {
-    [ -z "$said" ] || cat "$said" >&2
+    [ -z "$log" ] || report >&2
     echo "ALARM: $1" >&2
     exit 1
 }
 
-said=$(mktemp) || { said= && alarm "there is no place for a temporary file"; }
-trap 'rm -f "$said"' EXIT
+log=$(mktemp) || { log= && alarm "cannot create a temporary file"; }
+trap 'rm -f "$log"' EXIT
 
-"$terraform" init -input=false -no-color >"$said" 2>&1 ||
-    alarm "$terraform init ended with $?"
-"$terraform" plan -input=false -json >"$said" 2>&1 ||
-    alarm "$terraform plan ended with $?"
-grep -q '"type":"change_summary"' "$said" ||
-    alarm "the plan did not come to its end"
-! grep -Eq '"@level":"(warn|error)"' "$said" ||
-    alarm "the plan warns"
+"$terraform" init -input=false -no-color >"$log" 2>&1 ||
+    alarm "$terraform init exited with status $?"
+"$terraform" plan -input=false -json >"$log" 2>&1 ||
+    alarm "$terraform plan exited with status $?"
+grep -q '"type":"change_summary"' "$log" ||
+    alarm "the plan did not finish"
+! grep -Eq '"@level":"(warn|error)"' "$log" ||
+    alarm "the plan reported a warning or an error"
 echo "no drift"

@@ -1,9 +1,7 @@
-# The gossip keys exist before Antrea does.
+# Creates the gossip key and then installs Antrea, so that agents never wait for a key. Destroy
+# removes the Helm release and leaves the Secret.
 #
-# antrea-controller makes the Secret itself if it finds none, with a key that nobody chose
-# or saw. Here it finds the Secret, and every agent starts with that key. The chart is
-# released only after the Secret is in the cluster; destroy removes the release first and
-# leaves the Secret.
+#   terraform apply -var kubeconfig="$HOME/.kube/config"
 
 terraform {
   required_version = ">= 1.8"
@@ -20,35 +18,35 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig of the cluster."
+  description = "Path to the kubeconfig."
   type        = string
 }
 
 variable "context" {
-  description = "Context of the kubeconfig. By default the current one."
+  description = "Kubeconfig context. Defaults to the current context."
   type        = string
   default     = null
 }
 
 variable "namespace" {
-  description = "Namespace that Antrea runs in: the chart and the Secret belong together."
+  description = "Namespace for both Antrea and the Secret."
   type        = string
   default     = "kube-system"
 }
 
 variable "antrea_version" {
-  description = "Version of Antrea's chart. The gossip keys are read from 2.7.0 on."
+  description = "Version of Antrea's chart. Gossip encryption needs 2.7.0 or later."
   type        = string
   default     = "2.7.0"
 }
 
 variable "hold_for" {
-  description = "How long apply puts a pruned Secret back. Needs list and watch on it."
+  description = "How long apply watches the Secret and restores it if pruned. Needs list and watch."
   type        = string
   default     = "0s"
 }
 
-# Both providers have to mean the same cluster.
+# Both providers must connect to the same cluster.
 provider "billet" {
   kubernetes = {
     config_path    = var.kubeconfig
@@ -66,7 +64,7 @@ provider "helm" {
 resource "billet_memberlist_secret" "antrea" {
   namespace = var.namespace
 
-  # No GitOps tool made this Secret, so one that prunes has to be told to keep it.
+  # The Secret is not in Git, so tell GitOps tools not to prune it.
   annotations = {
     "argocd.argoproj.io/sync-options"   = "Prune=false" # Argo CD
     "kustomize.toolkit.fluxcd.io/prune" = "disabled"    # Flux
@@ -83,8 +81,8 @@ resource "helm_release" "antrea" {
   namespace  = var.namespace
   wait       = true
 
-  # Nothing of the release refers to the Secret, so the order has to be spelled out. It also
-  # makes the release wait until hold_for is over.
+  # The release does not reference the Secret, so the order must be explicit. The release also
+  # waits for hold_for to elapse.
   depends_on = [billet_memberlist_secret.antrea]
 }
 

@@ -1,11 +1,8 @@
-# A new gossip key once a year.
+# Rotates the gossip key on the first apply after each year. Nothing happens between applies, so
+# schedule them, in a maintenance window: a rotation partitions the agents until all have the
+# new key.
 #
-# The rotation comes with the first apply after the year is over, and its plan warns.
-# Nothing happens between two applies, so run one regularly, at a time when the cluster can
-# bear it: until the last agent has the new key, agents with the new one and agents with the
-# old one cannot hear each other.
-#
-# To rotate today:
+# To rotate now:
 #
 #   terraform apply -replace=time_rotating.yearly
 
@@ -24,12 +21,12 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig of the cluster."
+  description = "Path to the kubeconfig."
   type        = string
 }
 
 variable "context" {
-  description = "Context of the kubeconfig. By default the current one."
+  description = "Kubeconfig context. Defaults to the current context."
   type        = string
   default     = null
 }
@@ -47,9 +44,8 @@ provider "billet" {
   }
 }
 
-# The year begins when this is applied first. Do not set rfc3339: with a fixed beginning the
-# resource is made anew by every apply once the first year is over, under the same id, and
-# nothing is rotated.
+# The year starts at the first apply. Do not set rfc3339: after a year, every apply would
+# recreate this resource with the same id, and the key would never rotate.
 resource "time_rotating" "yearly" {
   rotation_years = 1
 }
@@ -57,9 +53,8 @@ resource "time_rotating" "yearly" {
 resource "billet_memberlist_secret" "antrea" {
   namespace = var.namespace
 
-  # The id is the time at which the year began. Its first value rotates nothing, so this can
-  # be added to a Secret with keys in use. Do not pin primary_key_fingerprint beside it: a
-  # pin refuses rotations.
+  # The id is the year's start time. The first value rotates nothing, so it is safe to add to a
+  # running cluster. Do not set primary_key_fingerprint: a pin blocks rotation.
   rotate_when_changed = {
     year = time_rotating.yearly.id
   }

@@ -1,4 +1,5 @@
-# A rotation of the gossip key that can be undone without anybody knowing the old key.
+# Rotates the gossip key and keeps the old key in the Secret, so that its fingerprint is enough
+# to roll back.
 #
 #   echo 'generation = 1' >terraform.tfvars
 #   terraform apply                         # rotates nothing
@@ -7,7 +8,7 @@
 #   terraform apply -var promote=SHA256:... # undoes it
 #   terraform apply                         # removes the consent
 #
-# Each of the two changes partitions the cluster until the last agent has the new first key.
+# Both changes partition the agents until all have the new primary key.
 terraform {
   required_version = ">= 1.8"
 
@@ -17,7 +18,7 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig of the cluster."
+  description = "Path to the kubeconfig."
   type        = string
   default     = "~/.kube/config"
 }
@@ -29,12 +30,12 @@ variable "namespace" {
 }
 
 variable "generation" {
-  description = "Any change of it rotates the key, so it has no default to fall back to."
+  description = "Any change rotates the key. There is no default, so omitting it cannot cause a rotation."
   type        = number
 }
 
 variable "promote" {
-  description = "Fingerprint of a key in the Secret that is to be the primary one."
+  description = "Fingerprint of the key in the Secret to make primary."
   type        = string
   default     = null
 }
@@ -52,6 +53,6 @@ resource "billet_memberlist_secret" "antrea" {
 }
 
 output "keys" {
-  description = "Fingerprints of the keys in the Secret, the primary one first."
+  description = "Fingerprints of the keys in the Secret, primary first."
   value       = billet_memberlist_secret.antrea.live_key_fingerprints
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 )
 
-// W28: whatever keeps the check from running is an alarm.
+// Whatever keeps the check from running is an alarm.
 func TestExample_nightly_drift_check_is_silent_only_after_a_whole_plan_without_a_warning(t *testing.T) {
 	t.Parallel()
 	const (
@@ -24,18 +24,18 @@ func TestExample_nightly_drift_check_is_silent_only_after_a_whole_plan_without_a
 		want string // of the alarm; none if empty
 	}{
 		"nothing drifted":                  {end, ""},
-		"a check failed":                   {end + "; " + warning, "the plan warns"},
-		"something could not be read":      {end + "; " + failure, "the plan warns"},
-		"the plan failed":                  {end + "; exit 1", "plan ended with 1"},
-		"it was killed":                    {end + "; kill -9 $$", "plan ended with 137"},
-		"it stopped in the middle":         {`echo '{"@level":"info","type":"version"}'`, "did not come to its end"},
-		"it said nothing":                  {":", "did not come to its end"},
-		"its arguments printed the help":   {"echo 'Usage: terraform plan'", "did not come to its end"},
-		"its arguments were not known":     {"echo 'Error: flag provided but not defined' >&2; exit 1", "plan ended with 1"},
-		"init failed":                      {"exit 3", "plan ended with 3"},
-		"it is there, but cannot be run":   {"-", "init ended with 126"},
-		"it is not there":                  {"", "init ended with 127"},
-		"a change was planned, and warned": {warning + "; " + end + "; exit 2", "plan ended with 2"},
+		"a check failed":                   {end + "; " + warning, "a warning or an error"},
+		"something could not be read":      {end + "; " + failure, "a warning or an error"},
+		"the plan failed":                  {end + "; exit 1", "plan exited with status 1"},
+		"it was killed":                    {end + "; kill -9 $$", "plan exited with status 137"},
+		"it stopped in the middle":         {`echo '{"@level":"info","type":"version"}'`, "did not finish"},
+		"it said nothing":                  {":", "did not finish"},
+		"its arguments printed the help":   {"echo 'Usage: terraform plan'", "did not finish"},
+		"its arguments were not known":     {"echo 'Error: flag provided but not defined' >&2; exit 1", "plan exited with status 1"},
+		"init failed":                      {"exit 3", "plan exited with status 3"},
+		"it is there, but cannot be run":   {"-", "init exited with status 126"},
+		"it is not there":                  {"", "init exited with status 127"},
+		"a change was planned, and warned": {warning + "; " + end + "; exit 2", "plan exited with status 2"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			terraform := filepath.Join(t.TempDir(), "terraform")
@@ -59,7 +59,8 @@ func TestExample_nightly_drift_check_is_silent_only_after_a_whole_plan_without_a
 				}
 				return
 			}
-			if err == nil || !strings.Contains(string(said), "ALARM: ") || !strings.Contains(string(said), test.want) {
+			if check.ProcessState.ExitCode() != 1 || !strings.Contains(string(said), "ALARM: ") ||
+				!strings.Contains(string(said), test.want) {
 				t.Errorf("%v\n%s", err, said)
 			}
 		})

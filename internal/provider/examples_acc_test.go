@@ -8,52 +8,53 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// alarms is what check.sh of the drift check looks for in the plan.
-func alarms(plan string) bool {
-	return strings.Contains(plan, `"@level":"warn"`) || strings.Contains(plan, `"@level":"error"`)
-}
-
-func TestAccExample_nightly_drift_check_of_Antrea_alarms_on_every_drift_and_cannot_write(t *testing.T) {
+// Users run their own copies of check.sh, so the script of c1ea69a must keep working too.
+func TestAccExample_nightly_drift_check_alarms_on_every_drift_and_cannot_write(t *testing.T) {
 	t.Parallel()
-	w := harness.NewWorld(t)
-	before := w.Put(harness.Line("a"))
-	user := w.Reader("get") // as access.yaml grants
-	s := harness.Example(t, "nightly-drift-check/antrea", "", []string{
-		"TF_VAR_kubeconfig=" + w.Kubeconfig, "TF_VAR_namespace=" + w.Namespace, "TF_VAR_primary_key=" + harness.Print("a"),
-	})
-	if said := s.Run(0, "plan", "-json"); alarms(said) {
-		t.Errorf("it alarms without a drift:\n%s", said)
-	}
-	w.Unchanged(before)
-	if got, want := w.Asked(user), []string{"get /secrets/" + keys.DefaultName}; !slices.Equal(got, want) {
-		t.Errorf("asked %v, want %v", got, want)
-	}
-	for _, drift := range []drift{
-		{"the key was rotated", func() { w.Put(harness.Line("b") + harness.Line("a")) }, "the primary key is not " + harness.Print("a")},
-		{"the Secret is invalid", func() { w.Put("AAAA") }, "index 0"},
-		{"the Secret is gone", w.Remove, "the Secret does not exist"},
+	for version, script := range map[string]string{
+		"current":  "examples/nightly-drift-check/check.sh",
+		"released": "internal/provider/testdata/released/check.sh",
 	} {
-		drift.alarms(t, s)
-	}
-}
-
-// drift is one that the check has to see.
-type drift struct {
-	what string
-	make func()
-	want string
-}
-
-func (d drift) alarms(t *testing.T, s *harness.Session) {
-	t.Helper()
-	d.make()
-	if said := s.Run(0, "plan", "-json"); !alarms(said) || !strings.Contains(said, d.want) {
-		t.Errorf("%s, and the plan says:\n%s", d.what, said)
+		t.Run(version, func(t *testing.T) {
+			w := harness.NewWorld(t)
+			before := w.Put(harness.Line("a"))
+			user := w.Reader("get") // as access.yaml grants
+			s := harness.Example(t, "nightly-drift-check/antrea", "", nil)
+			check := func(status int) string {
+				t.Helper()
+				return runBash(t, s.Path(""), status, `sh "$SCRIPT"`,
+					"SCRIPT="+filepath.Join(acctest.Root(), script),
+					"TERRAFORM="+os.Getenv("TF_ACC_TERRAFORM_PATH"), "CHECKPOINT_DISABLE=1",
+					"TF_CLI_CONFIG_FILE="+s.Path(".terraform-cli/terraformrc"),
+					"TF_VAR_kubeconfig="+w.Kubeconfig, "TF_VAR_namespace="+w.Namespace,
+					"TF_VAR_primary_key="+harness.Print("a"))
+			}
+			harness.Wants(t, check(0), "no drift")
+			w.Unchanged(before)
+			want := []string{"get /secrets/" + keys.DefaultName}
+			if got := w.Asked(user); !slices.Equal(got, want) {
+				t.Errorf("asked %v, want %v", got, want)
+			}
+			w.Put(harness.Line("b") + harness.Line("a"))
+			rotated := check(1)
+			harness.Wants(t, rotated, "the primary key is not "+harness.Print("a"), "ALARM")
+			w.Put("AAAA")
+			harness.Wants(t, check(1), "index 0", "ALARM")
+			w.Remove()
+			harness.Wants(t, check(1), "the Secret does not exist", "ALARM")
+			if version == "current" {
+				t.Run("prints no JSON", func(t *testing.T) {
+					requirePrograms(t, "jq")
+					harness.WantsNot(t, rotated, `"@level"`)
+				})
+			}
+		})
 	}
 }
 

@@ -1,6 +1,5 @@
-# The gossip keys of a managed cluster, reached with the login program of its cloud. The
-# program runs again whenever its credential has expired, and no credential is in the state
-# or in a saved plan.
+# Connects to a managed cluster through its cloud's credential plugin. The plugin runs again
+# when its token expires. No credential enters the state or a saved plan.
 #
 #   terraform apply -var cloud=eks -var cluster=production -var region=eu-west-1 \
 #     -var host=... -var ca=...
@@ -24,18 +23,18 @@ variable "host" {
 }
 
 variable "ca" {
-  description = "Its CA, in base64 as every cloud gives it."
+  description = "Cluster CA certificate, base64-encoded as the cloud APIs return it."
   type        = string
 }
 
 variable "cluster" {
-  description = "Name of the cluster. Only EKS asks for it."
+  description = "Name of the cluster. EKS only."
   type        = string
   default     = ""
 }
 
 variable "region" {
-  description = "Region of the cluster. Only EKS asks for it."
+  description = "Region of the cluster. EKS only."
   type        = string
   default     = ""
 }
@@ -47,9 +46,8 @@ variable "namespace" {
 }
 
 locals {
-  # Each has to be installed where Terraform runs, and to find its own credentials without
-  # asking: a program gets no terminal. The last argument is the same for all clusters of
-  # AKS.
+  # The plugin must be on PATH and must not prompt, because it gets no terminal. The server ID
+  # is the same for all AKS clusters.
   login = {
     eks = ["aws", "eks", "get-token", "--cluster-name", var.cluster, "--region", var.region]
     gke = ["gke-gcloud-auth-plugin"]

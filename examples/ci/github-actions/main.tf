@@ -1,6 +1,5 @@
-# What a workflow of GitHub Actions checks of a published authority. It has no secret of
-# AWS: GitHub gives each job a token, and the role trusts the tokens of this one repository.
-# The job fails if nothing is published.
+# Fails a GitHub Actions job if no authority is published. The job needs no stored AWS
+# credentials: it exchanges its OIDC token for a role. See workflow.yaml.
 
 terraform {
   required_providers {
@@ -21,7 +20,7 @@ variable "token_file" {
 }
 
 variable "deployment" {
-  description = "Id of the billet deployment."
+  description = "billet deployment ID."
   type        = string
 }
 

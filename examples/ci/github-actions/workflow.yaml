@@ -1,10 +1,9 @@
-# .github/workflows/authority.yaml. The trust policy of the role names this repository and
-# its branch:
+# Save as .github/workflows/authority.yaml. Limit the role's trust policy to one branch:
 #   "token.actions.githubusercontent.com:sub": "repo:OWNER/NAME:ref:refs/heads/main"
 on:
   schedule: [{ cron: "0 4 * * *" }]
 permissions:
-  id-token: write # to ask for the job's token
+  id-token: write # to request the OIDC token
   contents: read
 jobs:
   authority:
@@ -20,9 +19,9 @@ jobs:
     - uses: actions/checkout@v4
       with: { repository: billetdev/terraform-provider-billet, path: provider }
     - run: make -C provider install # until the provider is in a registry
-    - shell: bash # it ends the job if curl fails
+    - shell: bash # enables pipefail, so a curl error fails the job
       run: |
         curl -sSf -H "Authorization: bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" \
           "$ACTIONS_ID_TOKEN_REQUEST_URL&audience=sts.amazonaws.com" |
-          jq -r .value >"$TF_VAR_token_file"
+          jq -er .value >"$TF_VAR_token_file"
     - run: terraform init && terraform apply -auto-approve

@@ -1,6 +1,6 @@
-# get and update are for this one Secret. create cannot be limited by name: as long as the Secret is
-# missing, this account can create it as a token of any ServiceAccount in the namespace, and read
-# that. Remove the rule with create once the Secret exists.
+# Remove the create rule once the Secret exists. Kubernetes cannot limit create by name, and
+# while the Secret is missing, this account could create it as a token Secret for any
+# ServiceAccount in the namespace and then read that token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

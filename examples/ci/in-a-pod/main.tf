@@ -1,11 +1,9 @@
-# The gossip keys of the cluster that Terraform itself runs in, with the service account of
-# its pod. The kubelet renews the token of the account, and each request reads it anew: a
-# long apply goes on.
+# Manages the gossip key of the cluster that Terraform runs in, using the pod's ServiceAccount.
+# The token is read for each request, so an apply survives its renewal.
 #
 #   kubectl apply -f access.yaml
 #
-# Then run Terraform in a pod of the namespace kube-system, with
-# serviceAccountName: billet-terraform.
+# Then run Terraform in a kube-system pod with serviceAccountName: billet-terraform.
 
 terraform {
   required_providers {

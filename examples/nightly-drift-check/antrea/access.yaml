@@ -1,5 +1,4 @@
-# All that the drift check needs of the cluster: one GET of one Secret. That GET is reading
-# the keys.
+# The drift check needs only get on one Secret. That permission also reveals the keys.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,5 +1,5 @@
-# Compares the gossip key with the one that was agreed on. It reads one Secret, and can
-# write nothing. A check that fails is only a warning, so run this with check.sh.
+# Compares the gossip key with an expected fingerprint, without writing. A failed check is only
+# a warning, so run this configuration with ../check.sh.
 terraform {
   required_version = ">= 1.8"
 
@@ -9,7 +9,7 @@ terraform {
 }
 
 variable "kubeconfig" {
-  description = "Kubeconfig of the ServiceAccount. If null, the KUBE_ variables say where and who."
+  description = "Kubeconfig of the ServiceAccount. If null, the KUBE_* environment variables are used."
   type        = string
   default     = null
 }
@@ -21,7 +21,7 @@ variable "namespace" {
 }
 
 variable "primary_key" {
-  description = "Fingerprint of the primary gossip key that was agreed on."
+  description = "Expected fingerprint of the primary key."
   type        = string
 }
 

@@ -1,0 +1,128 @@
+package provider_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+func requirePrograms(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			t.Skip(err)
+		}
+	}
+}
+
+// runBash runs a script with dir as its working and home directory, and checks the exit status.
+func runBash(t *testing.T, dir string, status int, script string, variables ...string) string {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), "bash", "-c", script)
+	command.Dir = dir
+	command.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}, variables...)
+	output, err := command.CombinedOutput()
+	if command.ProcessState.ExitCode() != status {
+		t.Errorf("%s\nerror %v, want exit status %d:\n%s", script, err, status, output)
+	}
+	return string(output)
+}
+
+// guideRecipe returns the first shell block under a guide's heading.
+func guideRecipe(t *testing.T, guide, heading string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
+	_, block, _ := strings.Cut(section, "```shell\n")
+	recipe, _, found := strings.Cut(block, "```")
+	if !found {
+		t.Fatalf("%s has no shell block under %q", guide, heading)
+	}
+	return recipe
+}
+
+func TestGuide_key_recipes_restore_the_key_and_fail_on_empty_input(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "kubectl", "openssl", "gpg", "gpg-agent", "gpgconf")
+	w := harness.NewWorld(t)
+	// The path of t.TempDir can be too long for gpg-agent's socket.
+	dir, err := os.MkdirTemp("", "gpg")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := func(status int, script string) string {
+		t.Helper()
+		return runBash(t, dir, status, strings.ReplaceAll(script, "kube-system", w.Namespace),
+			"KUBECONFIG="+w.Kubeconfig)
+	}
+	defer func() {
+		run(0, "gpgconf --kill gpg-agent")
+		if err := os.RemoveAll(dir); err != nil {
+			t.Error(err)
+		}
+	}()
+	run(0, "gpg --batch --passphrase '' --quick-generate-key ops@example.com future-default")
+	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
+	backup := guideRecipe(t, "key-rotation", "Back up the key")
+	restore := guideRecipe(t, "key-rotation", "Restore the key")
+
+	run(0, "gpg --batch --recipient ops@example.com --encrypt >antrea-memberlist-keys.gpg")
+	harness.Wants(t, run(1, restore), "No key was read")
+
+	both := harness.Line("a") + harness.Line("b")
+	w.Put("\n" + both) // Antrea skips blank lines.
+	harness.Wants(t, run(0, fingerprint), harness.Print("a"))
+	run(0, backup)
+	for _, loseKey := range []func(){func() { w.Put("\n") }, w.Remove} {
+		loseKey()
+		harness.WantsNot(t, run(1, fingerprint), "SHA256:")
+		run(1, backup)
+	}
+	run(0, restore)
+	if string(w.Secret().Data["keys"]) != both {
+		t.Error("the restored keys differ from the original keys")
+	}
+}
+
+func TestExample_backup_in_the_released_line_format_can_be_restored(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "jq", "openssl")
+	f := harness.NewFleet(t)
+	host := f.Host()
+	f.Mint(host, wirecerttest.Options{})
+	f.Rotate(host)
+	asLines := func(dir string) string {
+		var lines []byte
+		for _, name := range []string{
+			"authority-created", "ca/ca-previous.crt", "ca/ca-previous.key", "ca/ca.crt", "ca/ca.key",
+		} {
+			content, err := os.ReadFile(filepath.Join(dir, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			lines = fmt.Appendln(lines, filepath.Base(name), base64.StdEncoding.EncodeToString(content))
+		}
+		return string(lines)
+	}
+	dir, restored := t.TempDir(), t.TempDir()
+	written(t, filepath.Join(dir, "backup"), asLines(host))
+	written(t, filepath.Join(dir, "convert.sh"), acctest.ExampleText(t, "backup/convert.sh"))
+	convert := "umask 077; bash convert.sh " + wirecerttest.Deployment + " >authority.json"
+	harness.Wants(t, runBash(t, dir, 1, convert+" </dev/null"), "Was it decrypted?")
+	runBash(t, dir, 0, convert+" <backup")
+	adoptFromFile(t, restored, filepath.Join(dir, "authority.json"))
+	if asLines(restored) != asLines(host) {
+		t.Error("the restored files differ from the original files")
+	}
+}
