@@ -8,5 +8,5 @@ provider "billet" {
   kubernetes = { config_path = "~/.kube/config" }
 }
 
-# Makes the Secret with the gossip key, or adopts the key that is there.
+# Creates the gossip key, or adopts the existing key.
 resource "billet_memberlist_secret" "antrea" {}

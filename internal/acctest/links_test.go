@@ -49,6 +49,8 @@ func follow(pages map[string]string, page, link string) string {
 		return ""
 	case file == "":
 		target = page
+	case strings.HasPrefix(page, "docs/") && !worksOnRegistry(page, file):
+		return "this relative link breaks on the Registry: use the repository's absolute URL"
 	}
 	if _, err := os.Stat(filepath.Join(Root(), filepath.FromSlash(target))); err != nil {
 		return "there is no such file"
@@ -57,6 +59,31 @@ func follow(pages map[string]string, page, link string) string {
 		return "there is no such heading"
 	}
 	return ""
+}
+
+// worksOnRegistry reports whether a relative link also resolves on the Terraform Registry. The
+// Registry serves only docs/, with KIND/NAME.md at docs/KIND/NAME, and strips ".md" from links.
+// It serves index.md at "docs" without a trailing slash, so links from there resolve one level too
+// high. It does not host images.
+func worksOnRegistry(page, file string) bool {
+	return !path.IsAbs(file) && registrySubpage.MatchString(page) &&
+		registrySubpage.MatchString(path.Join(path.Dir(page), file))
+}
+
+var registrySubpage = regexp.MustCompile(`^docs/[a-z-]+/[^/]+\.md$`)
+
+func TestLinksThatWorkOnlyOnGitHubAreRejected(t *testing.T) {
+	for link, page := range map[string]string{
+		"guides/safety.md":           "docs/index.md",
+		"../index.md":                "docs/guides/safety.md",
+		"../../README.md":            "docs/guides/safety.md",
+		"../../assets/partition.svg": "docs/guides/safety.md",
+		"/docs/guides/ci.md":         "docs/guides/safety.md",
+	} {
+		if fault := follow(nil, page, link); !strings.Contains(fault, "Registry") {
+			t.Errorf("%s: %s: got %q", page, link, fault)
+		}
+	}
 }
 
 // anchors are those that GitHub and the registries give to the headings of a page.

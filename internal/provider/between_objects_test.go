@@ -20,7 +20,7 @@ import (
 )
 
 // A rename without a moved block, while the provider's cluster is not known in the plan, and the Secret is
-// gone. If the new address comes first it makes a new key (DESIGN.md, Limits), and the old one stays in the
+// gone. If the new address comes first it makes a new key (safety.md, Limits), and the old one stays in the
 // state with an error that names both.
 func TestARenameWhileTheClusterIsNotKnownMakesNoNewKeyWithoutAWord(t *testing.T) {
 	t.Parallel()

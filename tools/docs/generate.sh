@@ -35,24 +35,15 @@ terraform {
   }
 }
 EOF
-# The generator looks a schema up under the namespace "hashicorp" or the bare name alone.
-# Only newer Terraform versions print identity and list schemas, so those are dropped: docs/ must not
-# depend on who generates it. The guide taking-over.md documents both.
-terraform -chdir="$copy/schema" providers schema -json | python3 -c '
-import json, sys
-document = json.load(sys.stdin)
-[schema] = document["provider_schemas"].values()
-schema.pop("resource_identity_schemas", None)
-schema.pop("list_resource_schemas", None)
-document["provider_schemas"] = {"billet": schema}
-json.dump(document, sys.stdout)
-' >"$copy/schema.json"
+terraform -chdir="$copy/schema" providers schema -json |
+    python3 "$root/tools/docs/schemas.py" prepare "$copy/templates" >"$copy/schema.json"
 
 generator="$root/.cache/bin/tfplugindocs"
 go -C "$root/tools/docs" build -o "$generator" github.com/hashicorp/terraform-plugin-docs/cmd/tfplugindocs
 "$generator" generate --provider-dir "$copy" --provider-name billet \
     --rendered-provider-name billet --providers-schema "$copy/schema.json" >"$scratch/log" 2>&1 ||
     { cat "$scratch/log" >&2; exit 1; }
+python3 "$root/tools/docs/schemas.py" share "$copy/docs"
 
 if [ -z "$check" ]; then
     rm -rf "$root/docs"

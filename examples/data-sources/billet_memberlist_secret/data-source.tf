@@ -1,4 +1,4 @@
-# antrea-controller makes the Secret when it starts.
+# antrea-controller creates the Secret when it starts.
 data "billet_memberlist_secret" "antrea" {
   namespace = "kube-system"
   wait_for  = "2m"

@@ -15,7 +15,7 @@ data "billet_wire_authority" "store" {
 }
 
 check "same_authority" {
-  # Two that are absent are equal, too.
+  # Two null fingerprints would also be equal.
   assert {
     condition     = data.billet_wire_authority.host.exists && data.billet_wire_authority.store.exists
     error_message = "This host or the store holds no authority."

@@ -1,5 +1,4 @@
-# The keys go to a program and stay nowhere. What starts it anew is their fingerprint, which
-# may be in the state.
+# Encrypts a copy whenever the fingerprints change.
 ephemeral "billet_memberlist_keys" "antrea" {
   namespace = "kube-system"
 }

@@ -1,5 +1,4 @@
-# All files of the authority go to a program and stay nowhere. What starts it anew are the
-# certificates, which may be in the state.
+# Encrypts a copy whenever the certificates change.
 ephemeral "billet_wire_authority" "published" {
   deployment = "0123456789abcdef0123456789abcdef"
   source     = "published"

@@ -1,5 +1,5 @@
 variable "expected" {
-  description = "Fingerprint of the primary key, as somebody wrote it down."
+  description = "Expected primary key fingerprint."
   type        = string
 }
 

@@ -3,7 +3,7 @@ resource "billet_memberlist_secret" "antrea" {
   namespace = "kube-system"
 
   annotations = {
-    # Argo CD leaves it alone.
+    # Prevents pruning by Argo CD.
     "argocd.argoproj.io/sync-options" = "Prune=false"
   }
 }

@@ -8,17 +8,7 @@ terraform import billet_wire_authority.this \
 deployment=0123456789abcdef0123456789abcdef,\
 secrets_manager=billet/0123456789abcdef0123456789abcdef/node-wire-authority
 
-# From a parameter, by its prefix.
-terraform import billet_wire_authority.this \
-deployment=0123456789abcdef0123456789abcdef,\
-ssm_parameter=/billet/prod
-
-# From another region than the provider's.
-terraform import billet_wire_authority.this \
-deployment=0123456789abcdef0123456789abcdef,\
-ssm_parameter=/billet/prod,region=eu-west-1
-
-# For a resource with state_dir.
+# From a parameter prefix. state_dir and region are optional.
 terraform import billet_wire_authority.this \
 deployment=0123456789abcdef0123456789abcdef,state_dir=/var/lib/billet/server,\
-ssm_parameter=/billet/prod
+ssm_parameter=/billet/prod,region=eu-west-1

@@ -20,11 +20,11 @@ var (
 // of store.
 func documentedRequests(t *testing.T, kind string) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("../../../templates/resources/wire_authority.md.tmpl")
+	text, err := os.ReadFile("../../../templates/guides/permissions.md.tmpl")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(text), "\n### Requests\n")
+	_, table, _ := strings.Cut(string(text), "\n## Requests\n")
 	table, _, _ = strings.Cut(table, "\n## ")
 	steps := map[string][]string{}
 	for _, row := range documentedRow.FindAllStringSubmatch(table, -1) {

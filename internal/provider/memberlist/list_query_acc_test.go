@@ -39,11 +39,16 @@ func TestAccExample_query_finds_Secrets_in_all_namespaces_and_in_one(t *testing.
 	w.Put(harness.Line("a"))
 	w.PutNamed("unrelated", harness.Line("a"))
 	other.Put(harness.Line("a"))
+	s := querySession(t, w, strings.ReplaceAll(acctest.ExampleText(t,
+		"list-resources/billet_memberlist_secret/list-resource.tfquery.hcl"),
+		"kube-system", w.Namespace))
+	s.Run(0, "query", "-generate-config-out=generated.tf")
+	harness.Wants(t, s.Apply(0), "Resources: 1 imported, 0 added")
 	// Other tests leave more Secrets in the shared cluster than the default limit of 100.
-	s := querySession(t, w, strings.NewReplacer(
-		"kube-system", w.Namespace, "provider = billet", "provider = billet\nlimit = 100000",
-	).Replace(acctest.ExampleText(t,
-		"list-resources/billet_memberlist_secret/list-resource.tfquery.hcl")))
+	s.Write("all.tfquery.hcl", `list "billet_memberlist_secret" "all" {
+  provider = billet
+  limit    = 100000
+}`)
 	found := s.Run(0, "query")
 	row := func(list string, in *harness.World) string {
 		return fmt.Sprintf("list.billet_memberlist_secret.%s name=%s,namespace=%s %[3]s/%[2]s",
