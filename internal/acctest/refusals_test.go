@@ -5,29 +5,65 @@ import (
 	"go/parser"
 	"go/token"
 	"io/fs"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// The guide promises that the first line of every error can be found on it.
-func TestTheGuideHasTheFirstLineOfEachError(t *testing.T) {
-	guide := pages(t)["docs/guides/refusals.md"]
-	found := 0
-	for line, file := range firstLines(t) {
-		if !strings.Contains(guide, line) {
-			t.Errorf("%s: %q is not in templates/guides/refusals.md.tmpl", file, line)
-		}
-		found++
+var (
+	// A golden summary in parentheses labels a fragment of a diagnostic.
+	goldenSummary = regexp.MustCompile(`(?m)^Error: ([^(\n].*)$`)
+	guideSummary  = regexp.MustCompile(`\*\*(.+?)\*\*`)
+)
+
+func TestTroubleshootingListsExactlyTheProvidersErrors(t *testing.T) {
+	known := firstLines(t)
+	for _, match := range goldenSummary.FindAllStringSubmatch(goldenDiagnostics(t), -1) {
+		known[match[1]] = "golden files"
 	}
-	if found < 50 {
-		t.Errorf("only %d first lines were found", found)
+	guide := pages(t)["docs/guides/troubleshooting.md"]
+	for summary, source := range known {
+		if !strings.Contains(guide, "**"+summary+"**") {
+			t.Errorf("%s: %q is not in templates/guides/troubleshooting.md.tmpl", source, summary)
+		}
+	}
+	for _, match := range guideSummary.FindAllStringSubmatch(guide, -1) {
+		if known[match[1]] == "" {
+			t.Errorf("the guide lists %q, which is not the summary of any error", match[1])
+		}
 	}
 }
 
-// firstLines are the summaries of the provider's errors, with the file that each is in: what a
-// diagnostic is made with, and whatever a name with "summar" in it stands for.
+func TestTheReadmeQuotesARealRefusal(t *testing.T) {
+	_, rest, _ := strings.Cut(pages(t)["README.md"], "```text\n")
+	refusal, _, _ := strings.Cut(rest, "```")
+	if !strings.HasPrefix(refusal, "Error: ") || !strings.Contains(goldenDiagnostics(t), refusal) {
+		t.Errorf("no golden file has the README's refusal:\n%s", refusal)
+	}
+}
+
+func goldenDiagnostics(t *testing.T) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(Root(), "internal/provider/testdata/diagnostics/*.txt"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no golden files: %v", err)
+	}
+	var all strings.Builder
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all.Write(text)
+	}
+	return all.String()
+}
+
+// firstLines maps the error summaries in the source to their files, to cover errors that no golden
+// file renders. It reads diagnostic constructors and declarations with "summar" in their names.
 func firstLines(t *testing.T) map[string]string {
 	t.Helper()
 	lines := map[string]string{}
