@@ -61,7 +61,7 @@ func TestAccMemberlistSecret_a_destroy_that_was_cut_off_is_ended_by_the_next(t *
 			if finalizers == nil {
 				gone(t, w)
 			} else {
-				harness.Wants(t, text, "is being deleted", "example.com/wait")
+				harness.Wants(t, text, "marked for deletion", "example.com/wait")
 				secret := w.Secret()
 				secret.Finalizers = nil
 				w.Update(secret)

@@ -23,7 +23,7 @@ func rotationWarning(a subject, state model, offered supply, trigger triggerStat
 	}
 	removal := ""
 	if len(removed) > 0 {
-		removal = " Secondary keys removed: " + strings.Join(removed, ", ") + "."
+		removal = " Secondary keys removed permanently: " + strings.Join(removed, ", ") + "."
 		effect += removal + " To return to a kept key, set promote_key instead of rotating."
 	}
 	if len(offered.fingerprints) > 0 && offered.fingerprints[0] == primary {
