@@ -12,8 +12,11 @@ import (
 
 func TestPrintedChmodRepairsTheFile(t *testing.T) {
 	f := harness.NewFleet(t)
-	dir, _ := f.Publisher()
+	f.Publisher()
+	dir := f.Host()
+	must(t, os.Mkdir(dir, 0o700))
 	h := &hosts{t: t, store: "file=" + f.Store}
+	h.run(changed, "adopt", dir)
 	for path, want := range map[string]ending{
 		filepath.Join(dir, "ca", "ca.key"): failed, f.Store: unchanged,
 	} {

@@ -70,7 +70,7 @@ func TestTwoCertificatesOfOneKeyAreToldApartByTheirDates(t *testing.T) {
 		Published: holds("F", reissuedAs("another"), from(-48*time.Hour))}, "", settings{}, now())
 	refusal, ok := errors.AsType[*wireshare.Refusal](err)
 	if !ok || !strings.Contains(refusal.Detail, "this host's certificate is valid from 2026-11-30T11:00:00Z") ||
-		!strings.Contains(refusal.Detail, "published one from 2026-11-28T12:00:00Z") {
+		!strings.Contains(refusal.Detail, "published certificate from 2026-11-28T12:00:00Z") {
 		t.Errorf("%v", err)
 	}
 }

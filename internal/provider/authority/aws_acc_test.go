@@ -57,7 +57,7 @@ func TestAccWireAuthority_an_unknown_outcome_is_settled_by_the_next_plan(t *test
 		faults[1].Act = func(x *moto.Exchange) moto.Answer { reached(x); x.Lose(); return moto.Answer{} }
 		harness.Run(t, resource.TestStep{
 			PreConfig: func() { c.Proxy.Inject(faults...) }, Config: config,
-			ExpectError: harness.Says("The authority may not have been published", write, "could not be found out"),
+			ExpectError: harness.Says("The authority may not have been published", write, "could not determine whether"),
 		}, resource.TestStep{
 			PreConfig: func() { c.Proxy.Heal(); c.Proxy.Forget() }, Config: config,
 			ConfigStateChecks: []statecheck.StateCheck{

@@ -124,7 +124,7 @@ func TestAccWireAuthority_a_refused_deletion_says_what_was_not_deleted(t *testin
 	}{
 		"Refusing to delete a replica": {moto.Replica("us-east-1"), []string{"terraform state rm", "us-east-1"}},
 		"The published authority was not deleted": {[]moto.Fault{moto.Deny("DeleteSecret")},
-			[]string{"does not allow it", "secretsmanager:DeleteSecret"}},
+			[]string{"denied access", "secretsmanager:DeleteSecret"}},
 	} {
 		t.Run(summary, func(t *testing.T) {
 			s, c, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)

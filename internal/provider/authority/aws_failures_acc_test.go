@@ -174,7 +174,7 @@ func TestAccWireAuthority_throttled_for_ever_tells_the_attempts_and_the_last_wor
 		config := c.Provider("skip_credentials_validation = true\n    max_retries = 2") + c.Authority(p, dir, "")
 		c.Proxy.Inject(moto.Throttle(p.Read, 0))
 		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says(
-			p.Read+" on", "ThrottlingException: Rate exceeded", "the last of 3 attempts")})
+			p.Read+" on", "ThrottlingException: Rate exceeded", "after 3 attempts")})
 		if got := c.Proxy.Count(p.Read); got != 3 {
 			t.Errorf("%d attempts", got)
 		}

@@ -297,7 +297,7 @@ func TestAccWireAuthority_a_previous_pair_on_one_side_alone_is_planned_or_refuse
 	other.Apply(0)
 	other.Plan(harness.Empty)
 	harness.Wants(t, s.Plan(harness.Refused), "Host still presents a retired authority",
-		"allow_replacing_local", "billet ca retire")
+		"billet ca retire", "allow_replacing_local")
 	// A host whose state never saw the old one does not drop it.
 	f.Publish(dir)
 	fresh := harness.NewSession(t, f.Config(b, ""))

@@ -81,5 +81,6 @@ func TestWireAuthority_refuses_to_move_a_captured_state_with_a_broken_document(t
 			t.Fatalf("%s: %d diagnostics, want 1", m.name, len(diags))
 		}
 		harness.Wants(t, diags[0].Summary, "The moved resource holds no published authority")
+		harness.Wants(t, diags[0].Detail, "removed block", "a new secret")
 	}
 }

@@ -119,7 +119,9 @@ func TestAccPasted_teardown_empties_the_state(t *testing.T) {
 		"unreadable store": {policy: "delete_published", command: "terraform state rm", storeOnly: true,
 			damage: func(store, _ string) error { return corrupt(store) }},
 		"host and store gone": {policy: "delete_published", command: "terraform destroy",
-			damage: func(_, dir string) error { return os.RemoveAll(filepath.Dir(dir)) }},
+			damage: func(store, dir string) error {
+				return errors.Join(os.Remove(store), os.RemoveAll(dir))
+			}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, dir := awkwardFleet(t)

@@ -221,7 +221,7 @@ provider "billet" {
 }
 `, harness.TestRegion, harness.TestSecretKey, c.Proxy.URL)
 	s := harness.NewSession(t, provider+readPublished("data", p.Object))
-	harness.Wants(t, s.Plan(harness.Refused), "This cannot be read yet", "aws.region", "depends_on")
+	harness.Wants(t, s.Plan(harness.Refused), "Connection is unknown until apply", "aws.region", "depends_on")
 	s.Configure(provider + readPublished("ephemeral", p.Object) + `
 resource "terraform_data" "use" {
   provisioner "local-exec" {
@@ -231,11 +231,11 @@ resource "terraform_data" "use" {
 }
 `)
 	if acctest.UnderOpenTofu() { // it takes no unknown values from an ephemeral resource
-		harness.Wants(t, s.Plan(harness.Refused), "This is not read before apply", "aws.region", "not wholly known")
+		harness.Wants(t, s.Plan(harness.Refused), "Read is deferred until apply", "aws.region", "not wholly known")
 		c.Asked()
 		return
 	}
-	harness.Wants(t, s.Plan(harness.Changes), "Warning: This is not read before apply", "aws.region")
+	harness.Wants(t, s.Plan(harness.Changes), "Warning: Read is deferred until apply", "aws.region")
 	c.Asked()
 	s.ApplySaved(harness.Empty)
 	if opened, err := os.ReadFile(s.Path("opened")); err != nil || string(opened) != print {

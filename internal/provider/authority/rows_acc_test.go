@@ -178,7 +178,7 @@ func TestAccWireAuthority_row_this_host_still_presents_a_retired_one_is_refused(
 	f.Publish(dir)
 	untouched := harness.Untouched(t, other)
 	f.Refuses(other, "", "still presents a retired authority",
-		"allow_replacing_local", old, "billet ca retire")
+		"billet ca retire", "allow_replacing_local", old)
 	untouched()
 	consented := f.Config(other, fmt.Sprintf("allow_replacing_local = %q", old))
 	harness.Run(t, resource.TestStep{Config: consented, ConfigStateChecks: []statecheck.StateCheck{

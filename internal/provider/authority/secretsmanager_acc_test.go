@@ -32,7 +32,7 @@ func TestAccWireAuthority_a_secret_in_its_recovery_window_is_left_alone(t *testi
 			date := time.Date(2031, 2, 3, 4, 5, 6, 0, time.UTC)
 			c.Proxy.Inject(moto.ScheduledForDeletion(date, text)...)
 			c.RefusesIn(p, dir, "", "The secret is scheduled for deletion", c.Name, "2031-02-03T04:05:06Z",
-				"aws secretsmanager restore-secret --secret-id '"+c.Name+"'")
+				"aws secretsmanager restore-secret --secret-id "+c.Name+" --region")
 		}
 	}
 }
