@@ -31,7 +31,7 @@ const interrupted = "interrupted"
 
 var troubles = []trouble{
 	{"silent", always(network.Fault{Kind: network.Hang}), 30 * time.Second,
-		"did not respond in time", "s for the API server's response", "s for an answer of "},
+		"did not respond in time", "s for the API server's response", "s waiting for a response from "},
 	{interrupted, always(network.Fault{Kind: network.Hang}), 2 * time.Second,
 		"the run was interrupted", "", ""},
 	{"nobody listens", always(network.Fault{Kind: network.Refused}), 30 * time.Second,
@@ -117,7 +117,10 @@ func TestTheTimeoutsOfAnObjectHoldForEveryCall(t *testing.T) {
 				for _, w.signedIn = range []bool{path.aws, false} {
 					silent := troubles[0]
 					if !strings.HasSuffix(path.name, "import") { // which knows no configuration
-						silent.within, silent.says = 3*time.Second, "aited 3s for an answer of"
+						silent.within, silent.says = 3*time.Second, "Waited 3s for the API server's response"
+						if path.aws {
+							silent.says = "after 3s waiting for a response from"
+						}
 					}
 					silent.begins(w)
 					silent.look(t, path, call)

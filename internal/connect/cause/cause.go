@@ -68,7 +68,7 @@ var messages = [...]struct{ name, finding, remedy string }{
 		"Retrying will not help: change the configuration or the rule."},
 	Changed: {"changed by another writer", "reported a conflict with another writer",
 		"Plan again to see the change."},
-	Slow:    {"timed out", "did not respond in time", "Check the network, or raise the timeout."},
+	Slow:    {"not responding", "did not respond in time", "Check the network, or raise the timeout."},
 	Busy:    {"throttled", "is throttling requests", "Retry later, or lower -parallelism."},
 	Failing: {"failing", "reported an internal error", "Retry later."},
 	Exhausted: {"too many open files", "was not contacted because too many files are open",

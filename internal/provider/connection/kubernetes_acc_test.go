@@ -50,7 +50,7 @@ func TestAccKubernetes_no_failure_to_read_changes_the_state_or_plans_a_new_Secre
 	}{
 		"401 of the API server": {as(gone.Token), nil, "Unauthorized"},
 		"403 of the API server": {as(stranger.Token), nil, "denied"},
-		"429":                   {"", throttled, "asks to wait 1h0m0s"},
+		"429":                   {"", throttled, "retry after 1h0m0s"},
 		"500":                   {"", harness.Status(500, "InternalError", ""), "as the server says"},
 		"503":                   {"", harness.Status(503, "ServiceUnavailable", ""), "as the server says"},
 		"connection refused": {strings.Replace(config(""), gate.URL, "https://127.0.0.1:1", 1), nil,
