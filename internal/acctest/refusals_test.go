@@ -107,6 +107,12 @@ func summaries(node ast.Node) []string {
 		if strings.Contains(strings.ToLower(n.Names[0].Name), "summar") && len(n.Values) > 0 {
 			return texts(n.Values[0])
 		}
+	case *ast.AssignStmt:
+		name, named := n.Lhs[0].(*ast.Ident)
+		if _, literal := n.Rhs[0].(*ast.BasicLit); literal && named && name.Name == "summary" &&
+			strings.HasPrefix(strings.Join(texts(n.Rhs[0]), ""), "Refusing") { // not a warning
+			return texts(n.Rhs[0])
+		}
 	case *ast.FuncDecl:
 		if strings.HasPrefix(n.Name.Name, "summaryOf") {
 			return texts(n.Body)

@@ -12,7 +12,6 @@ SHARED = {
         "https://github.com/billetdev/terraform-provider-billet/blob/main/docs/index.md",
     ),
     "store": ("resources/wire_authority.md", "../resources/wire_authority.md"),
-    "timeouts": ("resources/memberlist_secret.md", "../resources/memberlist_secret.md"),
 }
 
 
