@@ -40,7 +40,8 @@ type execModel struct {
 // KubernetesField is the object that says how to reach a cluster.
 func KubernetesField(description string) attrs.Field {
 	return attrs.Field{Kind: attrs.Object, Description: description, Fields: map[string]attrs.Field{
-		"host":                   text("API server URL (`KUBE_HOST`). If configured, no kubeconfig is read."),
+		"host": text(
+			"API server URL (`KUBE_HOST`). If configured, no kubeconfig is read."),
 		"username":               text("Basic authentication user (`KUBE_USER`)."),
 		"password":               hidden("Basic authentication password (`KUBE_PASSWORD`)."),
 		"token":                  hidden("Bearer token (`KUBE_TOKEN`)."),
@@ -49,14 +50,16 @@ func KubernetesField(description string) attrs.Field {
 		"client_certificate":     text("Client certificate, PEM (`KUBE_CLIENT_CERT_DATA`)."),
 		"client_key":             hidden("Client key, PEM (`KUBE_CLIENT_KEY_DATA`)."),
 		"cluster_ca_certificate": text("API server CA, PEM (`KUBE_CLUSTER_CA_CERT_DATA`)."),
-		"config_path":            text("Kubeconfig file, which must exist; `~` is expanded (`KUBE_CONFIG_PATH`)."),
+		"config_path": text(
+			"Kubeconfig file, which must exist; `~` is expanded (`KUBE_CONFIG_PATH`)."),
 		"config_paths": {Kind: attrs.Texts,
 			Description: "Kubeconfig files, merged as by kubectl (`KUBE_CONFIG_PATHS`)."},
 		"config_context":           text("Kubeconfig context (`KUBE_CTX`)."),
 		"config_context_auth_info": text("Kubeconfig user (`KUBE_CTX_AUTH_INFO`)."),
 		"config_context_cluster":   text("Kubeconfig cluster (`KUBE_CTX_CLUSTER`)."),
-		"proxy_url":                hidden("Proxy URL (`KUBE_PROXY_URL`). Overrides `HTTPS_PROXY` and `NO_PROXY`."),
-		"in_cluster":               flag("Use the pod's service account. Default `false`."),
+		"proxy_url": hidden(
+			"Proxy URL (`KUBE_PROXY_URL`). Overrides `HTTPS_PROXY` and `NO_PROXY`."),
+		"in_cluster": flag("Use the pod's service account. Default `false`."),
 		"allowed_cluster_uids": {Kind: attrs.TextSet,
 			Description: "Refuse clusters whose `kube-system` namespace UID is not listed. Requires " +
 				"`get` on that namespace."},

@@ -1,6 +1,6 @@
-// Package redaction is middleware that checks every diagnostic for registered secrets. External text
-// is redacted where it enters the provider; this second pass catches what was missed there, and
-// leaves the provider's own words readable (see mask.Mask.CleanMessage).
+// Package redaction is middleware that checks every diagnostic for registered secrets. External
+// text is redacted where it enters the provider; this second pass catches what was missed there,
+// and leaves the provider's own words readable (see mask.Mask.CleanMessage).
 package redaction
 
 import (
@@ -57,7 +57,8 @@ func passedOn(texts []string) []*tfprotov6.Diagnostic {
 	var all []*tfprotov6.Diagnostic
 	for _, text := range texts {
 		all = append(all, &tfprotov6.Diagnostic{
-			Severity: tfprotov6.DiagnosticSeverityWarning, Summary: "Kubernetes API server warning", Detail: text,
+			Severity: tfprotov6.DiagnosticSeverityWarning,
+			Summary:  "Kubernetes API server warning", Detail: text,
 		})
 	}
 	return all
