@@ -32,7 +32,7 @@ func TestAccMemberlistSecret_puts_a_pruned_Secret_back_while_it_holds_it(t *test
 			secret.Data, secret.Labels = nil, map[string]string{"janitor": "was-here"}
 			_, err := secrets.Update(context.Background(), secret, metav1.UpdateOptions{FieldManager: "janitor"})
 			return err
-		}, []string{"had lost its keys", harness.Print("a"), `field manager "janitor"`}},
+		}, []string{"had lost its keys", `field manager "janitor"`, harness.Print("a")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -46,8 +46,8 @@ func TestAccMemberlistSecret_says_which_right_is_missing(t *testing.T) {
 	})
 	harness.Run(t, resource.TestStep{
 		Config: w.Config(""),
-		ExpectError: harness.Says("Kubernetes access denied", "may not create Secret "+w.Namespace, "kind: Role",
-			`resourceNames: ["antrea-memberlist-keys"]`, "cannot create resource"),
+		ExpectError: harness.Says("Kubernetes access denied", "may not create Secret "+w.Namespace, "cannot create resource",
+			"kind: Role", `resourceNames: ["antrea-memberlist-keys"]`),
 	})
 }
 

@@ -46,7 +46,7 @@ func TestAccMemberlistSecret_the_stages_of_the_second_year(t *testing.T) {
 		{keeps + promotes("b") + rotateAt("2"), "ba"}, {rotateAt("2"), "b"}, {keeps + promotes("b") + rotateAt("2"), "b"}}
 	again := harness.Print("b") + "#2"
 	harness.Wants(t, staged(t, append(year, [2]string{keeps + promotes("b") + wo("c") + rotateAt("3"), "cb"})...),
-		"does not hold the key that it names", again)
+		"does not stage this rotation", again)
 	staged(t, append(year, [2]string{
 		keeps + fmt.Sprintf("promote_key = %q\n", again) + wo("c") + rotateAt("3"), "bc"})...)
 }
