@@ -42,8 +42,8 @@ type TypeError struct{ Subject, Type string }
 // Error names the type and the cure.
 func (e *TypeError) Error() string {
 	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. Any keys in the "+
-		"parameter are stored unencrypted. To change the type, delete the parameter and apply "+
-		"on a host that holds the same authority. If no host does, save the value "+
+		"parameter are stored unencrypted. To change the type, delete the parameter and publish "+
+		"from a host that holds the same authority. If no host does, save the value "+
 		"first", e.Subject, e.Type)
 }
 
