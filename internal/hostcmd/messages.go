@@ -24,7 +24,7 @@ var remedies = map[error]string{
 	wireshare.ErrUnexpected:        remedyUnexpected,
 	wireshare.ErrNothingToPublish:  "Check --state-dir, or run adopt.",
 	wireshare.ErrLocalAhead:        "Run publish on this host to publish the rotation.",
-	wireshare.ErrPublishedPresents: "If the previous authority was retired, run publish on this host.",
+	wireshare.ErrPublishedPresents: "Check that every node has renewed before you publish a retirement.",
 	wireshare.ErrExpired:           "Rotate the authority with billet on the host that has it.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and run adopt there.",

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/diag" //nolint:depguard // golden.Check renders diagnostics
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"

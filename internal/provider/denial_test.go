@@ -41,7 +41,7 @@ func TestARoleIsOfferedOnlyWhereItHelps(t *testing.T) {
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 			terraform.Options{})
 		if text := said.String(); !said.HasErrors() || !strings.Contains(text, c.want) || strings.Contains(text, "kind: Role") ||
-			c.want != "Retry later" && strings.Contains(text, "Running it again is safe") || strings.Contains(text, "is not known") ||
+			c.want != "Retry later" && strings.Contains(text, "Retrying is safe") || strings.Contains(text, "is not known") ||
 			c.hook != nil && strings.Contains(strings.ToLower(text), "nothing was written") {
 			t.Errorf("%s: %s", name, text)
 		}
@@ -56,7 +56,7 @@ func TestALabelThatAPolicyOverwritesIsWarnedOf(t *testing.T) {
 	r := inOther("billet_memberlist_secret.a", map[string]any{"labels": map[string]any{"team": "net"}})
 	_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 		terraform.Options{})
-	if said.HasErrors() || !strings.Contains(said.String(), "do not stay") {
+	if said.HasErrors() || !strings.Contains(said.String(), "were overridden") {
 		t.Error(said)
 	}
 }

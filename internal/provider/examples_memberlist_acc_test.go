@@ -111,7 +111,7 @@ func TestAccExample_adopt_takes_the_agreed_key_and_writes_nothing(t *testing.T) 
 	s := asPrinted(t, "adopt", "TF_VAR_kubeconfig="+w.Kubeconfig, "TF_VAR_namespace="+w.Namespace)
 	agreed := func(letter string) string { return "-var=primary_key=" + harness.Print(letter) }
 
-	const refusal = "Refusing another primary key than the pinned one"
+	const refusal = "Primary key does not match primary_key_fingerprint"
 	harness.Wants(t, s.Plan(harness.Refused, agreed("b")), refusal, harness.Print("b"), harness.Print("a"), "Nothing was written")
 	bare := strings.TrimPrefix(harness.Print("a"), "SHA256:")
 	harness.Wants(t, s.Plan(harness.Refused, "-var=primary_key="+bare), "primary_key_fingerprint")
@@ -162,7 +162,7 @@ func TestAccExample_rotate_yearly_rotates_once_when_the_year_is_over(t *testing.
 		t.Helper()
 		before, old := e.Secret(), keys.Fingerprint(seen[len(seen)-1])
 		e.Gate.Forget()
-		harness.Wants(t, s.Plan(harness.Changes, more...), "The key will be rotated", old, "cannot hear each other")
+		harness.Wants(t, s.Plan(harness.Changes, more...), "Key will be rotated", old, "cannot communicate")
 		e.Unchanged(before)
 		s.ApplySaved(0)
 		after := e.Secret()

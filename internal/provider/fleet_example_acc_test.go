@@ -52,7 +52,7 @@ func TestAccFleet_the_example_serves_clusters_by_context_and_by_program(t *testi
 		"context": "north", "uid": "another", "namespace": byContext.Namespace,
 	}})
 	before := harness.Wrote(byContext.Gate)
-	harness.Wants(t, s.Plan(harness.Refused), "Refusing to write to this cluster", uid, "another")
+	harness.Wants(t, s.Plan(harness.Refused), "Cluster is not in allowed_cluster_uids", uid, "another")
 	if harness.Wrote(byContext.Gate) != before {
 		t.Error("something was written")
 	}

@@ -160,7 +160,7 @@ func TestAccKubernetes_names_the_namespace_that_is_being_terminated(t *testing.T
 	}
 	s := harness.NewSession(t, harness.Gated(e.Gate, fmt.Sprintf("token = %q", e.Account.Token))+e.TestResource(""))
 	s.Plan(harness.Changes)
-	harness.Wants(t, s.Apply(harness.Refused), "The namespace cannot hold the Secret", e.Namespace, "is being terminated")
+	harness.Wants(t, s.Apply(harness.Refused), "Namespace is being terminated", e.Namespace, "is being terminated")
 	if writes := harness.Wrote(e.Gate); writes != 1 || s.Attributes(harness.SecretAddress) != nil {
 		t.Errorf("%d writes, in the state: %v", writes, s.Attributes(harness.SecretAddress))
 	}

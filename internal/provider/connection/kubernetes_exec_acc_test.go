@@ -51,7 +51,7 @@ func TestAccKubernetes_a_401_within_an_apply_is_answered_by_one_more_run(t *test
 	issuer.Refuses(2)
 	before := issuer.Runs()
 	gate.Forget()
-	harness.Wants(t, s.ApplySaved(harness.Refused), "request to the API server failed", "cannot create", w.Namespace,
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Kubernetes API request failed", "cannot create", w.Namespace,
 		"The server does not accept", "even after renewal: it has expired")
 	if issuer.Runs() != before+2 || harness.Wrote(gate) != 2 || issuer.Refusals() != 2 {
 		t.Errorf("%d runs, %d writes", issuer.Runs()-before, harness.Wrote(gate))

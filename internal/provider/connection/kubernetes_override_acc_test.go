@@ -117,7 +117,7 @@ func TestAccKubernetes_with_a_write_only_token_the_plan_sees_the_key_and_refresh
 	if n := len(e.Gate.Seen()); n != 0 {
 		t.Errorf("-refresh-only sent %d requests", n)
 	}
-	harness.Wants(t, s.Plan(harness.Changes), "The key was rotated since the last apply", harness.Print("b"), harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Changes), "Key was rotated since the last apply", harness.Print("b"), harness.Print("a"))
 	before := e.Secret()
 	s.ApplySaved(0)
 	if got := s.Attributes(harness.SecretAddress)["primary_key_fingerprint"]; got != harness.Print("b") {
@@ -147,8 +147,8 @@ func TestAccKubernetes_a_deletion_with_a_write_only_token_is_refused_with_ways_o
 			s.Configure(head + e.TestResource("deletion_policy = \"delete\"\n"+e.Own("var.token")))
 			s.Apply(0)
 			e.Gate.Forget()
-			harness.Wants(t, s.Plan(harness.Refused, "-destroy"), "The Secret cannot be deleted", "write-only")
-			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "The Secret cannot be deleted", "write-only",
+			harness.Wants(t, s.Plan(harness.Refused, "-destroy"), "Cannot delete the Secret with", "write-only")
+			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Cannot delete the Secret with", "write-only",
 				"deletion_policy", "config_path or by exec")
 			if harness.Wrote(e.Gate) != 0 || s.Attributes(harness.SecretAddress)["uid"] != string(e.Secret().UID) {
 				t.Errorf("after the refusal: %v", e.Gate.Seen())
@@ -226,7 +226,7 @@ func TestAccKubernetes_moving_to_another_cluster_shows_its_key(t *testing.T) {
 	s.Configure(head + here.TestResource(here.Own("var.here")))
 	s.Apply(0)
 	s.Configure(head + there.TestResource(there.Own("var.there")))
-	harness.Wants(t, s.Plan(harness.Changes), "Another Secret has another key",
+	harness.Wants(t, s.Plan(harness.Changes), "Secret was recreated with a different key",
 		harness.Print("b"), harness.Print("a"))
 	s.ApplySaved(0)
 	here.Unchanged(old)

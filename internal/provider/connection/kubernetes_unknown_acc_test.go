@@ -88,7 +88,7 @@ func TestAccKubernetes_a_cluster_is_replaced_in_one_run(t *testing.T) {
 			}
 
 			plan(b, "", "update")
-			harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to replace a key that agents may be using", first)
+			harness.Wants(t, s.ApplySaved(harness.Refused), "Memberlist Secret is missing", first)
 			if harness.Wrote(b.Gate) != 0 || len(b.Gate.Seen()) == 0 || b.Primary() != "" {
 				t.Errorf("without consent: %v", b.Gate.Seen())
 			}
@@ -127,13 +127,13 @@ func TestAccKubernetes_an_unknown_host_keeps_the_state_and_apply_compares(t *tes
 	s.Around(at.Variables("/", "")...)
 	at.Gate.Forget()
 	printed := s.Plan(harness.Changes)
-	if !harness.Says("The Secret was not refreshed", "kubernetes.host").MatchString(printed) ||
+	if !harness.Says("Secret was not refreshed", "kubernetes.host").MatchString(printed) ||
 		at.Gate.Connections() != 0 || s.State() != before {
 		t.Errorf("%d connections:\n%s", at.Gate.Connections(), printed)
 	}
 	w := harness.WorldAt(t, at.Cluster, "kube-system")
 	theirs := w.PutNamed(at.Name, harness.Line("z"))
-	harness.Wants(t, s.ApplySaved(harness.Refused), "The Secret changed since the plan", first, harness.Print("z"))
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Secret changed since the plan", first, harness.Print("z"))
 	if harness.Wrote(at.Gate) != 0 {
 		t.Errorf("wrote: %v", at.Gate.Seen())
 	}
@@ -160,7 +160,7 @@ resource "terraform_data" "uid" { input = %q }
 	s := harness.NewSession(t, config(wrong))
 	printed := s.Plan(harness.Changes)
 	if at.Gate.Connections() != 0 ||
-		!harness.Says("The cluster is not known yet", "kubernetes.allowed_cluster_uids").MatchString(printed) {
+		!harness.Says("Cluster is not known yet", "kubernetes.allowed_cluster_uids").MatchString(printed) {
 		t.Errorf("%d connections:\n%s", at.Gate.Connections(), printed)
 	}
 	harness.Wants(t, s.ApplySaved(harness.Refused), "Cluster is not in allowed_cluster_uids", at.Gate.URL,
