@@ -43,14 +43,14 @@ func TestTerraformSeesNothingOfTheUsersEnvironment(t *testing.T) {
 	}
 }
 
-func TestAnExitCodeIsNoError(t *testing.T) {
+func TestAccAnExitCodeIsNoError(t *testing.T) {
 	run, err := configured(t, "output {").Run(t.Context(), "validate")
 	if err != nil || run.ExitCode != 1 {
 		t.Errorf("exit code %d, %v", run.ExitCode, err)
 	}
 }
 
-func TestAnInterruptedTerraformEndsInTime(t *testing.T) {
+func TestAccAnInterruptedTerraformEndsInTime(t *testing.T) {
 	terraform := configured(t, `
 resource "terraform_data" "slow" {
   provisioner "local-exec" { command = "touch started; sleep 60" }

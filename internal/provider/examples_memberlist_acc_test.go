@@ -162,7 +162,7 @@ func TestAccExample_rotate_yearly_rotates_once_when_the_year_is_over(t *testing.
 		t.Helper()
 		before, old := e.Secret(), keys.Fingerprint(seen[len(seen)-1])
 		e.Gate.Forget()
-		harness.Wants(t, s.Plan(harness.Changes, more...), "Key will be rotated", old, "cannot communicate")
+		harness.Wants(t, s.Plan(harness.Changes, more...), "Warning: Key", "be rotated", old, "cannot communicate")
 		e.Unchanged(before)
 		s.ApplySaved(0)
 		after := e.Secret()

@@ -149,7 +149,7 @@ func TestAccWireAuthorityRead_wants_the_one_place_that_its_source_has(t *testing
 			{block("published", ""), []string{"Missing argument for this source", "store"}},
 			{block("local", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
 			{block("published", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
-			{block("both", dir), []string{"source", "write local or published"}},
+			{block("both", dir), []string{"source", "use local or published"}},
 		} {
 			harness.Run(t, resource.TestStep{Config: wrong.config, ExpectError: harness.Says(wrong.want...)})
 		}

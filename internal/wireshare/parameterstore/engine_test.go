@@ -26,7 +26,8 @@ func authority(t *testing.T, o wirecerttest.Options, previous *wirecerttest.Pair
 	if err != nil {
 		t.Fatal(err)
 	}
-	body, err := wireshare.EncodeDocument(a, wirecerttest.Deployment, time.Now())
+	// A document from the same second as the engine's would be identical, and so no lost race.
+	body, err := wireshare.EncodeDocument(a, wirecerttest.Deployment, time.Now().Add(-time.Minute))
 	if err != nil {
 		t.Fatal(err)
 	}
