@@ -20,18 +20,23 @@ var (
 )
 
 func TestTroubleshootingListsExactlyTheProvidersErrors(t *testing.T) {
-	known := firstLines(t)
+	known := map[string]bool{}
 	for _, match := range goldenSummary.FindAllStringSubmatch(goldenDiagnostics(t), -1) {
-		known[match[1]] = "golden files"
+		known[match[1]] = true
+	}
+	for summary, file := range firstLines(t) {
+		if !known[summary] {
+			t.Errorf("%s: no golden file renders %q", file, summary)
+		}
 	}
 	guide := pages(t)["docs/guides/troubleshooting.md"]
-	for summary, source := range known {
+	for summary := range known {
 		if !strings.Contains(guide, "**"+summary+"**") {
-			t.Errorf("%s: %q is not in templates/guides/troubleshooting.md.tmpl", source, summary)
+			t.Errorf("%q is not in templates/guides/troubleshooting.md.tmpl", summary)
 		}
 	}
 	for _, match := range guideSummary.FindAllStringSubmatch(guide, -1) {
-		if known[match[1]] == "" {
+		if !known[match[1]] {
 			t.Errorf("the guide lists %q, which is not the summary of any error", match[1])
 		}
 	}
@@ -62,7 +67,7 @@ func goldenDiagnostics(t *testing.T) string {
 	return all.String()
 }
 
-// firstLines maps the error summaries in the source to their files, to cover errors that no golden
+// firstLines maps the error summaries in the source to their files, to find errors that no golden
 // file renders. It reads diagnostic constructors and declarations with "summar" in their names.
 func firstLines(t *testing.T) map[string]string {
 	t.Helper()

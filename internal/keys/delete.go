@@ -79,7 +79,7 @@ func (e *NotAcceptedError) Error() string {
 	text := fmt.Sprintf("the accepted primary key of the Secret %s/%s is %s, and it %s",
 		e.Namespace, e.Name, e.Accepted, found)
 	if e.Anew() {
-		text += fmt.Sprintf(". It is another Secret (UID %s, and the accepted one had %s): it was recreated, "+
+		text += fmt.Sprintf(". The Secret has UID %s instead of %s: it was recreated, "+
 			"or this is another cluster", e.LiveUID, e.AcceptedUID)
 	}
 	if e.By != "" {

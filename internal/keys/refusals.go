@@ -45,12 +45,12 @@ type PinnedError struct {
 func (e *PinnedError) Error() string {
 	switch {
 	case e.Rotation:
-		return fmt.Sprintf("the primary key is pinned to %s, and a rotation would write another one", e.Pinned)
+		return fmt.Sprintf("the primary key is pinned to %s, and a rotation would replace it", e.Pinned)
 	case e.Promote != "":
 		return fmt.Sprintf("the primary key is pinned to %s, and %s is to be promoted", e.Pinned, e.Promote)
 	case e.Live == "":
 		return fmt.Sprintf("the primary key is pinned to %s, the Secret holds no key, "+
-			"and the key that would be written is another one", e.Pinned)
+			"and a different key would be written", e.Pinned)
 	}
 	return fmt.Sprintf("the primary key is pinned to %s, and the Secret holds %s", e.Pinned, e.Live)
 }
@@ -68,7 +68,7 @@ type GoneError struct {
 func (e *GoneError) Error() string {
 	text := "the key is gone; the last accepted primary key is " + e.Accepted
 	if e.Anew() {
-		text += fmt.Sprintf(". The Secret there is another one (UID %s, and the accepted one had %s): "+
+		text += fmt.Sprintf(". The Secret has UID %s instead of %s: "+
 			"it was recreated, or this is another cluster", e.LiveUID, e.AcceptedUID)
 	}
 	return text
@@ -100,7 +100,7 @@ type PromoteError struct {
 
 func (e *PromoteError) Error() string {
 	if e.Rotation {
-		return fmt.Sprintf("a rotation to other keys is asked for, and %s as the primary key as well", e.Promote)
+		return fmt.Sprintf("cannot both rotate and promote %s", e.Promote)
 	}
 	if len(e.Live) == 0 {
 		return fmt.Sprintf("there is no key %s to promote: the Secret holds none", e.Promote)
@@ -167,10 +167,10 @@ func deletingError(live Seen) *DeletingError {
 }
 
 func (e *DeletingError) Error() string {
-	waiting := "no finalizer any more"
+	waiting := "no finalizers"
 	if len(e.Finalizers) > 0 {
 		waiting = "the finalizers " + strings.Join(e.Finalizers, ", ")
 	}
-	return fmt.Sprintf("the Secret %s/%s has been in deletion since %s, and waits for %s",
+	return fmt.Sprintf("the Secret %s/%s has been terminating since %s, and waits for %s",
 		e.Namespace, e.Name, e.Since.UTC().Format(time.RFC3339), waiting)
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // Withheld stands for each stretch that was taken out.
-const Withheld = "(withheld)"
+const Withheld = "(redacted)"
 
 // shortest is the shortest secret that is looked for. What has fewer characters than a stretch is
 // withheld where it stands as a word of its own.

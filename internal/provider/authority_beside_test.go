@@ -119,7 +119,7 @@ func TestANewHostThatTakesWhatAnotherBringsIsToldSo(t *testing.T) {
 	config.Resources[1].DependsOn = []string{"billet_wire_authority.active"}
 	_, said := w.core.Run(t.Context(), w.with(config), terraform.State{}, terraform.Options{})
 	w.well(said)
-	if text := said.String(); strings.Contains(text, "A new authority will be made") ||
+	if text := said.String(); strings.Contains(text, "A new authority will be minted") ||
 		!strings.Contains(text, "Authority will come from another resource") || f.Local(standby) != held {
 		t.Error(text)
 	}

@@ -140,7 +140,7 @@ func TestTheCureHasTheFingerprint(t *testing.T) {
 	})
 	config.Resources[0].Values["keys_wo"] = nil
 	_, said := w.core.Plan(t.Context(), config, state, terraform.Options{})
-	if text := said.String(); strings.Contains(text, "withheld") || !strings.Contains(text, harness.Print("a")) {
+	if text := said.String(); strings.Contains(text, "redacted") || !strings.Contains(text, harness.Print("a")) {
 		t.Error(text)
 	}
 }

@@ -38,7 +38,7 @@ current-context: o
 	w.other.Restore(empty)
 	_, said := w.core.Plan(t.Context(), w.byFile(path, nil), state, terraform.Options{})
 	text := said.String()
-	if !said.HasErrors() || !strings.Contains(text, path) || strings.Contains(text, "(withheld)") {
+	if !said.HasErrors() || !strings.Contains(text, path) || strings.Contains(text, "(redacted)") {
 		t.Errorf("the refusal does not say where it looked:\n%s", text)
 	}
 	w = newTroubled(t, "")

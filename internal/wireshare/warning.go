@@ -11,7 +11,7 @@ import (
 type WarningKind string
 
 const (
-	// WarnMint: a new authority will be made.
+	// WarnMint: a new authority will be minted.
 	WarnMint WarningKind = "mint"
 	// WarnCopyGone: the published copy was gone and is published again.
 	WarnCopyGone WarningKind = "copy_gone"

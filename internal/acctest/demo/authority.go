@@ -145,7 +145,7 @@ func (a *authorityDemo) mint() error {
 	if a.ci, err = newTerraform(a.stage, a.directory); err != nil {
 		return err
 	}
-	a.old, err = a.apply("A new authority will be made")
+	a.old, err = a.apply("A new authority will be minted")
 	return err
 }
 

@@ -87,7 +87,7 @@ func (c *Cluster) cleanEvent(event watch.Event) watch.Event {
 	}
 	clean := c.cleanStatus(*status)
 	if apierrors.HasStatusCause(&apierrors.StatusError{ErrStatus: clean}, watchDecoding) {
-		clean.Message = "an event of the watch cannot be read"
+		clean.Message = "a watch event cannot be read"
 		clean.Details = nil
 	}
 	event.Object = &clean

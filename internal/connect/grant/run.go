@@ -13,7 +13,7 @@ import (
 )
 
 // errOwnTime ends a program that takes longer than any program may.
-var errOwnTime = errors.New("the time limit of the program")
+var errOwnTime = errors.New("the credential plugin timed out")
 
 // run starts the program once and reads its reply. The program gets no standard input and no
 // terminal, and a limited time.

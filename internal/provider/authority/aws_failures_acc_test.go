@@ -204,7 +204,7 @@ func TestAccWireAuthority_a_denied_read_cannot_quote_the_keys(t *testing.T) {
 				return moto.Refusal(http.StatusBadRequest, "AccessDeniedException", "not for you. "+quoted)
 			}})
 			said := harness.NewSession(t, c.In(p, dir, "")).Plan(harness.Refused)
-			harness.Wants(t, strings.Join(strings.Fields(said), " "), "not for you", "(withheld)")
+			harness.Wants(t, strings.Join(strings.Fields(said), " "), "not for you", "(redacted)")
 			harness.WantsNot(t, said, hidden)
 		}
 	})

@@ -82,7 +82,7 @@ func TestAccWireAuthority_nothing_secret_leaves_the_provider(t *testing.T) {
 			c.Proxy.Inject(moto.EchoInput(write))
 		}
 		first.Plan(harness.Changes)
-		harness.Wants(t, first.ApplySaved(harness.Refused), "The authority was not published", "withheld")
+		harness.Wants(t, first.ApplySaved(harness.Refused), "The authority was not published", "redacted")
 		c.Proxy.Heal()
 		c.Proxy.Inject(moto.Fault{Operation: p.Read, Act: func(x *moto.Exchange) moto.Answer {
 			return x.Forward().Edit(func(object map[string]any) {

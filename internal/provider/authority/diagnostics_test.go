@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"syscall"
 	"testing"
@@ -13,10 +14,13 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 const (
@@ -124,6 +128,57 @@ func TestGoldenErrors(t *testing.T) {
 		readFailed(from, from.unreadable(malformed)), noAuthority(from),
 		sourceExpired(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
 	})
+}
+
+// stores.txt and aws.txt have more of the errors that these diagnostics quote.
+func TestGoldenHostAndAWSErrors(t *testing.T) {
+	host, storeOnly, deleting := exampleStates()
+	var diags []diag.Diagnostic
+	for _, err := range []error{
+		&wirecert.WrongDirectoryError{StateDir: "/srv/billet state", Found: "/srv/billet state/server"},
+		&wirecert.FileError{Place: "/srv/billet state", Err: wirecert.ErrObstacle,
+			Detail: "the directory is not writable: permission denied"},
+		&wirecert.FileError{Place: "/srv/billet state/ca.lock", Err: wirecert.ErrLock,
+			Detail: "no locks available"},
+		retiredError(t), context.DeadlineExceeded,
+		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
+			Cause: wirecert.ErrFingerprint},
+	} {
+		diags = append(diags, failure(host, host, err))
+	}
+	const secret = `secret "billet/ca" in region eu-west-1`
+	replica := &secretsmanagerstore.ReplicaError{Subject: secret, PrimaryRegion: "us-east-1"}
+	for _, err := range []error{
+		&secretsmanagerstore.ScheduledError{Subject: secret, SecretID: "billet/ca",
+			Region: "eu-west-1", Date: exampleTime},
+		&secretsmanagerstore.BinaryError{Subject: secret}, replica,
+		&secretsmanagerstore.AbsentError{
+			Subject: `secret "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"`},
+		&awscall.SizeError{Subject: secret, Size: 70000, Limit: 65536,
+			Cure: "Check the certificates for extra content"},
+		&awsaccount.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}},
+		&awsaccount.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
+			Allowed: []string{"secrets.example.test:443"}},
+		&awsaccount.CredentialsError{Problem: `profile "prod" has no credentials`},
+		// The first wrapped error determines the cause.
+		fmt.Errorf("%[2]w: %[1]w", &awsaccount.WaitError{For: "a connection to STS", After: time.Minute},
+			&awsaccount.CredentialsError{Problem: "cannot validate the credentials"}),
+	} {
+		diags = append(diags, failure(storeOnly, storeOnly, err))
+	}
+	golden.Check(t, "authority_host_and_aws", append(diags,
+		deleteFailed(deleting, &deleteError{error: replica}),
+		deleteFailed(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
+			secretsmanagerstore.ErrReplicated, secret)})))
+}
+
+func retiredError(t *testing.T) error {
+	t.Chdir(t.TempDir())
+	t.Setenv("BILLET_PROVIDER_HOST_ROOT", ".")
+	if err := os.WriteFile("authority-status", []byte(`{"phase": "stopped"}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return wirecert.CheckNotRetired()
 }
 
 func TestGoldenWarnings(t *testing.T) {

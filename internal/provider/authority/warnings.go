@@ -89,7 +89,7 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 		if !m.storeOnly() {
 			detail = dir + " holds no authority. "
 		}
-		return "A new authority will be made", detail + fmt.Sprintf("Nothing is published at %s. If "+
+		return "A new authority will be minted", detail + fmt.Sprintf("Nothing is published at %s. If "+
 			"deployment %s already has an authority, do not apply: its nodes would not trust the new "+
 			"authority. First run terraform-provider-billet publish on a controller that has the "+
 			"authority.%s", at, deployment, mountHint(m))

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -29,6 +30,7 @@ func TestGoldenDiagnostics(t *testing.T) {
 		diags = append(diags, Diagnostic(err))
 	}
 	golden.Check(t, "lifecycle", append(diags, corruptPrivateState("consents"),
+		unsavedPrivateState("consents", errors.New("json: unsupported value")),
 		deletionSkipped(secret.Label, usedByOther), successorAdoptedOtherKey(secret, "SHA256:NEW"),
 		IdentityUnknown(secret.Label, "namespace"), ChecksDeferred("namespace")))
 }

@@ -104,10 +104,15 @@ func (entries Entries) Save(ctx context.Context, to PrivateData) (diags diag.Dia
 		stored, more := to.GetKey(ctx, entry.key)
 		diags.Append(more...)
 		if value, err := entry.encode(stored); err != nil {
-			diags.AddError("Private state cannot be saved", fmt.Sprintf("Entry %q: %s", entry.key, err))
+			diags.Append(unsavedPrivateState(entry.key, err))
 		} else if !bytes.Equal(value, stored) {
 			diags.Append(to.SetKey(ctx, entry.key, value)...)
 		}
 	}
 	return diags
+}
+
+func unsavedPrivateState(key string, err error) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("Private state cannot be saved", fmt.Sprintf("Entry %q cannot be "+
+		"encoded: %s. Report this provider bug, and plan again to see what was written.", key, err))
 }

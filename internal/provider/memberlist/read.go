@@ -118,7 +118,7 @@ func (op *operation) managedValues(managed types.Map, live map[string]string) ty
 	for name, before := range managed.Elements() {
 		if value, found := live[name]; found {
 			if !before.Equal(types.StringValue(value)) && op.connections.Withholds(value) {
-				value = "(withheld)"
+				value = "(redacted)"
 			}
 			values[name] = types.StringValue(value)
 		}

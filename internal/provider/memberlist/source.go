@@ -121,7 +121,7 @@ func problemOf(live keys.Live, invalid error) string {
 // waitsFor are the finalizers that keep a Secret which is being deleted.
 func waitsFor(live keys.Seen) string {
 	if len(live.Finalizers) == 0 {
-		return "no finalizer any more"
+		return "no finalizers"
 	}
 	return strings.Join(live.Finalizers, ", ")
 }
