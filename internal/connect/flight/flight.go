@@ -27,7 +27,9 @@ type call[T any] struct {
 type LeftError struct{ Err error }
 
 // Error says so.
-func (e *LeftError) Error() string { return fmt.Sprintf("%v; other operations are still waiting", e.Err) }
+func (e *LeftError) Error() string {
+	return fmt.Sprintf("%v; other operations are still waiting", e.Err)
+}
 
 // Unwrap gives the error of the context.
 func (e *LeftError) Unwrap() error { return e.Err }
