@@ -2,7 +2,9 @@ package authority
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema/booldefault"
@@ -18,6 +20,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -206,19 +209,24 @@ func (exactlyOneStore) Description(context.Context) string {
 }
 
 func isDeployment() validator.String {
-	return attrs.Valid("a deployment id", wirecert.CheckDeployment)
+	return attrs.TextCheck("valid", func(id string) []string {
+		if err := wirecert.CheckDeployment(id); err != nil {
+			return []string{strings.TrimPrefix(err.Error(), wirecert.ErrDeployment.Error()+": ")}
+		}
+		return nil
+	})
 }
 
 func isSecretID() validator.String {
 	return attrs.Valid("the name or full ARN of a secret", func(id string) error {
-		return secretsmanagerstore.Config{SecretID: id}.Validate()
+		return withoutArgumentName(secretsmanagerstore.Config{SecretID: id}.Validate())
 	})
 }
 
 func isRegion() validator.String {
 	return attrs.TextCheck("the name of a region", func(text string) []string {
 		if text != "" && !awsaccount.IsRegion(text) {
-			return []string{awsaccount.RegionCure}
+			return []string{"use a value such as eu-central-1"}
 		}
 		return nil
 	})
@@ -226,6 +234,14 @@ func isRegion() validator.String {
 
 func isPrefix() validator.String {
 	return attrs.Valid("a parameter path prefix", func(prefix string) error {
-		return parameterstore.Config{Prefix: prefix}.Validate()
+		return withoutArgumentName(parameterstore.Config{Prefix: prefix}.Validate())
 	})
+}
+
+// withoutArgumentName drops the name from a store's error, because a validator prints the path.
+func withoutArgumentName(err error) error {
+	if invalid, ok := errors.AsType[*awscall.ConfigError](err); ok {
+		return errors.New(invalid.Problem + ". " + invalid.Cure)
+	}
+	return err
 }
