@@ -172,6 +172,11 @@ linters:
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider
               desc: of the test helpers, only the harness imports the provider
+        simulated-core:
+          files: ["!**/internal/simulate/**"]
+          deny:
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/simulate/terraform
+              desc: outside the simulation, tests run the real CLI
         testing:
           files:
             - "!**/internal/acctest/**"

@@ -10,6 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -41,9 +42,9 @@ func TestAccExample_controllers_adopt_with_Ansible_and_change_only_once(t *testi
 	s.Write("authority.json", string(output.Stdout))
 
 	home, dir := t.TempDir(), t.TempDir()
-	written(t, filepath.Join(home, "playbook.yaml"),
+	connecttest.WriteFile(t, home, "playbook.yaml",
 		acctest.ExampleText(t, "controllers/playbook.yaml"))
-	written(t, filepath.Join(home, "inventory.yaml"), fmt.Sprintf(`
+	connecttest.WriteFile(t, home, "inventory.yaml", fmt.Sprintf(`
 controllers:
   hosts:
     localhost:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -116,8 +117,8 @@ func TestExample_backup_in_the_released_line_format_can_be_restored(t *testing.T
 		return string(lines)
 	}
 	dir, restored := t.TempDir(), t.TempDir()
-	written(t, filepath.Join(dir, "backup"), asLines(host))
-	written(t, filepath.Join(dir, "convert.sh"), acctest.ExampleText(t, "backup/convert.sh"))
+	connecttest.WriteFile(t, dir, "backup", asLines(host))
+	connecttest.WriteFile(t, dir, "convert.sh", acctest.ExampleText(t, "backup/convert.sh"))
 	convert := "umask 077; bash convert.sh " + wirecerttest.Deployment + " >authority.json"
 	harness.Wants(t, runBash(t, dir, 1, convert+" </dev/null"), "Was it decrypted?")
 	runBash(t, dir, 0, convert+" <backup")

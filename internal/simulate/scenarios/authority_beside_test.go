@@ -1,4 +1,4 @@
-package provider_test
+package scenarios_test
 
 import (
 	"bytes"
