@@ -87,7 +87,7 @@ lint: build lint-go ## golangci-lint, actionlint, known vulnerabilities and lice
 docs: build ## docs/, from the schemas, templates/ and examples/
 	@$(WITH_CLI) tools/docs/generate.sh $(PROVIDER)
 
-simulate: ## whole lives of the objects, for SECONDS or until it is stopped; PLANTED=1: with planted faults
+simulate: ## random scenarios for SECONDS or until stopped; PLANTED=1 checks that mutations are caught
 	$(if $(PLANTED),PLANTED=,SECONDS=$(SECONDS)) go test -count 1 -timeout 0 -v \
 		-run '$(if $(PLANTED),TestEveryPlantedFaultIsFound,TestSimulate)$$' ./internal/simulate/life
 

@@ -54,7 +54,7 @@ func errorText(err error) string {
 	}
 	text = commandWording.Replace(text) + refusal.Fingerprints()
 	if len(refusal.Stray) > 0 {
-		text += "The consent that was given names neither side. "
+		text += "The --allow-replacing-* value matches none of these fingerprints. "
 	}
 	text += remedies[refusal.Err]
 	for _, consent := range refusal.Consents {

@@ -219,7 +219,7 @@ func (d *removal) send(ctx context.Context, secret *corev1.Secret) (Deleted, err
 	if err != nil {
 		err = &RequestError{"delete", d.namespace, d.name, err}
 	}
-	d.note(fmt.Sprintf("delete of the Secret %s/%s", d.namespace, d.name), doubt{uid: uid}, err, d.name)
+	d.note(fmt.Sprintf("request to delete Secret %s/%s", d.namespace, d.name), doubt{uid: uid}, err, d.name)
 	if err != nil {
 		return Deleted{}, err
 	}

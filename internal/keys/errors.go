@@ -47,7 +47,7 @@ type RequestError struct {
 }
 
 func (e *RequestError) Error() string {
-	return fmt.Sprintf("%s of the Secret %s/%s: %s", e.Verb, e.Namespace, e.Name, e.Err)
+	return fmt.Sprintf("cannot %s Secret %s/%s: %s", e.Verb, e.Namespace, e.Name, e.Err)
 }
 
 func (e *RequestError) Unwrap() error { return e.Err }
@@ -94,7 +94,7 @@ func isLostRace(err error, name string) bool {
 // InDoubtError is a write of which nobody knows whether it was carried out: its answer did not come, or
 // was none, and what happened when the Secret was looked at again tells no more.
 type InDoubtError struct {
-	// Request names the request, such as "update of the Secret kube-system/antrea-memberlist-keys".
+	// Request names the request, such as "request to update Secret kube-system/antrea-memberlist-keys".
 	Request string
 	// UID is that of the Secret it was sent for; "" for a create.
 	UID types.UID
@@ -103,7 +103,7 @@ type InDoubtError struct {
 }
 
 func (e *InDoubtError) Error() string {
-	return fmt.Sprintf("whether the %s was carried out is not known: %s. The follow-up read failed: %s",
+	return fmt.Sprintf("it is not known whether the %s succeeded: %s. The follow-up read failed: %s",
 		e.Request, e.Lost, e.Reread)
 }
 

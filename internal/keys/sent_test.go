@@ -124,7 +124,7 @@ func TestApply_that_cannot_look_again_is_in_doubt(t *testing.T) {
 						t.Fatalf("%v", err)
 					}
 					record := sent.Of(err)
-					want := test.verb + " of the Secret " + namespace + "/" + DefaultName
+					want := "request to " + test.verb + " Secret " + namespace + "/" + DefaultName
 					if record.State() != sent.Unknown || doubt.Request != want || record[0].What != want {
 						t.Errorf("in doubt is %q, sent %v", doubt.Request, record)
 					}

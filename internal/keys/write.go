@@ -82,7 +82,7 @@ func (c *call) send(
 	if err != nil {
 		err = &RequestError{verb, c.namespace, c.name, explainNamespace(err)}
 	}
-	c.note(fmt.Sprintf("%s of the Secret %s/%s", verb, c.namespace, c.name), d, err, c.name)
+	c.note(fmt.Sprintf("request to %s Secret %s/%s", verb, c.namespace, c.name), d, err, c.name)
 	return stored, found, err
 }
 

@@ -33,13 +33,13 @@ func main() {
 	stop()
 	switch {
 	case interrupted:
-		fmt.Println("\nInterrupted. What the demo started has ended, and what it wrote is removed.")
+		fmt.Println("\nInterrupted. The demo's servers were stopped and its files removed.")
 		os.Exit(exitInterrupted)
 	case err != nil:
 		fmt.Printf("\nThe demo failed: %s\n", err)
 		os.Exit(1)
 	}
-	fmt.Println("\nEach step showed what it should.")
+	fmt.Println("\nAll steps passed.")
 }
 
 func demo(ctx context.Context, out io.Writer) (err error) {

@@ -40,11 +40,11 @@ func memberlist(s *stage) error {
 		do   func() error
 	}{
 		{"A Kubernetes control plane: kube-apiserver and etcd, on loopback.", m.start},
-		{"Apply where there is no Secret: it is made, with one new key.", m.first},
+		{"Apply creates the Secret with a new key.", m.first},
 		{"Plan again: nothing to do, and nothing is written.", m.clean},
 		{"Someone rotates the key outside Terraform: the next plan shows it.", m.rotated},
 		{"Apply that plan: the new key is accepted, and nothing is written to the cluster.", m.accepted},
-		{"Someone deletes the Secret: the plan refuses, for agents still run with its key.", m.refused},
+		{"Someone deletes the Secret: the plan refuses, because agents still use its key.", m.refused},
 		{"Consent to that one fingerprint: a new key is planned and written.", m.consented},
 		{"Plan again: the consent left in the configuration does nothing.", m.clean},
 		{"Search all that Terraform wrote for the keys.", m.searched},
@@ -67,7 +67,7 @@ func (m *memberlistDemo) start() error {
 		return err
 	}
 	m.secret = &secretReader{admin: cluster.Admin}
-	m.say("It answers at %s.", cluster.Config.Host)
+	m.say("API server: %s", cluster.Config.Host)
 	if err := m.configure(""); err != nil {
 		return err
 	}

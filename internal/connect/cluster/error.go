@@ -32,14 +32,15 @@ type RequestError struct {
 	Target    string // as Cluster.Target
 	Identity  string // as Cluster.Identity
 	Attempts  int    // requests sent
+	// Message is the redacted message of the server or the network.
+	Message string
 	// Note adds what this package knows, such as that the credential has expired. It may be empty.
 	Note string
 	// PluginFailure is the redacted error of a credential plugin, if that stopped the request.
 	PluginFailure string
 	Err           error
 
-	said     string // what the server or the network said, fit for a message
-	stopped  error  // the error of the context that ended the attempts; nil if none did
+	stopped  error // the error of the context that ended the attempts; nil if none did
 	became   sent.State
 	known    *mask.Mask
 	timedOut bool // request_timeout ended the last attempt
@@ -112,12 +113,12 @@ func (op operation) quotaOrAdmission(status *metav1.Status) bool {
 
 // Error names the operation, the cluster, the last word of the server, and the attempts.
 func (e *RequestError) Error() string {
-	text := fmt.Sprintf("cannot %s %s at %s: %s", e.Verb, e.object(), e.Target, e.said)
+	text := fmt.Sprintf("cannot %s %s at %s: %s", e.Verb, e.object(), e.Target, e.Message)
 	if e.Note != "" {
 		text += ". " + e.Note
 	}
 	if e.became == sent.Unknown {
-		text += ". The request may have reached the server: whether it was carried out is not known"
+		text += ". The request may have reached the server, so its outcome is not known"
 	}
 	if e.Attempts > 1 {
 		text += fmt.Sprintf(" (%d attempts)", e.Attempts)
@@ -125,9 +126,6 @@ func (e *RequestError) Error() string {
 	// A context or a file may be named like a token, and more secrets may be registered by now.
 	return e.known.CleanMessage(text)
 }
-
-// Message is the redacted message of the server or the network, without the request's description.
-func (e *RequestError) Message() string { return e.said }
 
 // Unwrap gives what the last attempt came to, and the error of the context if that is why there was
 // no other.
@@ -166,7 +164,7 @@ func (c *Cluster) fail(op operation, x *exchange, err error) *RequestError {
 	e := &RequestError{
 		Verb: op.verb, Resource: op.resource, Namespace: op.namespace, Name: op.name,
 		Target: c.target, Identity: c.identity, Err: err,
-		said: said + external, known: c.known, byPolicy: byPolicy,
+		Message: said + external, known: c.known, byPolicy: byPolicy,
 	}
 	e.timedOut = x != nil && x.timedOut
 	if x != nil && x.status == http.StatusUnauthorized {

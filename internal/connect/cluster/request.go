@@ -117,7 +117,7 @@ func (x *exchange) outcome(op operation, err error) outcome {
 func (c *Cluster) ungranted(op operation, last *exchange, err error) *RequestError {
 	e := c.fail(op, nil, err)
 	if c.usesExec {
-		e.PluginFailure = e.said
+		e.PluginFailure = e.Message
 	}
 	if last != nil && last.status == http.StatusUnauthorized {
 		e.Note = "The server rejected the previous credential (HTTP 401), which may have expired " +

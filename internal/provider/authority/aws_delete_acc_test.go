@@ -79,7 +79,7 @@ func TestAccWireAuthority_a_destroy_that_was_cut_off_is_ended_by_the_next(t *tes
 	unread.When = func(*moto.Exchange) bool { return reached.Load() }
 	c.Proxy.Inject(lost, unread)
 	out := s.Run(harness.Refused, "destroy", "-auto-approve")
-	harness.Wants(t, out, "carried out is not known", "Run the destroy again")
+	harness.Wants(t, out, "It is not known whether", "Run the destroy again")
 	c.Proxy.Heal()
 	if c.Described().DeletedDate == nil {
 		t.Fatal("the secret was not scheduled")
@@ -111,7 +111,7 @@ func TestAccWireAuthority_a_secret_that_somebody_else_scheduled_stops_the_destro
 	if err != nil {
 		t.Fatal(err)
 	}
-	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "The published authority cannot be read",
+	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Error: The secret is scheduled for deletion",
 		"restore-secret")
 }
 

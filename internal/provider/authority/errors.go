@@ -77,7 +77,7 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if state.Store.IsNull() { // a tainted instance is planned as a create
 		state = op.prior().State.model
 	}
-	return report.One(failure(op.assumed, state, err))
+	return report.One(failure(op.assumed, state, op.private.ReadFailure.restore(err)))
 }
 
 // summaries are the constant first lines of refusals.
@@ -134,8 +134,11 @@ func summaryOf(err error) string {
 		binary    *secretsmanagerstore.BinaryError
 		replica   *secretsmanagerstore.ReplicaError
 		tooLarge  *awscall.SizeError
+		recorded  *readFailure
 	)
 	switch {
+	case errors.As(err, &recorded):
+		return recorded.Summary
 	case errors.As(err, &fault):
 		return "Invalid connection setting"
 	case errors.As(err, &account):
@@ -169,8 +172,8 @@ func failure(planned, state model, err error) diag.Diagnostic {
 	summary, written := summaryOf(err), report.Sentence(sent.Of(err), howToCheckWrite)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
-		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s%s%s",
-			planned.heading(), causeOf(err), written, remedyOf(err), originalError(err)))
+		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
+			planned.heading(), finding(err), written, causeOf(err), remedyOf(err)))
 	}
 	detail := refusalDetail(planned, refusal, written) + howToTearDown(state, refusal)
 	if len(refusal.Consents) > 0 {
@@ -179,20 +182,23 @@ func failure(planned, state model, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summary, detail)
 }
 
-// originalError quotes the part of an error that the summary does not repeat.
-func originalError(err error) string {
+// finding returns, as a paragraph, the part of an error that the summary does not repeat.
+func finding(err error) string {
 	text := err.Error()
 	for _, known := range summaries {
 		if text == known.reason.Error() {
-			return ""
+			return " "
 		}
 		text = strings.TrimPrefix(text, known.reason.Error()+": ")
 	}
-	return "\n\nOriginal error: " + text
+	return "\n\nCause: " + text + "\n\n"
 }
 
 // causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
 func causeOf(err error) string {
+	if recorded, ok := errors.AsType[*readFailure](err); ok {
+		return recorded.Advice
+	}
 	if errors.Is(err, wirecert.ErrLockBusy) {
 		return " billet or another run holds the lock. Wait, then try again."
 	}
@@ -221,15 +227,16 @@ func remedyOf(err error) string {
 }
 
 // howToCheckWrite follows a write whose outcome is unknown.
-const howToCheckWrite = "The next plan shows what the store holds. Give no consent before then."
+const howToCheckWrite = "The next plan shows what the store holds. " +
+	"Read that plan before consenting."
 
 func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	err, record := failed.error, sent.Of(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
 		return diag.NewErrorDiagnostic(summaryNotAccepted, fmt.Sprintf(
-			"The store %s no longer holds the accepted authority %s. %s %s%s", state.store(),
-			attrs.Fingerprint(state.Fingerprint), report.Sentence(record, ""), howToDeleteUnaccepted,
-			originalError(err)))
+			"The store %s no longer holds the accepted authority %s.%s%s %s", state.store(),
+			attrs.Fingerprint(state.Fingerprint), finding(err), report.Sentence(record, ""),
+			howToDeleteUnaccepted))
 	}
 	if len(failed.sent) > 0 && record == nil {
 		record = sent.Record{{What: "deletion of " + state.store().String(), State: sent.StateOf(err)}}
@@ -250,6 +257,6 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 		summary, remedy = "The published authority may not have been deleted", ""
 	}
 	written := report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
-	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s %s\n\n%s%s",
-		state.heading(), causeOf(err), written, remedy, originalError(err)))
+	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s\n\n%s",
+		state.heading(), finding(err), written, causeOf(err), remedy))
 }

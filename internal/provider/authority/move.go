@@ -139,5 +139,5 @@ func documentNotMovable(source string, err error) diag.Diagnostic {
 			"other formats. Nothing was written.\n\nReplace the moved block with a removed block "+
 			"(destroy = false), and set store to a new secret or parameter. Before applying, publish the "+
 			"existing authority there with terraform-provider-billet publish on a "+
-			"controller.\n\nOriginal error: %s", source, err))
+			"controller.\n\nCause: %s", source, err))
 }

@@ -16,6 +16,8 @@ type privateState struct {
 	// Observation is what was last read. An update is planned from this record and not from a new
 	// read, so that a saved plan applies as it was reviewed.
 	Observation *wireshare.Observation
+	// ReadFailure is why a side of Observation is unreadable, or nil.
+	ReadFailure *readFailure
 	// AppliedPrevious is the previous authority as of the last apply, or nil if not recorded. Only
 	// that authority is known to have been retired here once it is gone.
 	AppliedPrevious *string
@@ -39,6 +41,7 @@ type successor struct {
 func (p *privateState) entries() lifecycle.Entries {
 	return append(p.Entries(),
 		lifecycle.Bind("observation", &p.Observation),
+		lifecycle.Bind("read_failure", &p.ReadFailure),
 		lifecycle.Bind("local_previous", &p.AppliedPrevious),
 		lifecycle.Bind("owner", &p.Owner),
 		lifecycle.Bind("scheduled", &p.DeletionScheduled),

@@ -89,7 +89,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	if private.Observation != nil {
 		seen = seen.Since(*private.Observation, false)
 	}
-	private.Observation, private.Unread = &seen, false
+	private.Observation, private.ReadFailure, private.Unread = &seen, readFailureOf(seen), false
 	private.DeletionScheduled = state.deletesPublished() && wireshare.IsWithdrawn(seen.Published.Err())
 	state.observe(seen)
 	return nil

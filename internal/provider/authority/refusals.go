@@ -70,8 +70,10 @@ func refusalDetail(m model, refusal *wireshare.Refusal, written string) string {
 	text := m.heading() + "."
 	if refusal.Cause == nil { // with a cause, the finding only repeats the summary
 		text += "\n\n" + sentence(refusal.Finding())
+	} else {
+		text += finding(refusal.Cause)
 	}
-	text += refusal.Fingerprints() + written + cause.Why(refusal.Cause, theStore)
+	text += refusal.Fingerprints() + written + causeOf(refusal.Cause)
 	for _, used := range refusal.Used {
 		text += fmt.Sprintf(" The consent in %s for %s is spent: it was used on %s, or superseded then.",
 			used.Attribute, used.Fingerprint, used.Last.Format(time.DateOnly))
@@ -82,9 +84,6 @@ func refusalDetail(m model, refusal *wireshare.Refusal, written string) string {
 	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
 	if !errors.Is(refusal.Err, wireshare.ErrLost) || refusal.Detail == "" {
 		text += " " + remedies[refusal.Err]
-	}
-	if refusal.Cause != nil {
-		text += "\n\nOriginal error: " + refusal.Cause.Error()
 	}
 	for _, consent := range refusal.Consents {
 		text += howToConsent(consent)
@@ -117,8 +116,8 @@ func howToConsent(consent wireshare.Consent) string {
 func howToTearDown(state model, refusal *wireshare.Refusal) string {
 	empty := errors.Is(refusal, wireshare.ErrPublishedMissing) ||
 		errors.Is(refusal, wireshare.ErrGone) || errors.Is(refusal, wireshare.ErrLost)
-	const remove = "remove the resource from the configuration"
-	condition, destroy := "", remove+", or destroy everything:"
+	const ifDestroy = "If this run was a destroy, "
+	var condition string
 	switch {
 	case state.ID.IsNull(), cause.Of(refusal.Cause) == cause.Cancelled:
 		return ""
@@ -127,15 +126,16 @@ func howToTearDown(state model, refusal *wireshare.Refusal) string {
 	case errors.Is(refusal, wireshare.ErrPublishedUnreadable):
 		condition = "If the store is gone for good, "
 	case empty, len(refusal.Consents) > 0:
-		condition, destroy = "If this run was a destroy, ", "use:"
+		condition = ifDestroy
 	default:
 		return ""
 	}
 	// The empty store may be a new store, while the store in state still holds a copy.
 	if state.deletesPublished() && (!empty || !state.PublishedFingerprint.IsNull()) {
-		return "\n\n" + condition + remove + " and run:" + stateRemoveCommand
+		return "\n\n" + condition + "remove the resource from the configuration and run:" +
+			stateRemoveCommand
 	}
-	return "\n\n" + condition + destroy + destroyCommand
+	return "\n\n" + ifDestroy + "use:" + destroyCommand
 }
 
 // neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
@@ -159,7 +159,7 @@ func storeInside(err error) diag.Diagnostic {
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
 
-var howToDeleteUnaccepted = "To delete that authority, accept it with an apply first. " +
+var howToDeleteUnaccepted = "To delete what the store holds now, accept it with an apply first. " +
 	howToForget
 
 func deletesUnaccepted(state model) diag.Diagnostic {

@@ -9,7 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-const onlyCopyWarning = "The only copy of the authority may be at stake"
+const onlyCopyWarning = "Plan may delete the only copy of the authority"
 
 func TestAccWireAuthority_an_unknown_arn_becomes_a_new_secret(t *testing.T) {
 	t.Parallel()

@@ -51,8 +51,8 @@ func TestAccWireAuthority_a_secret_that_somebody_deleted_is_not_taken_for_a_lost
 			}
 			c.Proxy.Forget()
 		},
-		Config: config, PlanOnly: true, ExpectError: harness.Says("The published authority cannot be read",
-			"is scheduled for deletion", "restore-secret"),
+		Config: config, PlanOnly: true, ExpectError: harness.Says("Error: The secret is scheduled for deletion",
+			"restore-secret"),
 	})
 	c.WroteNothing(p)
 }

@@ -170,9 +170,8 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 
 func readFailed(source source, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
-		"Deployment %s, %s.%s Nothing was written.%s",
-		source.Deployment.ValueString(), source.place(),
-		cause.Why(err, theStore), originalError(err)))
+		"Deployment %s, %s.%sNothing was written.%s",
+		source.Deployment.ValueString(), source.place(), finding(err), cause.Why(err, theStore)))
 }
 
 func noAuthority(source source) diag.Diagnostic {

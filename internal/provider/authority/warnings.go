@@ -196,7 +196,7 @@ func notRefreshed(m model, seen wireshare.Observation) (diags diag.Diagnostics) 
 	warn := func(summary string, side wireshare.Side) {
 		if side.State == wireshare.Unreadable {
 			diags.AddWarning(summary, fmt.Sprintf(
-				"%s. The state keeps the last values read.%s\n\nOriginal error: %s",
+				"%s. The state keeps the last values read.%s\n\nCause: %s",
 				m.heading(), cause.Why(side.Err(), theStore), side.Reason))
 		}
 	}
@@ -231,7 +231,7 @@ func destroyWarning(state model) diag.Diagnostic {
 
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
 func onlyCopyAtStake(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("The only copy of the authority may be at stake", fmt.Sprintf(
+	return diag.NewWarningDiagnostic("Plan may delete the only copy of the authority", fmt.Sprintf(
 		"The store is not known until apply, and %s may hold the only copy of authority %s. Without "+
 			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nIf this plan "+
 			"replaces the store, do not apply. Create the new store beside the old store, run "+

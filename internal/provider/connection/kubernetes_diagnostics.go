@@ -89,13 +89,13 @@ func Denied(request *cluster.RequestError, outcome, role string) diag.Diagnostic
 		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
 	}
 	finding := fmt.Sprintf("may not %s %s at %s. %s\n\nAPI server: %s\n\n",
-		request.Verb, object, request.Target, outcome, request.Message())
+		request.Verb, object, request.Target, outcome, request.Message)
 	if request.Identity == kubeconfig.Anonymous {
 		return diag.NewErrorDiagnostic("Kubernetes credential is missing",
 			"Because no credential was sent, the provider "+finding+"Set token, exec or a client "+
 				"certificate, or use a kubeconfig with a user. Do not grant access to anonymous users.")
 	}
-	if strings.Contains(request.Message(), " cannot impersonate ") {
+	if strings.Contains(request.Message, " cannot impersonate ") {
 		return diag.NewErrorDiagnostic("Kubernetes impersonation denied",
 			capitalize(request.Identity)+" "+finding+
 				`Grant the impersonate verb, or remove the "as" fields from the kubeconfig user.`)

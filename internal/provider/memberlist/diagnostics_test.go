@@ -46,7 +46,7 @@ func sampleOperation(t *testing.T) *operation {
 func sampleRequest(verb string, err error) *cluster.RequestError {
 	return &cluster.RequestError{
 		Verb: verb, Resource: "secrets", Namespace: keys.DefaultNamespace, Name: keys.DefaultName,
-		Target: `context "prod"`, Identity: `user "ci"`, Attempts: 1, Err: err,
+		Target: `context "prod"`, Identity: `user "ci"`, Attempts: 1, Err: err, Message: err.Error(),
 	}
 }
 
@@ -61,7 +61,7 @@ func TestGoldenErrors(t *testing.T) {
 	inDoubt := func(verb string) error {
 		lost := &keys.RequestError{Verb: verb, Namespace: a.namespace, Name: a.name, Err: errors.New("EOF")}
 		return sent.Wrap(&keys.InDoubtError{Lost: lost, Reread: errors.New("connection refused")},
-			sent.Record{{What: verb + " of the " + a.String(), State: sent.Unknown}})
+			sent.Record{{What: "request to " + verb + " " + a.String(), State: sent.Unknown}})
 	}
 	var diags []diag.Diagnostic
 	for _, err := range []error{
@@ -84,6 +84,7 @@ func TestGoldenErrors(t *testing.T) {
 	}
 	namespace := sampleDenial("get")
 	namespace.Resource, namespace.Namespace, namespace.Name = "namespaces", "", "kube-system"
+	namespace.Message = `namespaces "kube-system" is forbidden: no access`
 	key, problems := "0123456789abcdef", []string{"must not contain dots"}
 	op.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{

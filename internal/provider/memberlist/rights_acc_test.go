@@ -77,7 +77,7 @@ func TestAccMemberlistSecret_prints_one_Role_for_all_that_it_needs(t *testing.T)
 	})
 	s := harness.NewSession(t, w.Config(`deletion_policy = "delete"`))
 	s.Apply(0)
-	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "may not delete Secret "+w.Namespace, "was refused",
+	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "may not delete Secret "+w.Namespace, "failed and had no effect",
 		"verbs: [get, update, delete]", "verbs: [create]")
 	s.Configure(w.Config("hold_for = \"1s\"\n  deletion_policy = \"delete\""))
 	harness.Wants(t, s.Apply(0), "could not be watched", "verbs: [get, update, delete, list, watch]", "verbs: [create]")

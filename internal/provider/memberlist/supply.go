@@ -42,7 +42,8 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 			if connection.Quotes(element, offered) || connection.Quotes(text.ValueString(), offered) {
 				diags.AddError("Key would be stored in state", fmt.Sprintf(
 					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
-						"To rotate when the key changes, use sha256() of the key.", name, sent.Unwritten))
+						"Remove the key from that argument. To rotate, put a version number in "+
+						"rotate_when_changed and increase the number with each new key.", name, sent.Unwritten))
 				break
 			}
 		}

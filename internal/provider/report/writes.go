@@ -1,51 +1,38 @@
 package report
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
-// Sentence says what became of the requests of one call that write, in the only words for it. next
-// is what a person does when that is not known, as a sentence or as nothing.
+// Sentence reports the outcome of a call's writes. next is the remedy for an unknown outcome, as a
+// sentence or "".
 func Sentence(record sent.Record, next string) string {
+	succeeded := describe(record, sent.Written, "The %s succeeded. ")
 	switch record.State() {
-	case sent.Refused:
-		return upper(names(record, sent.Refused)) + " refused."
-	case sent.Written:
-		text := upper(names(record, sent.Written)) + " carried out."
-		if refused := names(record, sent.Refused); refused != "" {
-			text += " " + upper(refused) + " refused."
-		}
-		return text
+	case sent.Nothing:
+		return sent.Unwritten
 	case sent.Unknown:
-		text := "Whether " + names(record, sent.Unknown) + " carried out is not known."
-		if done := names(record, sent.Written); done != "" {
-			text += " " + upper(done) + " carried out."
-		}
-		return strings.TrimSpace(text + " " + next)
+		return strings.TrimSpace(
+			describe(record, sent.Unknown, "It is not known whether the %s succeeded. ") + succeeded + next)
 	}
-	return sent.Unwritten
+	return strings.TrimSpace(
+		succeeded + describe(record, sent.Refused, "The %s failed and had no effect."))
 }
 
-// names are the requests with the outcome, each of them once, and the verb that follows them.
-func names(record sent.Record, state sent.State) string {
-	var what []string
-	seen := map[string]bool{}
-	for _, request := range record.With(state) {
-		if !seen[request.What] {
-			seen[request.What] = true
-			what = append(what, "the "+request.What)
+// describe formats the distinct writes that have the outcome, or returns "" if there are none.
+func describe(record sent.Record, outcome sent.State, format string) string {
+	var writes []string
+	for _, request := range record.With(outcome) {
+		if !slices.Contains(writes, request.What) {
+			writes = append(writes, request.What)
 		}
 	}
-	switch last := len(what) - 1; last {
-	case -1:
+	if len(writes) == 0 {
 		return ""
-	case 0:
-		return what[0] + " was"
-	default:
-		return strings.Join(what[:last], ", ") + " and " + what[last] + " were"
 	}
+	return fmt.Sprintf(format, strings.Join(writes, " and the "))
 }
-
-func upper(text string) string { return strings.ToUpper(text[:1]) + text[1:] }

@@ -11,14 +11,14 @@ func TestSentence_claims_that_nothing_was_written_only_where_that_is_known(t *te
 	const next = "The next plan shows it."
 	for want, record := range map[string]sent.Record{
 		"Nothing was written.": nil,
-		"The update of x was refused.": {
+		"The update of x failed and had no effect.": {
 			{What: "update of x", State: sent.Refused}, {What: "update of x", State: sent.Refused}},
-		"The create of x was carried out.": {{What: "create of x", State: sent.Written}},
-		"Whether the update of x was carried out is not known. " + next: {
+		"The create of x succeeded.": {{What: "create of x", State: sent.Written}},
+		"It is not known whether the update of x succeeded. " + next: {
 			{What: "update of x", State: sent.Refused}, {What: "update of x", State: sent.Unknown}},
-		"Whether the stage of x was carried out is not known. The create of x was carried out. " + next: {
+		"It is not known whether the stage of x succeeded. The create of x succeeded. " + next: {
 			{What: "create of x", State: sent.Written}, {What: "stage of x", State: sent.Unknown}},
-		"The create of x was carried out. The stage of x was refused.": {
+		"The create of x succeeded. The stage of x failed and had no effect.": {
 			{What: "create of x", State: sent.Written}, {What: "stage of x", State: sent.Refused}},
 	} {
 		if got := Sentence(record, next); got != want {

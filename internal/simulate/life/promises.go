@@ -16,8 +16,8 @@ var claims = []string{"nothing was written", "left untouched", "left byte for by
 
 // done and doubted are the words for what was written, and for what nobody knows.
 var (
-	done    = regexp.MustCompile(`(?:^|[.:;] )the [^.]* (?:was|were) carried out\.`)
-	doubted = regexp.MustCompile(`(?:was|were) carried out is not known`)
+	done    = regexp.MustCompile(`(?:^|[.:;] )the [^.]* succeeded\.`)
+	doubted = regexp.MustCompile(`it is not known whether`)
 )
 
 // checkClaims holds what is said of writes to what the services and the disk say.
@@ -42,6 +42,9 @@ func (w *world) checkClaims(r *run) *Failure {
 		case writes > 0 && containsAny(text, claims):
 			return broken(RuleClaim, "%d writes were carried out, %q changed, and yet: %s", writes, path,
 				text)
+		case writes > 0 && strings.Contains(text, "failed and had no effect") &&
+			!strings.Contains(text, " succeeded."):
+			return broken(RuleClaim, "%d writes took effect, but only a failure is reported: %s", writes, text)
 		case writes == 0 && r.intruded == nil && !r.full && done.MatchString(text):
 			return broken(RuleClaim, "no write was carried out, and yet: %s", text)
 		case !r.faulty && r.intruded == nil && doubted.MatchString(text):

@@ -77,7 +77,7 @@ func TestAPageOfAFilterIsNoRefusal(t *testing.T) {
 		}
 		filtered(http.MethodPost)
 		state, said := w.core.Run(t.Context(), config, terraform.State{}, terraform.Options{})
-		if strings.Contains(said.String(), "was refused") {
+		if strings.Contains(said.String(), "failed and had no effect") {
 			t.Errorf("%d: it was written: %s", status, said)
 		}
 		w.heal()

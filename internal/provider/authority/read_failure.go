@@ -1,0 +1,33 @@
+package authority
+
+import (
+	"errors"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// readFailure classifies the error of a refresh for the plan that reports the error. The recorded
+// observation keeps only the error's text, from which no summary or remedy can be derived.
+type readFailure struct{ Summary, Message, Advice string }
+
+func (f *readFailure) Error() string { return f.Message }
+
+// readFailureOf returns nil if both sides were read.
+func readFailureOf(seen wireshare.Observation) *readFailure {
+	_, err := wireshare.Decide(seen, "", wireshare.Settings{}, time.Now())
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	if !refused || refusal.Cause == nil {
+		return nil
+	}
+	return &readFailure{summaryOf(refusal), refusal.Cause.Error(), causeOf(refusal.Cause)}
+}
+
+// restore puts the classification back into a refusal that was decided from the record.
+func (f *readFailure) restore(err error) error {
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	if f != nil && refused && refusal.Cause != nil && refusal.Cause.Error() == f.Message {
+		refusal.Cause = f
+	}
+	return err
+}
