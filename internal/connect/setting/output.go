@@ -42,6 +42,8 @@ func LearnTrace(known *mask.Mask, text string) {
 		LearnPEM(known, text)
 	}
 	known.Add(webToken.FindAllString(text, -1)...)
+	learnPasswords(known, text)
+	learnLikelySecrets(known.Suspected(), text)
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "+") || strings.HasPrefix(line, ">") {
 			LearnScript(known, strings.TrimSpace(strings.TrimLeft(line, "+>")))
@@ -53,6 +55,41 @@ func LearnTrace(known *mask.Mask, text string) {
 				known.Add(value)
 			}
 			line = line[found[4]:] // the value may be a name with another one
+		}
+	}
+}
+
+var (
+	// assigned matches name=value, "name": "value" and --name value. Unlike in "token: expired", the
+	// value is not part of a sentence.
+	assigned = regexp.MustCompile(`(?:([\w-]+)(?:=|["']:\s*)|--([\w-]+)["',\s]+)["']?([^\s"',;&]+)`)
+	// unbroken is longer than the parts of names and paths. Nearly every random key has such a run.
+	unbroken = regexp.MustCompile(`[A-Za-z0-9+]{12}`)
+)
+
+// shortestToken is the length of 15 bytes in base64.
+const shortestToken = 20
+
+// learnLikelySecrets registers the credentials that a plugin obtained by itself, as far as their
+// names or shapes reveal them.
+func learnLikelySecrets(suspected *mask.Mask, text string) {
+	for rest := text; ; {
+		at := assigned.FindStringSubmatchIndex(rest)
+		if at == nil {
+			break
+		}
+		name := string(assigned.ExpandString(nil, "$1$2", rest, at))
+		if value := rest[at[6]:at[7]]; CredentialName(name) && !isFile(value) {
+			learnCredential(suspected, name, value)
+		}
+		rest = rest[at[6]:] // the value may be the next flag
+	}
+	for _, word := range words(text) {
+		for _, part := range side.FindAllString(strings.Trim(word, "{}[],:."), -1) {
+			if len(part) >= shortestToken && opaque(part) && unbroken.MatchString(part) &&
+				!strings.ContainsAny(part, "<>") && !isFile(part) {
+				suspected.Add(part)
+			}
 		}
 	}
 }

@@ -10,22 +10,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 )
 
-func TestAccRedaction_a_notice_before_the_JSON_leaves_our_words_intact(t *testing.T) {
-	t.Parallel()
-	const token = "standard-output-8Qm3TzVbK5rY"
+// pluginSessions returns sessions that run the script as exec plugin and as credential_process,
+// by a word that only that kind's reply has.
+func pluginSessions(t *testing.T, text string) map[string]*harness.Session {
 	dir := t.TempDir()
-	script := connecttest.WriteFile(t, dir, "login", `
-echo 'Notice: Kubernetes-authentication and credential_process need new credentials'
-echo '{"kind":"ExecCredential","status":{"token":"`+token+`"},"SecretAccessKey":"`+token+`"}'
-echo 'got `+token+`' >&2`)
+	script := connecttest.WriteFile(t, dir, "login", text)
 	profile := connecttest.WriteFile(t, dir, "config", "[profile x]\ncredential_process = sh "+script)
 	w := harness.NewWorld(t)
 	gate := w.Cluster.Gate(t)
-	for want, config := range map[string]string{
-		"ExecCredential": harness.Gated(gate, fmt.Sprintf(
-			`exec = { api_version = %q, command = "sh", args = [%q] }`, harness.ExecVersion, script)) +
-			w.TestResource(""),
-		"SecretAccessKey": fmt.Sprintf(`
+	return map[string]*harness.Session{
+		"ExecCredential": harness.NewSession(t, harness.Gated(gate, fmt.Sprintf(
+			`exec = { api_version = %q, command = "sh", args = [%q] }`, harness.ExecVersion, script))+
+			w.TestResource("")),
+		"SecretAccessKey": harness.NewSession(t, fmt.Sprintf(`
 provider "billet" {
   aws = { region = "eu-west-1", profile = "x", shared_config_files = [%q] }
 }
@@ -33,15 +30,50 @@ data "billet_wire_authority" "test" {
   deployment = "0123456789abcdef0123456789abcdef"
   source     = "published"
   store      = { secrets_manager = { secret_id = "fleet" } }
-}`, profile),
-	} {
-		t.Run(want, func(t *testing.T) {
-			printed := harness.NewSession(t, config, "AWS_ENDPOINT_URL="+gate.URL).Plan(harness.Refused)
-			harness.Wants(t, printed, "standard output", want, "got "+mask.Withheld)
-			harness.WantsNot(t, printed, token[16:22])
-			if strings.Count(printed, mask.Withheld) != 1 {
-				t.Errorf("more than the token is redacted:\n%s", printed)
-			}
-		})
+}`, profile), "AWS_ENDPOINT_URL="+gate.URL),
+	}
+}
+
+func TestAccRedaction_a_notice_before_the_JSON_leaves_our_words_intact(t *testing.T) {
+	t.Parallel()
+	const token = "standard-output-8Qm3TzVbK5rY"
+	for want, s := range pluginSessions(t, `
+echo 'Notice: Kubernetes-authentication and credential_process need new credentials'
+echo '{"kind":"ExecCredential","status":{"token":"`+token+`"},"SecretAccessKey":"`+token+`"}'
+echo 'got `+token+`' >&2`) {
+		printed := s.Plan(harness.Refused)
+		harness.Wants(t, printed, "standard output", want, "got "+mask.Withheld)
+		harness.WantsNot(t, printed, token[16:22])
+		if strings.Count(printed, mask.Withheld) != 1 {
+			t.Errorf("more than the token is redacted:\n%s", printed)
+		}
+	}
+}
+
+func TestAccRedaction_covers_credentials_that_only_a_failing_plugin_knows(t *testing.T) {
+	t.Parallel()
+	secrets := map[string]string{
+		"+ SK=%s":                     "wJalrXUtnFEMI/K7MDENG/bPxRfiCYdummy81Qw4",
+		"error: token %s has expired": "9f86d081884c7d659a2feaa0c55ad015",
+		"password=%s":                 "summerhorse",
+		`{"client_secret": "%s"}`:     "winterbadger",
+		"fetch https://bob:%s@idp.invalid/x failed":      "e5Yu1Io8",
+		"Command '['login', '--password', '%s']' failed": "autumnferret",
+		"got k8s-aws-v1.%s":                              "aHR0cHM6Ly9zdHMuYW1hem9uYXdzLmNvbS8_QWN0aW9u",
+	}
+	useful := []string{"InvalidIdentityTokenException", "192.0.2.10:6443", "123456789012",
+		"arn:aws:iam::123456789012:role/AWSReservedSSO_Admin_1a2b3c4d", "/Users/Ada/Library/k8s/config",
+		"https://oidc.eu-west-1.amazonaws.com/token", "token: expired", "prod-k8s-cluster-eu1"}
+	stderr := strings.Join(useful, "\n")
+	for format, secret := range secrets {
+		stderr += "\n" + fmt.Sprintf(format, secret)
+	}
+	for _, s := range pluginSessions(t, "cat >&2 <<'END'\n"+stderr+"\nEND\nexit 1") {
+		printed := s.Plan(harness.Refused)
+		harness.Wants(t, printed, useful...)
+		for _, secret := range secrets {
+			harness.WantsNot(t, printed, secret[:6])
+			harness.WantsNot(t, printed, secret[len(secret)-6:])
+		}
 	}
 }
