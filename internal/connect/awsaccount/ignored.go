@@ -20,6 +20,10 @@ var (
 	closedHeader = regexp.MustCompile(`^[^#;]*\]\s*([#;].*)?$`)
 )
 
+const spellingRemedy = "Write the header as [profile NAME] in a config file or [NAME] in a " +
+	"credentials file, without quotes and alone on its line. Write settings as KEY = VALUE, not " +
+	"indented. Save the file as UTF-8 without a byte order mark, with LF or CRLF line endings"
+
 // checkIgnoredLines refuses a line of the named profile, or of its source profiles, that selects
 // the account or region and is missing from what the SDK loaded. The SDK silently skips what it
 // cannot parse, such as [profile "p"]. The store in the wrong account would look empty, and a new
@@ -39,36 +43,50 @@ func (o *opening) checkIgnoredLines(name string) error {
 			return o.profileFault(err, "cannot read an AWS config or credentials file: "+err.Error(),
 				"Correct the path or the permissions")
 		}
-		if problem := o.findIgnoredLine(string(content), loaded); problem != "" {
-			return o.profileFault(nil, path+", "+problem, "Write the header as [profile NAME] in a "+
-				"config file or [NAME] in a credentials file, without quotes and alone on its line. Write "+
-				"settings as KEY = VALUE, not indented. Save the file as UTF-8 without a byte order mark, "+
-				"with LF or CRLF line endings")
+		if problem, remedy := o.findIgnoredLine(string(content), loaded); problem != "" {
+			return o.profileFault(nil, path+", "+problem, remedy)
 		}
 	}
 	return nil
 }
 
 // findIgnoredLine describes the first ignored line without quoting any value, or returns "".
-func (o *opening) findIgnoredLine(content string, loaded map[string]*config.SharedConfig) string {
+func (o *opening) findIgnoredLine(
+	content string, loaded map[string]*config.SharedConfig,
+) (problem, remedy string) {
 	var profile *config.SharedConfig
 	var number, headerNumber int
+	var quoted bool // the SDK skips the whole section
 	for line := range strings.SplitSeq(looseText.Replace(content), "\n") {
 		number++
 		if header := looseHeader.FindStringSubmatch(line); header != nil {
 			if profile != nil && !closedHeader.MatchString(line) {
-				return fmt.Sprintf("line %d: the AWS SDK does not recognise this section header", number)
+				return fmt.Sprintf("line %d: the AWS SDK does not recognise this section header", number),
+					spellingRemedy
 			}
 			profile, headerNumber = loaded[strings.Trim(header[1], " \t\"'“”‘’")], number
+			quoted = strings.ContainsAny(header[1], `"'`)
 		} else if profile != nil {
 			match := looseSetting.FindStringSubmatch(strings.ToLower(line))
-			if match != nil && o.isIgnored(profile, match[1], match[2]) {
+			switch {
+			case match == nil:
+			case match[1] == "credential_process" && match[2] != "" && o.hasKeysInConfigFile(profile):
+				return fmt.Sprintf("line %d: the AWS SDK uses this profile's access keys, but the AWS CLI "+
+					"runs its credential_process (line %d)", headerNumber, number), "Remove one of the two"
+			case o.isIgnored(profile, match[1], match[2]),
+				quoted && match[1] == "role_arn" && !strings.Contains(line, profile.RoleARN):
 				return fmt.Sprintf("line %d: the AWS SDK ignores this section's %s (line %d)",
-					headerNumber, strings.TrimSpace(match[1]), number)
+					headerNumber, strings.TrimSpace(match[1]), number), spellingRemedy
 			}
 		}
 	}
-	return ""
+	return "", ""
+}
+
+// hasKeysInConfigFile excludes keys in a credentials file, which the AWS CLI also prefers.
+func (o *opening) hasKeysInConfigFile(p *config.SharedConfig) bool {
+	path := strings.TrimPrefix(p.Credentials.Source, "SharedConfigCredentials: ")
+	return slices.Contains(o.configFiles, path) && !slices.Contains(o.credentialsFiles, path)
 }
 
 // isIgnored reports whether the loaded profile lacks a setting that matters. The key keeps its

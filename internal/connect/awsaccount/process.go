@@ -69,10 +69,13 @@ type process struct {
 
 // Retrieve implements aws.CredentialsProvider. Its errors are *ProcessError.
 func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
-	var output *program.Output
+	output := new(program.Output)
 	found, err := processcreds.NewProviderCommand(processcreds.NewCommandBuilderFunc(
 		func(ctx context.Context) (*exec.Cmd, error) {
-			cmd := shell(ctx, p.command)
+			cmd, err := processcreds.DefaultNewCommandBuilder{Args: []string{p.command}}.NewCommand(ctx)
+			if err != nil {
+				return nil, err
+			}
 			output = program.Prepare(cmd)
 			cmd.Stdout = io.MultiWriter(cmd.Stdout, outputLimit{output})
 			return cmd, nil
@@ -82,14 +85,6 @@ func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
 		return found, nil
 	}
 	return aws.Credentials{}, p.failed(ctx, err, output)
-}
-
-// shell runs the line as the SDK would.
-func shell(ctx context.Context, line string) *exec.Cmd {
-	if runtime.GOOS == "windows" {
-		return exec.CommandContext(ctx, "cmd.exe", "/C", line)
-	}
-	return exec.CommandContext(ctx, "sh", "-c", line)
 }
 
 // learn makes known what the program was given and what it printed.
@@ -116,8 +111,13 @@ func (p *process) failed(ctx context.Context, err error, output *program.Output)
 		failure.Problem, failure.cause = "interrupted before returning credentials", ctx.Err()
 	case errors.As(err, &exit) && exit.ExitCode() < 0:
 		failure.Problem = "killed by a signal, or timed out after " + processcreds.DefaultTimeout.String()
+	case errors.As(err, &exit) && (exit.ExitCode() == 2 || exit.ExitCode() == 127): // as sh exits
+		failure.Problem = exit.ProcessState.String() + ". Check the command's path and quoting: it " +
+			`must be one line of shell syntax, and " ;" or " #" ends it`
 	case errors.As(err, &exit):
 		failure.Problem = exit.ProcessState.String()
+	case errors.Is(err, exec.ErrNotFound):
+		failure.Problem = "the shell that runs the command is not on PATH"
 	default:
 		failure.Problem = "standard output is not a JSON object with Version " +
 			"1, AccessKeyId and SecretAccessKey"

@@ -1,7 +1,6 @@
 package grant
 
 import (
-	"encoding/json"
 	"os"
 	"slices"
 	"strings"
@@ -30,7 +29,7 @@ func (p command) learnInput() {
 // ExecCredential, since nobody knows then which part is the secret.
 func (p command) learnOutput(printed []byte) {
 	var reply clientauthv1.ExecCredential
-	if json.Unmarshal(printed, &reply) == nil && reply.Status != nil && reply.Status.Token+
+	if decodeReply(printed, &reply) == nil && reply.Status != nil && reply.Status.Token+
 		reply.Status.ClientKeyData != "" {
 		setting.LearnToken(p.known, reply.Status.Token)
 		setting.LearnPEM(p.known, reply.Status.ClientKeyData)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/yaml"
 	clientauthv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -17,7 +18,7 @@ func parseReply(data []byte, version string) (*Grant, string) {
 	if len(data) == 0 {
 		return nil, "it printed nothing on its standard output"
 	}
-	if err := json.Unmarshal(data, &reply); err != nil {
+	if err := decodeReply(data, &reply); err != nil {
 		return nil, "its standard output must be one JSON ExecCredential, with no other text"
 	}
 	switch {
@@ -32,6 +33,15 @@ func parseReply(data []byte, version string) (*Grant, string) {
 		return nil, "its reply has no status field"
 	}
 	return readStatus(reply.Status)
+}
+
+// decodeReply accepts JSON or YAML, as kubectl does. The error may quote the credential.
+func decodeReply(data []byte, reply *clientauthv1.ExecCredential) error {
+	data, err := yaml.ToJSON(data)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(data, reply)
 }
 
 func readStatus(status *clientauthv1.ExecCredentialStatus) (*Grant, string) {

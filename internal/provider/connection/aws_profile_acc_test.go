@@ -75,6 +75,10 @@ func TestAccProfile_gives_the_identity_of_the_AWS_CLI_or_names_the_line(t *testi
 		"quoted source":   {chain + "[profile 'q']\n" + profileKeys, "", roleIdentity, 5},
 		"byte order mark": {"\ufeff[profile p]\n" + role, keys, "", 1},
 		"no prefix":       {"[p]\n" + role, keys, "", 1},
+		"second role": {"[profile p]\n" + strings.Replace(role, "role/r", "role/first", 1) +
+			"[profile 'p']\n" + role, keys, roleIdentity, 5},
+		"process and keys in config":      {"[profile p]\n" + profileKeys + quoted, "", "AKIDPROCESS", 1},
+		"process and keys in credentials": {"[profile p]\n" + quoted, keys, "AKIDFILE", 0},
 		"harmless": {"[profile 'q']\n" + role + "[p]\nregion = us-east-1\n" +
 			"[profile p]\ns3 =\n  endpoint_url = " + s.cloud.Proxy.URL, keys, "AKIDFILE", 0},
 		"quoted words": {"[profile p]\n" + quoted, "", "AKIDPROCESS", 0},
@@ -127,6 +131,15 @@ func TestAccProfile_shows_the_redacted_stderr_of_a_source_profile(t *testing.T) 
 	output := s.Plan(harness.Refused)
 	harness.Wants(t, output, `profile "r"`, "exit status 3", "please log in", mask.Withheld)
 	harness.WantsNot(t, output, harness.TestSessionToken)
+}
+
+func TestAccProfile_names_the_quoting_of_a_command_that_the_shell_rejects(t *testing.T) {
+	t.Parallel()
+	s := newProfileSession(t)
+	for _, command := range []string{`sh -c "true ; cat reply"`, "cat reply(1)", "true\n  reply.json"} {
+		s.Write("config", "[profile p]\ncredential_process = "+command)
+		harness.Wants(t, s.Plan(harness.Refused), "path and quoting")
+	}
 }
 
 func TestAccProfile_refuses_oversized_input(t *testing.T) {

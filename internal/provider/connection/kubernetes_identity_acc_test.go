@@ -60,6 +60,8 @@ func TestAccKubernetes_the_server_sees_the_same_identity_as_from_client_go(t *te
 	reply := connecttest.WriteFile(t, dir, "reply", fmt.Sprintf(
 		`{"kind":"ExecCredential","apiVersion":%q,"status":{"token":%q}}`,
 		harness.ExecVersion, bob.Token))
+	yamlReply := connecttest.WriteFile(t, dir, "yaml", fmt.Sprintf(
+		"kind: ExecCredential\napiVersion: %s\nstatus:\n  token: %s\n", harness.ExecVersion, bob.Token))
 	second := connecttest.WriteFile(t, t.TempDir(), "second", fmt.Sprintf(`current-context: d
 contexts: [{name: d, context: {cluster: k, user: v}}]
 users: [{name: u, user: {as: shadowed}}, {name: v, user: {token: %s}}]
@@ -77,6 +79,7 @@ users: [{name: u, user: {as: shadowed}}, {name: v, user: {token: %s}}]
 		flags                 clientcmd.ConfigOverrides
 	}{
 		"exec":                  {user: plugin, want: bob.User},
+		"exec that prints YAML": {user: execUser("cat " + yamlReply), want: bob.User},
 		"certificate and exec":  {user: certificate + execUser("cat "+adminReply), want: "holder"},
 		"certificate and token": {user: certificate + token, want: "holder"},
 		"token and exec":        {user: token + plugin, want: ada.User},
