@@ -13,6 +13,8 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
 )
 
 // generatedLength is the length in bytes of a generated key: AES-256.
@@ -88,11 +90,18 @@ func ParseKeys(data []byte) ([][]byte, error) {
 	return keys, nil
 }
 
+// ErrTooLarge means that the API server would reject the keys.
+var ErrTooLarge = errors.New("the keys exceed a Secret's size limit of 1 MiB")
+
 // ParseEach decodes each text as ParseKeys does, and joins the keys. A *KeyError counts keys across
 // all texts. A blank text is a *KeyError, because skipping it could change the primary key.
 func ParseEach(texts []string) ([][]byte, error) {
 	var keys [][]byte
+	var size int
 	for _, text := range texts {
+		if size += len(text); size > corev1.MaxSecretSize {
+			return nil, ErrTooLarge
+		}
 		parsed, err := ParseKeys([]byte(text))
 		var bad *KeyError
 		switch {

@@ -1,8 +1,9 @@
 package connection_test
 
 import (
+	"encoding/base64"
 	"fmt"
-	"path/filepath"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,40 +14,62 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
-// The replacement deletes through the old kubeconfig and creates through the new one.
+// The plan reads the old cluster, and the same kubeconfig path leads apply to the new cluster.
 func TestAccKubernetes_a_kubeconfig_rewritten_during_apply_is_read_again(t *testing.T) {
 	t.Parallel()
-	old, other, dir := harness.NewWorld(t), secondCluster(t), t.TempDir()
-	if _, err := other.Admin.CoreV1().Namespaces().Create(t.Context(),
-		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: old.Namespace}},
-		metav1.CreateOptions{}); err != nil {
-		t.Fatal(err)
-	}
-	rebuilt := harness.WorldAt(t, other, old.Namespace)
-	kubeconfig := func(w *harness.World) string {
-		return connecttest.Kubeconfig("prod", w.Cluster.Config.Host, string(w.Cluster.Config.CAData),
-			w.Cluster.Account(t, w.Namespace, "owner", acctest.AnySecret).Token)
-	}
-	path := connecttest.WriteFile(t, dir, "config", kubeconfig(old))
-	connecttest.WriteFile(t, dir, "rebuilt", kubeconfig(rebuilt))
-	config := func(command string) string {
-		return providerWith(fmt.Sprintf("config_path = %q", path)) + fmt.Sprintf(`
+	const (
+		allowed  = "allow_new_cluster = true\n"
+		replaced = "lifecycle { replace_triggered_by = [terraform_data.cluster] }\n"
+		rotated  = "rotate_when_changed = { cluster = terraform_data.cluster.id }\n"
+		own      = "kubernetes = { config_path = local.kubeconfig }\n"
+	)
+	other := secondCluster(t)
+	for name, arguments := range map[string]string{
+		"replaced": replaced, "replaced, own connection": replaced + own,
+		"allowed and replaced": allowed + replaced, "allowed and rotated": allowed + rotated,
+	} {
+		t.Run(name, func(t *testing.T) {
+			old, dir := harness.NewWorld(t), t.TempDir()
+			if _, err := other.Admin.CoreV1().Namespaces().Create(t.Context(),
+				&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: old.Namespace}},
+				metav1.CreateOptions{}); err != nil {
+				t.Fatal(err)
+			}
+			rebuilt := harness.WorldAt(t, other, old.Namespace)
+			path := adminKubeconfig(t, old.Cluster, dir, "config")
+			config := func(command, consent string) string {
+				return providerWith("config_path = local.kubeconfig") + fmt.Sprintf(`
+locals { kubeconfig = %[2]q }
 resource "terraform_data" "cluster" {
   triggers_replace = %[1]q
   provisioner "local-exec" { command = %[1]q }
 }
-`, command) + old.TestResource("lifecycle { replace_triggered_by = [terraform_data.cluster] }")
+`, command, path) + old.TestResource(arguments+consent)
+			}
+			s := harness.NewSession(t, config("true", ""))
+			s.Apply(0)
+			before, accepted := old.Secret(), s.Attributes(harness.SecretAddress)["primary_key_fingerprint"]
+			rebuild := fmt.Sprintf("cp %q %q", adminKubeconfig(t, other, dir, "rebuilt"), path)
+			s.Configure(config(rebuild, ""))
+			if !strings.Contains(arguments, allowed) {
+				harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", "allow_new_cluster")
+				harness.Wants(t, s.Apply(harness.Refused), "terraform untaint")
+				s.Run(0, "untaint", harness.SecretAddress)
+				s.Configure(config(rebuild, fmt.Sprintf("allow_replacing_key = %q", accepted)))
+			}
+			s.Apply(0)
+			if rebuilt.Secret().Data["keys"] == nil {
+				t.Error("the rebuilt cluster has no key")
+			}
+			old.Unchanged(before)
+			s.Plan(harness.Empty)
+		})
 	}
-	s := harness.NewSession(t, config("true"))
-	s.Apply(0)
-	before := old.Secret()
-	s.Configure(config(fmt.Sprintf("cp %q %q", filepath.Join(dir, "rebuilt"), path)))
-	// The plan promised the old cluster's key, so a new key takes a new plan.
-	harness.Wants(t, s.Apply(harness.Refused), "inconsistent final plan")
-	s.Apply(0)
-	if rebuilt.Secret().Data["keys"] == nil {
-		t.Error("the rebuilt cluster has no key")
-	}
-	old.Unchanged(before)
-	s.Plan(harness.Empty)
+}
+
+func adminKubeconfig(t *testing.T, cluster *acctest.Cluster, dir, name string) string {
+	admin, encode := cluster.Config, base64.StdEncoding.EncodeToString
+	return connecttest.WriteFile(t, dir, name, strings.Replace(
+		connecttest.Kubeconfig("prod", admin.Host, string(admin.CAData), ""), `token: ""`,
+		"client-certificate-data: "+encode(admin.CertData)+", client-key-data: "+encode(admin.KeyData), 1))
 }

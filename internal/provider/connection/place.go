@@ -1,7 +1,9 @@
 package connection
 
 import (
+	"crypto/sha256"
 	"encoding/base64"
+	"fmt"
 	"regexp"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -9,6 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
 // Target says how the object's cluster is reached, for messages; "" when that is not known.
@@ -38,6 +41,15 @@ func (c *Connections) told(own types.Object, what func(*cluster.Cluster) string)
 // Address identifies the object's cluster within one run; "" while the cluster is unknown.
 func (c *Connections) Address(own types.Object) string {
 	return c.told(own, (*cluster.Cluster).Address)
+}
+
+// ID identifies a resource's connection by its arguments, wherever they lead.
+func ID(own types.Object) string {
+	if own.IsNull() {
+		return "provider"
+	}
+	arguments := attrs.WithoutSecrets(KubernetesField(""), own)
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(arguments.String())))
 }
 
 // Hide adds gossip keys to what no text may show.

@@ -9,6 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 )
 
 // PriorState is what a create inherits from the instance that it replaces.
@@ -49,7 +50,8 @@ func (op *operation) claimOn(kubernetes types.Object, m model, uid string) claim
 	name := m.id().ValueString()
 	claim := claims.Claim{Kind: claims.GossipKey, Name: name, Label: "Secret " + name}
 	if address := op.connections.Address(kubernetes); address != "" {
-		claim.IDs = claims.IDs{address + " Secret " + name}
+		// An apply that rewrites the kubeconfig changes the address, but not the connection.
+		claim.IDs = claims.IDs{address + " Secret " + name, connection.ID(kubernetes) + " Secret " + name}
 	}
 	if uid != "" {
 		claim.IDs = append(claim.IDs, "uid:"+uid)

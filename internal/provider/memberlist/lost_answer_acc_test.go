@@ -70,7 +70,7 @@ func TestAccMemberlistSecret_claims_nothing_after_a_lost_answer(t *testing.T) {
 	lose(true)
 	text := s.ApplySaved(harness.Refused)
 	harness.WantsNot(t, strings.ToLower(strings.Join(strings.Fields(text), " ")), "nothing was written")
-	harness.Wants(t, text, "whether the request to create Secret", "is not known", "next plan")
+	harness.Wants(t, text, "It is not known whether the request to create Secret", "next plan")
 	lose(false)
 	written := w.Secret()
 	harness.Wants(t, s.Plan(harness.Changes), harness.Print("a"))

@@ -239,6 +239,9 @@ func (op *operation) planFromState(ctx context.Context) error {
 	if c.action != keys.Accept && c.action != keys.Adopt || op.config.PromoteKey.IsUnknown() {
 		op.markUndecidedUnknown(ifRotated)
 	}
+	if op.mayChangeCluster() && op.plan.PrimaryKeyFingerprint.IsUnknown() {
+		op.plan.markLiveUnknown() // the rotation's trigger may be a rebuild of the cluster
+	}
 	if c.action != keys.Provide {
 		return nil
 	}

@@ -13,7 +13,7 @@ var (
 		paste.Block("terraform state rm ADDRESS")
 	// howToDestroy skips the normal plan with which a destroy begins. The provider cannot tell that
 	// plan from any other plan.
-	howToDestroy = "To destroy the resource instead, run:" +
+	howToDestroy = "If this run was a destroy, use:" +
 		paste.Block("terraform destroy -refresh=false")
 )
 

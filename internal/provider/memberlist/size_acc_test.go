@@ -1,0 +1,21 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+)
+
+func TestAccMemberlistSecret_refuses_more_keys_than_a_Secret_can_hold(t *testing.T) {
+	t.Parallel()
+	path := connecttest.WriteFile(t, t.TempDir(), "keys", strings.Repeat(harness.Line("a"), 30_000))
+	harness.Run(t, resource.TestStep{
+		Config:   harness.NewWorld(t).Config(fmt.Sprintf("keys_wo = [file(%q)]", path)),
+		PlanOnly: true, ExpectError: harness.Says("Invalid keys_wo", "1 MiB"),
+	})
+}
