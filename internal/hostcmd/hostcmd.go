@@ -40,9 +40,14 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 		err = fmt.Errorf("%w\nSee terraform-provider-billet --help", err)
 	default:
 		redactor.Show(o.deployment)
+		ctx, cancel := context.WithTimeout(ctx, o.timeout)
+		defer cancel()
 		r, err = o.run(ctx, setting.Process{
 			Env: os.LookupEnv, Known: redactor, UserAgent: setting.Product + "/" + version,
 		})
+		if errors.Is(err, context.Canceled) && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			err = fmt.Errorf("%w: %w", ctx.Err(), err) // a credential lookup sees only a cancellation
+		}
 	}
 	if err != nil {
 		r.Outcome, r.Error = outcomeFailed, errorText(err)
@@ -62,8 +67,6 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 }
 
 func (o options) run(ctx context.Context, process setting.Process) (report, error) {
-	ctx, cancel := context.WithTimeout(ctx, o.timeout)
-	defer cancel()
 	if err := wirecert.CheckNotRetired(); err != nil {
 		return report{}, err
 	}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -28,8 +29,10 @@ func TestBadInputExitsWith1AndWritesNothing(t *testing.T) {
 		"--deployment=":               "required",
 		"--fingerprint=":              "--fingerprint:",
 		"--allow-replacing-local=yes": "--allow-replacing-local:",
-		"--timeout=0":                 "--timeout:",
-		"--store=s3=bucket":           "file=PATH",
+		"--deployment=" + strings.Repeat("ab", 16):     "Check the deployment ID",
+		"--store=file=" + f.Store + ".typo":            "Check --store",
+		"--timeout=0":                                  "--timeout:",
+		"--store=s3=bucket":                            "file=PATH",
 		"--store=file=" + filepath.Join(dir, "store"):  "inside",
 		"--state-dir=" + filepath.Join(dir, "missing"): "existing directory",
 	} {
@@ -97,6 +100,7 @@ func TestSecretsQuotedByTheStoreAreRedacted(t *testing.T) {
 
 func TestASignalOrTheTimeoutEndsTheWaitAndReleasesTheLock(t *testing.T) {
 	dir, started := t.TempDir(), make(chan *os.Process, 1)
+	must(t, os.WriteFile(wirecert.LockPath(dir), nil, 0o600)) // so that adopt locks before it reads
 	h := faultyStore(t, func(_ http.ResponseWriter, r *http.Request) {
 		io.Copy(io.Discard, r.Body)
 		(<-started).Signal(syscall.SIGTERM)
@@ -114,6 +118,24 @@ func TestASignalOrTheTimeoutEndsTheWaitAndReleasesTheLock(t *testing.T) {
 	must(t, err)
 	defer lock.Release()
 	harness.Wants(t, h.run(failed, "adopt", dir, "--timeout", "100ms"), "timed out")
+}
+
+func TestACredentialProcessWithoutAShellOrTimeIsReportedAsSuch(t *testing.T) {
+	h := faultyStore(t, http.NotFound)
+	h.env = append(h.env, "AWS_ACCESS_KEY_ID=", "AWS_SECRET_ACCESS_KEY=", "AWS_CONFIG_FILE="+
+		connecttest.WriteFile(t, t.TempDir(), "config", "[default]\ncredential_process = sleep 30"))
+	harness.Wants(t, h.run(failed, "status", t.TempDir()), "not on PATH")
+	h.env = append(h.env, "PATH="+os.Getenv("PATH"))
+	harness.Wants(t, h.run(failed, "status", t.TempDir(), "--timeout", "500ms"), "see --timeout")
+}
+
+func TestAForeignHostIsOfferedAdoptionBeforeOverwritingTheStore(t *testing.T) {
+	f, dir := harness.NewFleet(t), t.TempDir()
+	f.Publisher()
+	f.Mint(dir, wirecerttest.Options{})
+	h := &hosts{t: t, store: "file=" + f.Store}
+	before, _, _ := strings.Cut(h.run(differs, "status", dir), "--allow-replacing-published")
+	harness.Wants(t, before, "disconnects every node", "--allow-replacing-local")
 }
 
 func TestTheRegionDefaultsToTheInstances(t *testing.T) {

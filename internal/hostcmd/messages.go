@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +19,7 @@ const (
 		"pass the new output to --fingerprint."
 )
 
-// remedies are for the refusals that need no consent.
+// remedies precede the consents, because a remedy often replaces nothing.
 var remedies = map[error]string{
 	wireshare.ErrNoAuthority:       remedyEmptyStore,
 	wireshare.ErrUnexpected:        remedyUnexpected,
@@ -26,6 +27,8 @@ var remedies = map[error]string{
 	wireshare.ErrLocalAhead:        "Run publish on this host to publish the rotation.",
 	wireshare.ErrPublishedPresents: "Check that every node has renewed before you publish a retirement.",
 	wireshare.ErrExpired:           "Rotate the authority with billet on the host that has it.",
+	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are connected to: " +
+		"run status there. Keeping the wrong authority disconnects every node.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
 	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run:" +
@@ -57,7 +60,8 @@ func errorText(err error) string {
 		text += "The --allow-replacing-* value matches none of these fingerprints. "
 	}
 	text += remedies[refusal.Err]
-	for _, consent := range refusal.Consents {
+	// Adopting comes first, because it affects one host and keeps the old files.
+	for _, consent := range slices.Backward(refusal.Consents) {
 		switch consent.Attribute {
 		case wireshare.AllowReplacingLocal:
 			text += "\n\nTo move this host's copy aside, run adopt with:" +

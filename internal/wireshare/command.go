@@ -3,7 +3,11 @@ package wireshare
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
 	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
 // ErrUnexpected means that a command found a different authority than its caller expected.
@@ -23,6 +27,16 @@ type Command struct {
 
 // Run carries out a command with the locking and retries of Apply.
 func (e *Engine) Run(ctx context.Context, c Command) (Result, error) {
+	// Locking creates ca.lock, which a refusal must not leave in an empty or mistyped directory.
+	if _, err := os.Lstat(wirecert.LockPath(e.stateDir)); errors.Is(err, fs.ErrNotExist) {
+		seen, err := Observe(ctx, e.store, e.stateDir, e.deployment)
+		if err != nil {
+			return Result{}, err
+		}
+		if decision, err := c.decide(seen, e.now()); err != nil {
+			return Result{Observation: seen, Decision: decision}, err
+		}
+	}
 	return e.Apply(ctx, Request{command: &c})
 }
 

@@ -173,8 +173,8 @@ func readPublished(ctx context.Context, store ConditionalStore, deployment strin
 	}
 	doc, err := DecodeDocument(body, deployment)
 	if errors.Is(err, wirecert.ErrDeployment) {
-		err = fmt.Errorf("%w. Leave that authority in place, and use a separate store for this "+
-			"deployment", err)
+		err = fmt.Errorf("%w. Check the deployment ID. If the ID is right, leave that authority in "+
+			"place and use a separate store", err)
 	} else if err != nil {
 		how := "restore an earlier version, or move the document away and publish from a host that " +
 			"has the authority"

@@ -20,6 +20,7 @@ var (
 func decideStoreOnly(
 	o Observation, accepted string, s Settings, given consents, now time.Time,
 ) (Decision, error) {
+	delete(given.by, AllowReplacingPublished) // there is nothing to publish
 	d, err := chooseStoreOnly(o, accepted, s, given)
 	if refusal, ok := errors.AsType[*Refusal](err); ok {
 		refusal.Accepted = accepted

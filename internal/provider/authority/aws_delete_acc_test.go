@@ -52,7 +52,7 @@ func TestAccWireAuthority_deletes_nothing_that_another_host_published(t *testing
 		y := c.Mint(other, wirecerttest.Options{})
 		c.PublishTo(p, other)
 		harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to delete an authority that was not accepted",
-			"Nothing was written.", y)
+			y, "Nothing was written.")
 		if c.PublishedPrint(p) != y {
 			t.Error("the other host's authority is gone")
 		}
@@ -122,9 +122,9 @@ func TestAccWireAuthority_a_refused_deletion_says_what_was_not_deleted(t *testin
 		faults []moto.Fault
 		says   []string
 	}{
-		"Refusing to delete a replica": {moto.Replica("us-east-1"), []string{"terraform state rm", "us-east-1"}},
+		"Refusing to delete a replica": {moto.Replica("us-east-1"), []string{"us-east-1", "terraform state rm"}},
 		"The published authority was not deleted": {[]moto.Fault{moto.Deny("DeleteSecret")},
-			[]string{"denied access", "secretsmanager:DeleteSecret"}},
+			[]string{"secretsmanager:DeleteSecret", "denied access"}},
 	} {
 		t.Run(summary, func(t *testing.T) {
 			s, c, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)

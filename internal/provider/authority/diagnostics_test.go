@@ -220,6 +220,7 @@ func TestGoldenWarnings(t *testing.T) {
 		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),
 		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
 		diag.Diagnostics{
+			consentNeedsHost(), destroyWarning(storeOnly),
 			destroyWarning(host), destroyWarning(deleting), onlyCopyAtStake(storeOnly),
 			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),
 			decisionDeferred(storeOnly, []string{"mint_if_absent"},

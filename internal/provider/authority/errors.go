@@ -202,6 +202,9 @@ func causeOf(err error) string {
 	if errors.Is(err, wirecert.ErrLockBusy) {
 		return " billet or another run holds the lock. Wait, then try again."
 	}
+	if errors.Is(err, wireshare.ErrNotConfirmed) && cause.Of(err) == cause.Refused {
+		return "" // a lagging NotFound has the same HTTP status as a rejection
+	}
 	return cause.Why(err, theStore)
 }
 

@@ -54,8 +54,8 @@ var remedies = map[error]string{
 		"nodes trust. Then move ca/ aside on the other host and apply there.",
 	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run on this host:" +
 		wireshare.HowToRetire,
-	wireshare.ErrAcceptedGone: "If the nodes trust the accepted authority, restore it from a " +
-		"backup or another host instead of consenting.",
+	wireshare.ErrAcceptedGone: "If you are adding state_dir, first apply without it. Otherwise, if " +
+		"the nodes trust the accepted authority, restore it from a backup instead of consenting.",
 	wireshare.ErrOvertaken: "If the nodes trust the authority that was last published, " +
 		"publish it from a host that has it instead of consenting.",
 	wireshare.ErrPublishedPresents: "Consent only if no node needs the previous authority. " +

@@ -52,7 +52,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		"allow_replacing_published": schema.StringAttribute{
 			Optional: true, Validators: consents,
 			MarkdownDescription: "Single-use consent to overwrite the published authority with this " +
-				"fingerprint. To consent again, append `#2`, then `#3`.",
+				"fingerprint. To consent again, append `#2`, then `#3`. Needs `state_dir`.",
 		},
 		"allow_replacing_local": schema.StringAttribute{
 			Optional: true, Validators: consents,
@@ -63,7 +63,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		"publish_rotations": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(false),
 			MarkdownDescription: "Publish this host's rotations of the published authority without " +
-				"consent. Default `false`.",
+				"consent. Needs `state_dir`. Default `false`.",
 		},
 		"deletion_policy": schema.StringAttribute{
 			Optional: true, Computed: true, Default: stringdefault.StaticString(lifecycle.PolicyRetain),

@@ -140,8 +140,9 @@ func TestAccWireAuthority_a_read_that_lags_behind_the_write_is_waited_for(t *tes
 		want := c.Mint(dir, wirecerttest.Options{})
 		c.Proxy.Inject(harness.After("CreateSecret", moto.NotFound("GetSecretValue", 0))...)
 		harness.Run(t, resource.TestStep{
-			Config:      c.In(p, dir, ""),
-			ExpectError: harness.Says("Published authority is not visible yet", "accepted the authority", "was written"),
+			Config: c.In(p, dir, ""),
+			ExpectError: harness.Says("Published authority is not visible yet", "was written",
+				"succeeded. The store accepted the authority"),
 		}, resource.TestStep{
 			PreConfig: func() {
 				c.Proxy.Heal()

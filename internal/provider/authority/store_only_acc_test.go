@@ -283,3 +283,18 @@ func TestAccWireAuthority_asks_for_a_restart_only_after_changing_the_host(t *tes
 	removeTree(t, dir)
 	harness.Wants(t, s.Apply(0), restartWarning) // adopts
 }
+
+func TestAccStoreOnly_warns_of_an_unused_consent_and_of_destroying_the_store(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	_, accepted := f.Publisher()
+	s := harness.NewSession(t,
+		omitStateDir(f.Config("", fmt.Sprintf("allow_replacing_published = %q", accepted))))
+	s.Apply(0)
+	printed := s.Plan(harness.Empty)
+	harness.Wants(t, printed, "allow_replacing_published needs state_dir")
+	if strings.Count(printed, "Warning:") != 1 {
+		t.Errorf("want one warning:\n%s", printed)
+	}
+	harness.Wants(t, s.Plan(harness.Changes, "-destroy"), "may hold the only copy", "also destroys the store")
+}

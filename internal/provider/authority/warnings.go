@@ -27,6 +27,9 @@ func (op *operation) warnOfDecision(
 	choices []choice,
 ) {
 	op.diags.Append(warnings(op.assumed, t.storeID, choices[0].decision.Warnings)...)
+	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
+		op.diags.Append(consentNeedsHost())
+	}
 	mayPublish := slices.ContainsFunc(allowed(choices), publishes)
 	if reporter, ok := store.(wireshare.LeftoverReporter); ok && mayPublish {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
@@ -225,8 +228,18 @@ func destroyWarning(state model) diag.Diagnostic {
 		rest += fmt.Sprintf(" deletion_policy = %q does not apply, because outcome is %s.",
 			policyDeletePublished, state.Outcome.ValueString())
 	}
+	if state.storeOnly() && !state.PublishedFingerprint.IsNull() {
+		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
+			"store, that copy is deleted.", state.store())
+	}
 	return diag.NewWarningDiagnostic("The authority is not deleted", fmt.Sprintf(
 		"The authority of deployment %s is only removed from state.%s", deployment, rest))
+}
+
+func consentNeedsHost() diag.Diagnostic {
+	return diag.NewWarningDiagnostic("allow_replacing_published needs state_dir",
+		"Without state_dir, this resource has no authority to publish, so the consent has no effect. "+
+			"Remove it. To overwrite the store, run terraform-provider-billet publish on a controller.")
 }
 
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
@@ -343,7 +356,7 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 		at = "unknown until apply"
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
-		"The new store is %s. The old store, %s, keeps its copy of the private keys.", at, was))
+		"The new store is %s. This resource leaves the private keys in the old store, %s.", at, was))
 }
 
 // adoptsFromResource is for a new instance whose authority comes from a different new instance. The
