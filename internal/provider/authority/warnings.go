@@ -19,6 +19,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
@@ -334,7 +335,7 @@ func replacementPossible(m model, attribute, value string) diag.Diagnostic {
 // deletionPending announces the error that an update would get, under the same summary. The plan
 // cannot refuse, because a destroy also begins with an ordinary plan.
 func deletionPending(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(summaryOf(wireshare.ErrPublishedUnreadable), fmt.Sprintf(
+	return diag.NewWarningDiagnostic(summaryOf(&secretsmanagerstore.ScheduledError{}), fmt.Sprintf(
 		"The store %s is scheduled for deletion by an interrupted destroy, so every apply stops here. "+
 			"Run the destroy again to finish. To keep the authority, restore the secret with aws "+
 			"secretsmanager restore-secret.", state.store()))
