@@ -2,6 +2,7 @@ package life
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
@@ -138,6 +139,13 @@ func (r *run) untold(o remembered, block *terraform.Resource) bool {
 	}
 	_, nameless := block.Values["deployment"].(terraform.Unknown)
 	_, nowhere := block.Values["state_dir"].(terraform.Unknown)
+	if nameless && r.tainted(block.Address) && block.CreateBeforeDestroy &&
+		argument(*block, "state_dir") == "" {
+		return true // a limit: neither a deployment nor a host links the block to the tainted instance
+	}
+	if slices.Contains(r.config.Removed, terraform.Removal{From: o.address}) {
+		return true // a limit: Terraform does not show the provider an instance that it only forgets
+	}
 	return len(r.options.Targets) > 0 && o.address != block.Address ||
 		(nameless || nowhere) && (r.options.SkipRefresh || !r.still())
 }
