@@ -69,11 +69,11 @@ var remedies = map[error]string{
 func refusalDetail(m model, refusal *wireshare.Refusal, written string) string {
 	text := m.heading() + "."
 	if refusal.Cause == nil { // with a cause, the finding only repeats the summary
-		text += "\n\n" + sentence(refusal.Finding())
-	} else {
-		text += finding(refusal.Cause)
+		text += "\n\n" + sentence(refusal.Finding()) + refusal.Fingerprints()
+	} else { // the cause may end with a command, which must not run into the fingerprints
+		text += refusal.Fingerprints() + finding(refusal.Cause)
 	}
-	text += refusal.Fingerprints() + written + causeOf(refusal.Cause)
+	text += written + causeOf(refusal.Cause)
 	for _, used := range refusal.Used {
 		text += fmt.Sprintf(" The consent in %s for %s is spent: it was used on %s, or superseded then.",
 			used.Attribute, used.Fingerprint, used.Last.Format(time.DateOnly))
