@@ -28,6 +28,13 @@ const newKey = `
 
 // kept are rules that hold, each in the life that comes nearest to breaking it.
 var kept = map[string]string{
+	"the printed restore-secret command undoes a killed destroy": `
+		a add authority
+		a set authority store sm
+		a set authority deletion_policy delete_published
+		a apply
+		a destroy -killed
+		a settle`,
 	"a tainted Secret under another name": `
 		a add secret
 		a set secret deletion_policy delete

@@ -1,6 +1,8 @@
 package life
 
 import (
+	"strings"
+
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
@@ -47,6 +49,11 @@ func (p *person) settle() (*Failure, error) {
 			return failure, nil
 		}
 		diags = done.diags
+		if diags.HasErrors() && strings.Contains(diags.String(), "restore-secret --secret-id fleet") {
+			if err := p.world.restoreSecret(); err != nil {
+				return nil, err
+			}
+		}
 		if done.diags.HasErrors() && !p.paste() && p.mayForget() {
 			p.world.stuck = p.last
 			return nil, nil

@@ -108,9 +108,7 @@ func (w *world) publish(place, body string) error {
 			"SecretString": body, "ClientRequestToken": w.token()})
 	}
 	if w.memory.scheduled(w.account.Writes()) {
-		err := w.aws("secretsmanager.RestoreSecret", "secretsmanager",
-			map[string]any{"SecretId": "fleet"})
-		if err != nil {
+		if err := w.restoreSecret(); err != nil {
 			return err
 		}
 	}
@@ -148,4 +146,10 @@ func (w *world) aws(target, service string, input any) error {
 		return fmt.Errorf("%s: %s", target, response.Status)
 	}
 	return nil
+}
+
+// restoreSecret cancels the scheduled deletion of the store.
+func (w *world) restoreSecret() error {
+	w.sight = nil
+	return w.aws("secretsmanager.RestoreSecret", "secretsmanager", map[string]any{"SecretId": "fleet"})
 }
