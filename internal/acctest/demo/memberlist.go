@@ -189,7 +189,7 @@ func (m *memberlistDemo) refused() error {
 		return err
 	}
 	return errors.Join(expect(!exists, "plan made the Secret"),
-		expect(mention(said, "error", lost, "allow_replacing_key", "partitions"),
+		expect(mention(said, "error", lost, "allow_replacing_key", "agents still use"),
 			"the refusal does not name the key, the reason and the way out"))
 }
 
