@@ -81,9 +81,9 @@ func (op *operation) decisionClaim(
 		if unconsented {
 			claim.Succeeds = []string{d.Fingerprint}
 		}
-		if unconsented && op.assumed.storeOnly() {
-			claim.Succeeds = append(claim.Succeeds, wireshare.Predecessor(seen.Published.Info))
-		}
+	}
+	if unconsented && op.assumed.storeOnly() && d.Action != wireshare.ActionMint {
+		claim.Succeeds = []string{d.Fingerprint, wireshare.Predecessor(seen.Published.Info)}
 	}
 	return claim
 }

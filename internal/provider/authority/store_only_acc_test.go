@@ -298,3 +298,22 @@ func TestAccStoreOnly_warns_of_an_unused_consent_and_of_destroying_the_store(t *
 	}
 	harness.Wants(t, s.Plan(harness.Changes, "-destroy"), "may hold the only copy", "also destroys the store")
 }
+
+func TestAccStoreOnly_a_rename_by_import_accepts_no_foreign_authority(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	controller, accepted := f.Publisher()
+	other := f.Host()
+	f.Mint(other, wirecerttest.Options{})
+	config := omitStateDir(f.Config("", ""))
+	renamed := strings.Replace(config, `"test"`, `"renamed"`, 1) + fmt.Sprintf(
+		"\nimport {\nto = billet_wire_authority.renamed\nid = %q\n}",
+		"deployment="+wirecerttest.Deployment+",file="+f.Store)
+	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
+		PreConfig: func() { f.Publish(other) }, Config: renamed,
+		ExpectError: harness.PlanFails("New resource would use a different authority", accepted),
+	}, resource.TestStep{
+		PreConfig: func() { f.Publish(controller) }, Config: renamed,
+		Check: resource.TestCheckResourceAttr("billet_wire_authority.renamed", "fingerprint", accepted),
+	})
+}
