@@ -159,6 +159,11 @@ func (r *run) toldAfterwards(block *terraform.Resource) bool {
 
 // checkAdopted is for a host that had an authority before, as the state remembers.
 func (w *world) checkAdopted(r *run, host, made string, block *terraform.Resource) *Failure {
+	if block != nil && slices.ContainsFunc(recall(r.before, authorityType), func(o remembered) bool {
+		return o.address == block.Address && o.text("fingerprint") == made
+	}) {
+		return nil // the resource restored its own accepted authority, whatever an old address holds
+	}
 	for _, o := range recall(r.before, authorityType) {
 		accepted := o.text("fingerprint")
 		dir := o.text("state_dir")

@@ -86,6 +86,7 @@ func (w *world) checkForeseen(r *run) *Failure {
 	}
 	for _, one := range r.diags {
 		if !one.Core && one.Severity == tfprotov6.DiagnosticSeverityError && !r.tainted(one.Address) &&
+			!r.replacesAndChangesMode(one.Address) &&
 			!slices.ContainsFunc(r.from.diags, func(said terraform.Diagnostic) bool {
 				return said.Summary == one.Summary
 			}) {
@@ -93,6 +94,17 @@ func (w *world) checkForeseen(r *run) *Failure {
 		}
 	}
 	return nil
+}
+
+// replacesAndChangesMode is a documented limit: a create that adds or removes state_dir cannot find
+// the instance that it replaces, so only apply compares their authorities.
+func (r *run) replacesAndChangesMode(address string) bool {
+	for _, change := range r.plan.Changes {
+		if change.Address == address && change.Type == authorityType && change.Action.Replaces() {
+			return opened(change.Before)["state_dir"].IsNull() != opened(change.After)["state_dir"].IsNull()
+		}
+	}
+	return false
 }
 
 // tainted says that the object at the address was, or the one that moves there in this run: of its end
