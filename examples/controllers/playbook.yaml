@@ -1,6 +1,6 @@
-# The inventory supplies billet_config and the other variables of billet's role.
-- name: Start billet controllers with the published authority
-  hosts: controllers
+# The state directory must exist. Run billet's own playbook after this playbook.
+- name: Adopt the published authority
+  hosts: control_plane:controllers
   become: true
   serial: 1
   vars:
@@ -8,19 +8,6 @@
     authority_dir: >-
       {{ billet_config.server.identity_dir | default(billet_config.server.state_dir) }}
   tasks:
-    - name: Check whether the host is new
-      ansible.builtin.stat:
-        path: "{{ authority_dir }}/deployment-id"
-      register: deployment_id
-
-    # Prepare-only mode disables billet's services, so existing controllers skip it.
-    - name: Prepare the host without starting billet
-      ansible.builtin.include_role:
-        name: junioryono.billet.host
-      vars:
-        billet_server_prepare_only: true
-      when: not deployment_id.stat.exists
-
     - name: Install the host commands
       ansible.builtin.copy:
         src: terraform-provider-billet
@@ -42,9 +29,3 @@
       register: adopt
       changed_when: adopt.rc == 0 and (adopt.stdout | from_json).changed
       tags: adopt
-
-    - name: Start billet
-      ansible.builtin.include_role:
-        name: junioryono.billet.host
-      vars:
-        billet_server_prepare_only: false
