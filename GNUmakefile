@@ -26,8 +26,8 @@ RACED := internal/(connect/(awsaccount|cluster|flight|grant)|mask|provider/(clai
 # collecting garbage.
 TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 
-.PHONY: build install test test-docs test-others test-raced test-compat test-cli test-aws
-.PHONY: lint lint-go docs simulate demo bench release-snapshot
+.PHONY: build install host-binaries test test-docs test-others test-raced test-compat test-cli test-aws
+.PHONY: test-billet lint lint-go lint-ansible docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
 	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
@@ -37,13 +37,18 @@ install: build ## the provider, to where Terraform and OpenTofu find it
 		mkdir -p "$(PLUGINS)/$$host/$(PLUGIN)" && cp $(PROVIDER) \
 		"$(PLUGINS)/$$host/$(PLUGIN)/terraform-provider-billet_v$(VERSION)" || exit 1; done
 
+host-binaries: ## the binary for Linux controllers of both architectures, into .cache/host-binaries
+	for arch in amd64 arm64; do CGO_ENABLED=0 GOOS=linux GOARCH=$$arch \
+		go build -ldflags "-s -w -X main.version=$(VERSION)" \
+		-o .cache/host-binaries/terraform-provider-billet_linux_$$arch . || exit 1; done
+
 # go test hides skips, so a missing peer or Ansible is reported here.
-test: build lint-go ## golangci-lint, all tests, and whether docs/ is up to date
+test: build lint-go lint-ansible ## golangci-lint, ansible-lint, all tests, and whether docs/ is up to date
 	$(PROVIDE) controlplane moto
 	@$(WITH_CLI) for peer in helm kubernetes random time; do \
 		$(PROVIDE) terraform-provider-$$peer || { [ -z "$$CI" ] || exit 1; \
 		echo "SKIP: the tests that need hashicorp/$$peer"; }; done
-	@$(PROVIDE) ansible-core || { [ -z "$$CI" ] && echo "SKIP: the test that needs ansible-core"; }
+	@$(PROVIDE) ansible-core || { [ -z "$$CI" ] && echo "SKIP: the tests that need ansible-core"; }
 	$(MAKE) --no-print-directory -j test-docs test-others test-raced
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
@@ -69,6 +74,11 @@ test-aws:
 	BILLET_TEST_COMPAT=1 $(MAKE) --no-print-directory test-cli CLI=terraform \
 		ARGS='-v -run ^TestAccCompat $(COMPAT_PACKAGES)'
 
+test-billet: ## the playbooks and the rotation guide with a running billet; needs root and BILLET=path/to/billet
+	@[ -x "$(BILLET)" ] || { echo "Set BILLET to the path of a billet binary."; exit 1; }
+	$(PROVIDE) ansible-core
+	@$(WITH_CLI) BILLET="$$(realpath "$(BILLET)")" $(TEST) ./internal/acctest/livebillet ./internal/acctest/playbooks
+
 CLI := terraform
 ARGS := ./internal/provider/... ./internal/acctest/...
 test-cli: ## go test ARGS under CLI, such as opentofu or terraform-1.8.5
@@ -79,7 +89,13 @@ test-cli: ## go test ARGS under CLI, such as opentofu or terraform-1.8.5
 lint-go:
 	linter=$$($(PROVIDE) golangci-lint) && "$$linter" run --allow-serial-runners ./...
 
-lint: build lint-go ## golangci-lint, actionlint, known vulnerabilities and licences
+# ansible-lint runs the ansible-playbook beside it, and installs the collection under ANSIBLE_HOME.
+lint-ansible:
+	@if linter=$$($(PROVIDE) ansible-lint); then cd ansible && PATH="$$(dirname "$$linter"):$$PATH" \
+		ANSIBLE_HOME="$(CURDIR)/.cache/ansible" "$$linter" --nocolor; \
+	else [ -z "$$CI" ] && echo "SKIP: ansible-lint"; fi
+
+lint: build lint-go lint-ansible ## golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
 	linter=$$($(PROVIDE) actionlint) && "$$linter"
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt

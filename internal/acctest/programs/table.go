@@ -29,6 +29,8 @@ var table = map[string]program{
 		routes: []route{conda("ansible-core"), pip("ansible-core")},
 		remedy: "put ansible-playbook on PATH",
 	},
+	"ansible-lint": tool("ansible-lint", "26.3.0", conda("ansible-lint", "ansible-core==2.20.3"),
+		pip("ansible-lint")),
 	"moto": {
 		version: "5.1.22", path: "bin/moto_server", own: anyOnPath,
 		routes: []route{conda("moto"), pip("moto[server]")},

@@ -1,0 +1,10 @@
+---
+# Ansible skips a play that matches no host and exits with status 0. The plays that import this file
+# therefore match every host, including localhost. Nothing here connects to a host.
+- name: Require a controller
+  ansible.builtin.assert:
+    that: _controllers | intersect(ansible_play_hosts_all) | length > 0
+    fail_msg: >-
+      No controller matches. Put the controllers in the inventory group control_plane, and check -i
+      and --limit. Nothing was changed.
+    quiet: true

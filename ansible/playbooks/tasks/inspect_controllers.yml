@@ -1,0 +1,59 @@
+---
+# What rotate and retire require before they change anything: every controller answers, and every
+# controller and the store hold an authority.
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
+- name: Require every controller
+  ansible.builtin.assert:
+    that: _controllers is subset(ansible_play_hosts_all)
+    fail_msg: >-
+      --limit excludes {{ _controllers | difference(ansible_play_hosts_all) | join(', ') }}. A
+      controller that misses this step would disconnect nodes when it takes over. Remove --limit.
+      Nothing was changed.
+    quiet: true
+
+- name: Require the name of the active controller
+  ansible.builtin.assert:
+    that:
+      - _active in _controllers
+      - _controllers | length == 1 or authority_active_controller | default('') == _active
+    fail_msg: >-
+      Set authority_active_controller, for all controllers, to the controller that serves the nodes:
+      one of {{ _controllers | join(', ') }}. Nothing was changed.
+    quiet: true
+
+- name: Connect to the controller
+  ansible.builtin.setup:
+    gather_subset: ["!all", "!min", user]
+  register: _connection
+  ignore_unreachable: true
+
+- name: Refuse an unreachable controller
+  ansible.builtin.assert:
+    that: _connection is reachable
+    fail_msg: >-
+      The controller {{ inventory_hostname }} is unreachable. A controller that misses this step
+      would disconnect nodes when it takes over. Restore access, or remove a controller that is
+      gone for good from the inventory. Nothing was changed.
+    quiet: true
+
+- name: Read the authority
+  ansible.builtin.import_tasks: status.yml
+
+- name: Require an authority on the controller and in the store
+  ansible.builtin.assert:
+    that:
+      - _status.local.fingerprint is defined
+      - _status.published.fingerprint is defined
+    fail_msg: >-
+      {{ _status.message | default('') if _status.published.fingerprint is undefined else
+         inventory_hostname ~ ' holds no authority in ' ~ _state_dir ~ '. Run billetdev.authority.adopt first.' }}
+      Nothing was changed.
+    quiet: true
+
+- name: Read which overlap the server has loaded
+  ansible.builtin.stat:
+    path: "{{ _overlap_file }}"
+    checksum_algorithm: sha256
+  register: _overlap

@@ -1,0 +1,128 @@
+// Package ansible runs this project's collection with the real ansible-playbook.
+package ansible
+
+import (
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+)
+
+// Runner is one user's Ansible installation.
+type Runner struct {
+	// Home is the working and home directory of each command.
+	Home string
+	// Environment holds further variables, as NAME=value. Nothing but PATH is inherited.
+	Environment []string
+	// Wrapper is a command that runs each Ansible command, such as unshare.
+	Wrapper []string
+
+	t   *testing.T
+	bin string
+}
+
+// Result is what a command printed, and its exit status. The status is -1 after a signal.
+type Result struct {
+	Output string
+	Status int
+}
+
+// New installs the checkout's collection with ansible-galaxy.
+func New(t *testing.T) *Runner {
+	t.Helper()
+	return NewFrom(t, filepath.Join(programs.Root(), "ansible"))
+}
+
+// NewFrom installs the collection from a directory or a git URL. If Ansible is unavailable the
+// test skips, or fails when CI is set.
+func NewFrom(t *testing.T, source string) *Runner {
+	t.Helper()
+	playbook, err := programs.Provide(t.Context(), "ansible-core", t.Output())
+	if err != nil {
+		if os.Getenv("CI") != "" {
+			t.Fatal(err)
+		}
+		t.Skip(err)
+	}
+	r := &Runner{Home: t.TempDir(), t: t, bin: filepath.Dir(playbook)}
+	if result := r.run("ansible-galaxy", "collection", "install", "--offline", source); result.Status != 0 {
+		t.Fatalf("ansible-galaxy:\n%s", result.Output)
+	}
+	return r
+}
+
+// Play runs ansible-playbook.
+func (r *Runner) Play(arguments ...string) Result {
+	r.t.Helper()
+	return r.run("ansible-playbook", arguments...)
+}
+
+//go:embed interrupt.py
+var interruptPlugin []byte
+
+// PlayInterrupted runs ansible-playbook again and again, and kills each run at the first change
+// that has not ended an earlier run. It calls interrupted with "HOST: TASK" after each kill, and
+// returns the result of the run that was not killed.
+func (r *Runner) PlayInterrupted(interrupted func(change string), arguments ...string) Result {
+	r.t.Helper()
+	plugins := r.t.TempDir()
+	if err := os.WriteFile(filepath.Join(plugins, "interrupt.py"), interruptPlugin, 0o644); err != nil {
+		r.t.Fatal(err)
+	}
+	log := filepath.Join(plugins, "changes")
+	killed := *r
+	killed.Environment = append([]string{"ANSIBLE_CALLBACK_PLUGINS=" + plugins, "ANSIBLE_FORKS=1",
+		"INTERRUPTED_CHANGES=" + log}, r.Environment...)
+	for {
+		result := killed.Play(arguments...)
+		if result.Status != -1 {
+			return result
+		}
+		changes, err := os.ReadFile(log)
+		if err != nil {
+			r.t.Fatalf("%v:\n%s", err, result.Output)
+		}
+		lines := strings.Split(strings.TrimSpace(string(changes)), "\n")
+		interrupted(lines[len(lines)-1])
+	}
+}
+
+// WriteJSON writes an inventory or a variables file into Home, and returns the file's path.
+func WriteJSON[T any](r *Runner, name string, content T) string {
+	r.t.Helper()
+	path := filepath.Join(r.Home, name)
+	text, err := json.Marshal(content)
+	if err := errors.Join(err, os.WriteFile(path, text, 0o644)); err != nil {
+		r.t.Fatal(err)
+	}
+	return path
+}
+
+func (r *Runner) run(program string, arguments ...string) Result {
+	r.t.Helper()
+	words := append(append(r.Wrapper[:len(r.Wrapper):len(r.Wrapper)], filepath.Join(r.bin, program)),
+		arguments...)
+	command := exec.CommandContext(r.t.Context(), words[0], words[1:]...)
+	command.Dir, command.WaitDelay = r.Home, 10*time.Second
+	command.Env = append([]string{
+		"PATH=" + os.Getenv("PATH"), "HOME=" + r.Home, "LC_ALL=C.UTF-8",
+		wirecert.HostRootVariable + "=" + os.Getenv(wirecert.HostRootVariable),
+		"AWS_EC2_METADATA_DISABLED=true",
+		"ANSIBLE_REMOTE_TEMP=" + r.Home, "ANSIBLE_PIPELINING=true",
+		"ANSIBLE_HOST_PATTERN_MISMATCH=error",
+		"ANSIBLE_PYTHON_INTERPRETER={{ ansible_playbook_python }}",
+	}, r.Environment...)
+	output, err := command.CombinedOutput()
+	if command.ProcessState == nil {
+		r.t.Fatal(err)
+	}
+	return Result{Output: string(output), Status: command.ProcessState.ExitCode()}
+}
