@@ -152,3 +152,27 @@ func TestTheRegionDefaultsToTheInstances(t *testing.T) {
 		"AWS_EC2_METADATA_DISABLED=false")
 	h.run(changed, "adopt", t.TempDir(), "--region=")
 }
+
+// A store that was rolled back looks like one that has not received the rotation yet.
+func TestAHostAheadOfTheStoreIsToldBothDirections(t *testing.T) {
+	for _, direction := range []string{"keep", "undo"} {
+		f := harness.NewFleet(t)
+		dir, _ := f.Publisher()
+		h := &hosts{t: t, store: "file=" + f.Store}
+		h.run(changed, "adopt", dir) // installs deployment-id
+		wanted := f.Local(dir)
+		f.Rotate(dir)
+		for command, ending := range map[string]ending{"adopt": failed, "status": differs} {
+			harness.Wants(t, h.run(ending, command, dir),
+				"To keep the rotation, run publish", "To undo the rotation", "move ca/ aside")
+		}
+		if direction == "keep" {
+			wanted = f.Local(dir)
+			h.run(changed, "publish", dir)
+		} else {
+			must(t, os.Rename(filepath.Join(dir, "ca"), filepath.Join(dir, "ca.superseded-undo")))
+			h.run(changed, "adopt", dir)
+		}
+		h.run(unchanged, "status", dir, "--fingerprint", wanted)
+	}
+}

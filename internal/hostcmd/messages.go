@@ -17,6 +17,11 @@ const (
 		"authority or, for a new deployment, terraform apply."
 	remedyUnexpected = "Check --store and --state-dir. After a rotation, run terraform apply and " +
 		"pass the new output to --fingerprint."
+	// A store that was rolled back looks like one that never received the rotation, so the advice
+	// to publish must not stand alone.
+	remedyUndo = "To undo the rotation, do not publish, and do not run billet ca retire. Stop " +
+		"billet-server, move ca/ aside, run adopt, and start billet-server. That disconnects the " +
+		"nodes that hold a certificate from the new authority."
 )
 
 // remedies precede the consents, because a remedy often replaces nothing.
@@ -24,7 +29,7 @@ var remedies = map[error]string{
 	wireshare.ErrNoAuthority:       remedyEmptyStore,
 	wireshare.ErrUnexpected:        remedyUnexpected,
 	wireshare.ErrNothingToPublish:  "Check --state-dir, or run adopt.",
-	wireshare.ErrLocalAhead:        "Run publish on this host to publish the rotation.",
+	wireshare.ErrLocalAhead:        "To keep the rotation, run publish on this host.",
 	wireshare.ErrPublishedPresents: "Check that every node has renewed before you publish a retirement.",
 	wireshare.ErrExpired:           "Rotate the authority with billet on the host that has it.",
 	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are connected to: " +
@@ -70,6 +75,9 @@ func errorText(err error) string {
 			text += "\n\nTo overwrite the published copy, run publish with:" +
 				paste.Block(paste.Command("--allow-replacing-published", consent.Value))
 		}
+	}
+	if errors.Is(refusal.Err, wireshare.ErrLocalAhead) {
+		text += "\n\n" + remedyUndo
 	}
 	return text
 }

@@ -42,6 +42,9 @@ var remedies = map[error]string{
 		"from a host that has the authority.",
 	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are " +
 		"connected to.",
+	wireshare.ErrLocalAhead: "To undo the rotation, do not publish: stop billet-server, move ca/ " +
+		"aside, and plan again. That disconnects the nodes that hold a certificate from the new " +
+		"authority. To keep the rotation, publish it.",
 	wireshare.ErrPublishedMissing: "Nodes may still trust that authority. Check the store's name, " +
 		"region and account. To restore the copy, run terraform-provider-billet publish on a controller.",
 	wireshare.ErrPublishedForeign: "Run terraform-provider-billet status on the active controller. " +
