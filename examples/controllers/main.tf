@@ -1,10 +1,11 @@
 # Creates billet's certificate authority in Secrets Manager before any controller exists.
-# Apply from CI or a workstation, then run playbook.yaml.
+# Apply from CI or a workstation, then run playbook.yaml. access.tf grants the controllers access.
 terraform {
   required_version = ">= 1.8"
 
   # In CI, add a remote backend: drift detection needs the state, which holds no secrets.
   required_providers {
+    aws    = { source = "hashicorp/aws", version = "~> 6.0" } # for access.tf
     billet = { source = "billetdev/billet" }
   }
 }
@@ -15,14 +16,15 @@ variable "deployment" {
 }
 
 locals {
-  region    = "eu-west-1"
-  secret_id = "billet/${var.deployment}/node-wire-authority"
+  account_id = "123456789012"
+  region     = "eu-west-1"
+  secret_id  = "billet/${var.deployment}/node-wire-authority"
 }
 
 provider "billet" {
   aws = {
     region              = local.region
-    allowed_account_ids = ["123456789012"]
+    allowed_account_ids = [local.account_id]
     default_tags        = { service = "billet" }
   }
 }
@@ -32,8 +34,13 @@ resource "billet_wire_authority" "this" {
   store      = { secrets_manager = { secret_id = local.secret_id } }
 }
 
+output "fingerprint" {
+  description = "The value for billet node --enroll --ca-fingerprint."
+  value       = billet_wire_authority.this.fingerprint
+}
+
 output "ansible_vars" {
-  description = "Variables for playbook.yaml. All are public."
+  description = "Variables for the playbooks of billetdev.authority. All are public."
   value = {
     authority_deployment  = var.deployment
     authority_store       = "secrets_manager=${local.secret_id}"

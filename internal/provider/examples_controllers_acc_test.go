@@ -4,80 +4,89 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/user"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestAccExample_controllers_adopt_with_Ansible_and_change_only_once(t *testing.T) {
 	t.Parallel()
-	ansible, err := programs.Provide(t.Context(), "ansible-core", t.Output())
-	if err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatal(err)
-		}
-		t.Skip(err)
-	}
+	runner := ansible.New(t)
 	c := harness.NewCloud(t)
 	c.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority"
-	aws := []string{"AWS_ENDPOINT_URL=" + c.Proxy.URL, "AWS_EC2_METADATA_DISABLED=true",
-		"AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x"}
 	s := harness.Example(t, "controllers", "",
-		append([]string{"TF_VAR_deployment=" + wirecerttest.Deployment}, aws...))
+		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment),
+		`aws    = { source = "hashicorp/aws"`, "#")
+	// access.tf needs hashicorp/aws, so only make test-compat applies it.
+	if err := os.Remove(s.Path("access.tf")); err != nil {
+		t.Fatal(err)
+	}
 	s.Apply(0)
 	if tags := c.Described().Tags; len(tags) != 1 || *tags[0].Value != "billet" {
 		t.Errorf("the secret has %d tags, want only the default tag", len(tags))
 	}
-	output, err := s.Terraform().Run(t.Context(), "output", "-json", "ansible_vars")
-	if err != nil || output.ExitCode != 0 {
-		t.Fatalf("terraform output: %v\n%s", err, output.Stderr)
-	}
-	s.Write("authority.json", string(output.Stdout))
+	s.Write("authority.json", terraformOutput(t, s, "-json", "ansible_vars"))
 
-	home, dir := t.TempDir(), t.TempDir()
-	connecttest.WriteFile(t, home, "playbook.yaml",
-		acctest.ExampleText(t, "controllers/playbook.yaml"))
-	connecttest.WriteFile(t, home, "inventory.yaml", fmt.Sprintf(`
-controllers:
-  hosts:
-    localhost:
-      ansible_connection: local
-      ansible_become: false
-      ansible_python_interpreter: "{{ ansible_playbook_python }}"
-      billet_config: {server: {identity_dir: %q}}
-`, dir))
-	err = os.Symlink(providerBinary(t), filepath.Join(home, "terraform-provider-billet"))
+	account, err := user.Current()
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The first run installs the binary and adopts.
-	for run, recap := range []string{"ok=2 changed=2", "ok=2 changed=0"} {
-		play := exec.CommandContext(t.Context(), ansible, "-v", "-i", "inventory.yaml",
-			"-e", "@"+s.Path("authority.json"), "-e", "authority_binary="+home+"/installed",
-			"--tags", "adopt", "playbook.yaml")
-		play.Dir = home
-		play.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "LC_ALL=C.UTF-8",
-			wirecert.HostRootVariable + "=" + home,
-			"ANSIBLE_GATHERING=explicit", "ANSIBLE_REMOTE_TEMP=" + home}, aws...)
-		log, err := play.CombinedOutput()
-		if err != nil {
-			t.Fatalf("ansible-playbook: %v\n%s", err, log)
-		}
-		harness.Wants(t, string(log), recap)
-		s.Write(fmt.Sprintf("ansible-%d.log", run), string(log)) // for LeaksNothing
+	group, err := user.LookupGroupId(account.Gid)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if got, want := hostsim.Judge(dir), c.PublishedPrint(c.Secret()); got.Fingerprint != want {
-		t.Errorf("billet would load %+v, want %s", got, want)
+	// Each controller of the example's inventory is a directory on this machine.
+	hosts := t.TempDir()
+	local := ansible.WriteJSON(runner, "local.json", map[string]any{
+		"ansible_connection":   "local",
+		"ansible_become":       false,
+		"billet_service_user":  account.Username,
+		"billet_service_group": group.Name,
+		"authority_binary":     providerBinary(t),
+		"authority_dir":        filepath.Join(hosts, "{{ inventory_hostname }}"),
+	})
+	runner.Environment = motoEnvironment(c)
+	for run, changed := range []string{"[1-9]", "0"} {
+		result := runner.Play("-v", "-i", s.Path("inventory.yaml"), "-e", "@"+s.Path("authority.json"),
+			"-e", "@"+local, s.Path("playbook.yaml"))
+		recap := regexp.MustCompile(`(?m)^controller-\S+ +: ok=\d+ +changed=` + changed)
+		if result.Status != 0 || len(recap.FindAllString(result.Output, -1)) != 2 {
+			t.Fatalf("run %d: exit status %d, want 0 and changed=%s on both controllers:\n%s",
+				run, result.Status, changed, result.Output)
+		}
+		s.Write(fmt.Sprintf("ansible-%d.log", run), result.Output) // for LeaksNothing
+	}
+	fingerprint := terraformOutput(t, s, "-raw", "fingerprint")
+	dir := filepath.Join(hosts, "controller-a.example.com")
+	for _, controller := range []string{dir, filepath.Join(hosts, "controller-b.example.com")} {
+		if got := hostsim.Judge(controller); got.Fingerprint != fingerprint {
+			t.Errorf("billet would load %+v from %s, want %s", got, controller, fingerprint)
+		}
 	}
 	s.Plan(harness.Empty)
 	s.LeaksNothing(harness.KeyOf(t, dir)...)
+}
+
+// motoEnvironment sends every AWS request to the test's proxy.
+func motoEnvironment(c *harness.Cloud) []string {
+	return []string{"AWS_ENDPOINT_URL=" + c.Proxy.URL, "AWS_EC2_METADATA_DISABLED=true",
+		"AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x"}
+}
+
+func terraformOutput(t *testing.T, s *harness.Session, format, name string) string {
+	t.Helper()
+	output, err := s.Terraform().Run(t.Context(), "output", format, name)
+	if err != nil || output.ExitCode != 0 {
+		t.Fatalf("terraform output: %v\n%s", err, output.Stderr)
+	}
+	return string(output.Stdout)
 }
 
 func providerBinary(t *testing.T) string {

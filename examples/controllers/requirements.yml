@@ -1,0 +1,5 @@
+# ansible-galaxy collection install -r requirements.yml
+collections:
+  - name: https://github.com/billetdev/terraform-provider-billet.git#/ansible/
+    type: git
+    version: main # Pin the tag or commit that you built the binaries from.
