@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -52,7 +53,10 @@ func (s *sandbox) startGitHub() (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	server := &http.Server{Handler: http.HandlerFunc(serveGitHub)}
+	server := &http.Server{
+		Handler:  http.HandlerFunc(serveGitHub),
+		ErrorLog: log.New(io.Discard, "", 0), // stopping billet interrupts handshakes
+	}
 	go func() { _ = server.Serve(listener) }() // returns when the server is closed
 	return server, nil
 }

@@ -1,13 +1,23 @@
 package livebillet
 
 import (
+	"context"
 	"net"
 	"os"
 	"os/exec"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
-func TestMain(m *testing.M) { os.Exit(Main(m.Run)) }
+func TestMain(m *testing.M) {
+	if Enabled() {
+		// Nothing can be installed in the namespace. A test that needs a missing program reports it.
+		programs.Provide(context.Background(), "ansible-core", os.Stderr)
+	}
+	os.Exit(Main(func() int { return acctest.Main(m) }))
+}
 
 func TestCheckIsolated_RefusesANetworkOrTheCallersMounts(t *testing.T) {
 	loopback := net.Interface{Name: "lo", Flags: net.FlagLoopback}

@@ -3,6 +3,7 @@ package livebillet
 import (
 	"bytes"
 	"fmt"
+	"os/exec"
 	"regexp"
 	"sync"
 	"syscall"
@@ -22,11 +23,13 @@ type process struct {
 	log bytes.Buffer
 }
 
-func startBillet(args ...string) (*process, error) {
-	command := shared.command(args...)
+func startBillet(args ...string) (*process, error) { return start(shared.command(args...)) }
+
+func start(command *exec.Cmd) (*process, error) {
 	p := &process{exited: make(chan struct{})}
 	p.signal = func(s syscall.Signal) { _ = command.Process.Signal(s) } // fails only after the exit
 	command.Stdout, command.Stderr = p, p
+	command.WaitDelay = time.Second // a shell's child may outlive the shell and keep the pipe open
 	if err := command.Start(); err != nil {
 		return nil, err
 	}

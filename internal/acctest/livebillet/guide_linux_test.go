@@ -1,0 +1,225 @@
+package livebillet
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+const (
+	manualHeading = "Rotate by hand"
+	enrollHeading = "Enroll a node again"
+)
+
+// site is a live deployment under OLD with its operator. The first controller serves.
+type site struct {
+	*operator
+	deployment  *Deployment
+	controllers []*Controller
+	hosts       []host
+}
+
+func newSite(t *testing.T, controllers int) *site {
+	t.Parallel()
+	d := New(t)
+	s := &site{operator: newOperator(t, d.Dir), deployment: d}
+	// Nodes run as the service account here, so that account stands in for root on a node.
+	s.prelude = fmt.Sprintf(`
+billet() { setpriv --reuid %d --regid %d --clear-groups %s "$@"; }
+sudo() { [ "$1 $2 $3" = "-u billet billet" ] && shift 2 && "$@"; }
+`, d.Account.UID, d.Account.GID, paste.Command(d.Billet))
+	for i := range controllers {
+		c := d.AddController(fmt.Sprint("controller", i))
+		s.controllers, s.hosts = append(s.controllers, c), append(s.hosts, c.host())
+	}
+	s.provision(s.hosts...)
+	s.controllers[0].Serve()
+	return s
+}
+
+func (s *site) wantConnected(nodes ...*Node) {
+	s.t.Helper()
+	for _, n := range nodes {
+		must(s.t, n.Probe())
+	}
+}
+
+// wantConnectedToEach fails over to each controller, and ends on the first.
+func (s *site) wantConnectedToEach(nodes ...*Node) {
+	s.t.Helper()
+	for _, c := range slices.Backward(s.controllers) {
+		if s.deployment.Active() != c {
+			c.Serve()
+		}
+		s.wantConnected(nodes...)
+	}
+}
+
+func (s *site) wantCutOff(n *Node) {
+	s.t.Helper()
+	if n.Probe() == nil {
+		s.t.Fatalf("node %s still connects", n.Name)
+	}
+}
+
+func (s *site) restartByHand(connected ...*Node) {
+	s.t.Helper()
+	for _, h := range slices.Backward(s.hosts) {
+		s.run(h, guideBlock(s.t, manualHeading, "systemctl"))
+		s.wantConnected(connected...)
+	}
+}
+
+// rotateByHand starts the overlap, and probes the nodes after each step.
+func (s *site) rotateByHand(connected ...*Node) {
+	s.t.Helper()
+	s.run(s.hosts[0], guideBlock(s.t, manualHeading, "ca rotate"))
+	s.values["NEW"] = s.fingerprint(s.hosts[0])
+	s.wantConnected(connected...)
+	for _, h := range s.hosts[1:] {
+		s.run(h, guideBlock(s.t, manualHeading, "authority adopt"))
+		s.wantConnected(connected...)
+	}
+	s.restartByHand(connected...)
+}
+
+// retireByHand ends the overlap, and probes the nodes after each step.
+func (s *site) retireByHand(connected ...*Node) {
+	s.t.Helper()
+	for _, h := range s.hosts {
+		s.run(h, guideBlock(s.t, manualHeading, "ca retire"))
+		s.wantConnected(connected...)
+	}
+	s.run(s.hosts[0], guideBlock(s.t, manualHeading, "--allow-replacing-published"))
+	s.restartByHand(connected...)
+}
+
+// issueByGuide gives the node a new bundle from the active controller.
+func (s *site) issueByGuide(n *Node) {
+	s.t.Helper()
+	s.values["NODE"] = n.Name
+	s.run(s.hosts[0], guideBlock(s.t, "Issue a node certificate", "ca issue"))
+	s.run(host{stateDir: s.hosts[0].stateDir, tlsDir: n.TLSDir},
+		"cp -p /var/lib/billet/server/NODE-tls/* /etc/billet/tls && rm -r /var/lib/billet/server/NODE-tls")
+}
+
+// copyNewCertificate puts new-ca.crt where the guide's blocks for a node run.
+func (s *site) copyNewCertificate() {
+	s.t.Helper()
+	s.run(s.hosts[0], "cp /var/lib/billet/server/ca/ca.crt new-ca.crt")
+}
+
+func TestManualRotation_CutsOffOnlyTheNodeThatFailsTheCheck(t *testing.T) {
+	for _, controllers := range []int{1, 2} {
+		t.Run(fmt.Sprint(controllers, " controllers"), func(t *testing.T) {
+			s := newSite(t, controllers)
+			renewed, idle := s.controllers[0].Issue("renewed"), s.controllers[0].Issue("idle")
+			s.rotateByHand(renewed, idle)
+			renewed.Renew()
+			s.wantConnectedToEach(renewed, idle)
+
+			s.copyNewCertificate()
+			check := guideBlock(t, manualHeading, "openssl verify")
+			s.run(renewed.host(), check)
+			s.wantFailure(idle.host(), check)
+
+			s.retireByHand(renewed)
+			s.wantConnectedToEach(renewed)
+			s.wantCutOff(idle)
+			for _, h := range s.hosts {
+				s.run(h, "authority status --fingerprint NEW")
+			}
+		})
+	}
+}
+
+func TestUndo_ReconnectsEveryNode(t *testing.T) {
+	for name, test := range undoCases {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, test.controllers)
+			renewed, idle := s.controllers[0].Issue("renewed"), s.controllers[0].Issue("idle")
+			s.rotateByHand(idle)
+			renewed.Renew()
+			if test.retired {
+				s.retireByHand(renewed)
+			}
+			source := s.hosts[len(s.hosts)-1]
+			s.undo(func() { s.run(source, s.fileStoreBlock(source, test.retired)) }, s.hosts...)
+			s.wantConnected(idle)
+			s.wantCutOff(renewed)
+			s.issueByGuide(renewed)
+			s.wantConnectedToEach(renewed, idle)
+		})
+	}
+}
+
+func TestIssue_InTheOverlapNeedsBothAuthoritiesInTheBundle(t *testing.T) {
+	s := newSite(t, 1)
+	s.rotateByHand()
+	s.wantCutOff(s.controllers[0].Issue("plain"))
+	node := s.deployment.AddNode("guided")
+	s.issueByGuide(node)
+	s.wantConnected(node)
+	s.retireByHand(node)
+}
+
+func TestJoining_WorksOnlyAfterTheRestart(t *testing.T) {
+	s := newSite(t, 1)
+	s.run(s.hosts[0], guideBlock(t, manualHeading, "ca rotate"))
+	next := s.fingerprint(s.hosts[0])
+	for name, fingerprint := range map[string]string{"old": s.values["OLD"], "new": next} {
+		if n := s.deployment.AddNode(name); n.Enroll(fingerprint) == nil {
+			s.wantCutOff(n)
+		}
+	}
+	issued := s.deployment.AddNode("issued")
+	s.issueByGuide(issued)
+	s.wantCutOff(issued)
+
+	s.restartByHand()
+	enrolled := s.deployment.AddNode("enrolled")
+	must(t, enrolled.Enroll(next))
+	s.wantConnected(enrolled, issued)
+}
+
+func TestEnrollingAgain_WorksAfterTheFormerKeyIsDenied(t *testing.T) {
+	s := newSite(t, 1)
+	controller, node := s.controllers[0], s.deployment.AddNode("node")
+	s.values["NODE"], s.values["CURRENT"] = node.Name, s.values["OLD"]
+	must(t, node.Enroll(s.values["OLD"]))
+	find := func(pattern, text string) string {
+		t.Helper()
+		match := regexp.MustCompile(pattern).FindStringSubmatch(text)
+		if match == nil {
+			t.Fatalf("no match for %q in:\n%s", pattern, text)
+		}
+		return match[1]
+	}
+	s.values["FORMER_KEY"] = find(`node +(SHA256:\S+)`,
+		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending")))
+	s.values["TOKEN"] = find(`--join-token (\S+)`,
+		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes deny")))
+
+	enrolling, err := start(s.command(node.host(), guideBlock(t, enrollHeading, "--enroll")))
+	must(t, err)
+	defer enrolling.stop()
+	printed, err := enrolling.await(`billet (nodes approve .* --fingerprint (\S+))\s`)
+	must(t, err)
+	must(t, controller.awaitRequest(printed[2], enrolling))
+	controller.MustRun(strings.Fields(printed[1])...)
+	must(t, enrolling.wait())
+	s.wantConnected(node)
+}
+
+func TestRevocation_IsLostWithTheDatabase(t *testing.T) {
+	s := newSite(t, 2)
+	node := s.controllers[0].Issue("node")
+	s.controllers[0].MustRun("nodes", "revoke", node.Name)
+	s.wantCutOff(node)
+	s.controllers[1].Serve()
+	s.wantConnected(node)
+}

@@ -1,0 +1,215 @@
+package livebillet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+var providerMirror = sync.OnceValues(func() (string, error) {
+	return acctest.BuildProvider(context.Background())
+})
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// guideBlock returns the only shell block under a heading of the rotation guide that contains text.
+func guideBlock(t *testing.T, heading, text string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "ca-rotation.md.tmpl"))
+	must(t, err)
+	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
+	section, _, _ = strings.Cut(section, "\n##")
+	var found []string
+	for _, block := range regexp.MustCompile("(?s)```shell\n(.*?)```").FindAllStringSubmatch(section, -1) {
+		if strings.Contains(block[1], text) {
+			found = append(found, block[1])
+		}
+	}
+	if len(found) != 1 {
+		t.Fatalf("%d shell blocks under %q contain %q, want 1", len(found), heading, text)
+	}
+	return found[0]
+}
+
+// host is where a block runs: what stands in for the guide's paths and for systemctl.
+type host struct {
+	stateDir, config, tlsDir string
+	// systemctl is a command that takes the verb. Empty means that no service runs.
+	systemctl string
+}
+
+func (c *Controller) host() host {
+	return host{stateDir: c.StateDir, config: c.Config, systemctl: c.SystemctlCommand()}
+}
+
+func (n *Node) host() host { return host{config: n.Config, tlsDir: n.TLSDir} }
+
+// operator follows the guide. It changes only paths and placeholders in the blocks.
+type operator struct {
+	t                    *testing.T
+	dir, provider, store string
+	// values holds the value of each placeholder, such as OLD.
+	values map[string]string
+	env    []string
+	// prelude defines the commands that need a live deployment.
+	prelude string
+}
+
+// newOperator returns an operator with an empty file store in dir.
+func newOperator(t *testing.T, dir string) *operator {
+	mirror, err := providerMirror()
+	must(t, err)
+	storeFile := filepath.Join(dir, "store", "authority.json")
+	must(t, os.Mkdir(filepath.Dir(storeFile), 0o700))
+	return &operator{
+		t: t, dir: dir, provider: acctest.ProviderBinary(mirror), store: "file=" + storeFile,
+		values: map[string]string{"STORE_FILE": storeFile},
+		env: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "AWS_EC2_METADATA_DISABLED=true",
+			wirecert.HostRootVariable + "=" + t.TempDir()},
+	}
+}
+
+func (o *operator) command(h host, script string) *exec.Cmd {
+	script = regexp.MustCompile(`\b[A-Z_]{3,}\b`).ReplaceAllStringFunc(script, func(word string) string {
+		if value, known := o.values[word]; known {
+			return value
+		}
+		return word
+	})
+	// A path that the host lacks must not become empty, which would point a command elsewhere.
+	missing := filepath.Join(o.dir, "missing")
+	script = strings.NewReplacer("/var/lib/billet/server", cmp.Or(h.stateDir, missing),
+		"/etc/billet/billet.yaml", cmp.Or(h.config, missing),
+		"/etc/billet/tls", cmp.Or(h.tlsDir, missing)).Replace(script)
+	functions := fmt.Sprintf(`
+terraform-provider-billet() { %s "$@"; }
+authority() { terraform-provider-billet "$@" %s; }
+systemctl() { %s "$1"; }
+`, paste.Command(o.provider),
+		paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", h.stateDir, "--store", o.store),
+		cmp.Or(h.systemctl, "true"))
+	command := exec.CommandContext(o.t.Context(), "bash", "-c", functions+o.prelude+script)
+	command.Dir, command.Env = o.dir, o.env
+	return command
+}
+
+// run runs a script that must succeed, and returns its output.
+func (o *operator) run(h host, script string) string {
+	o.t.Helper()
+	output, err := o.command(h, script).CombinedOutput()
+	if err != nil {
+		o.t.Fatalf("%s\n%v:\n%s", script, err, output)
+	}
+	return string(output)
+}
+
+func (o *operator) wantFailure(h host, script string) {
+	o.t.Helper()
+	if output, err := o.command(h, script).CombinedOutput(); err == nil {
+		o.t.Fatalf("%s\nsucceeded:\n%s", script, output)
+	}
+}
+
+// provision publishes a new authority as OLD, and adopts it on the hosts.
+func (o *operator) provision(hosts ...host) {
+	o.t.Helper()
+	origin := host{stateDir: o.t.TempDir()}
+	pair, err := wirecerttest.Mint(origin.stateDir, wirecerttest.Options{})
+	must(o.t, err)
+	o.values["OLD"] = pair.Fingerprint
+	o.run(origin, "authority publish")
+	for _, h := range hosts {
+		o.run(h, "authority adopt --fingerprint OLD")
+	}
+}
+
+func (o *operator) fingerprint(h host) string {
+	o.t.Helper()
+	certificate, err := os.ReadFile(wirecert.Path(h.stateDir, wirecert.CertificateName))
+	must(o.t, err)
+	fingerprint, err := wirecert.CertificateFingerprint(certificate)
+	must(o.t, err)
+	return fingerprint
+}
+
+const undoHeading = "Undo a rotation"
+
+// undo follows the guide's undo, with restoreStore as the step that depends on the store. The first
+// host is the active controller. No step may take the last copy of a key from a host.
+func (o *operator) undo(restoreStore func(), hosts ...host) {
+	o.t.Helper()
+	keys := keysOn(o.t, hosts)
+	checkKeys := func() {
+		o.t.Helper()
+		remaining := keysOn(o.t, hosts)
+		for key := range keys {
+			if !remaining[key] {
+				o.t.Fatalf("the undo deleted a key from %s", key.stateDir)
+			}
+		}
+	}
+	for _, h := range slices.Backward(hosts) {
+		o.run(h, guideBlock(o.t, undoHeading, "systemctl stop"))
+	}
+	restoreStore()
+	checkKeys()
+	for _, step := range []string{"authority adopt", "systemctl start"} {
+		for _, h := range hosts {
+			o.run(h, guideBlock(o.t, undoHeading, step))
+			checkKeys()
+		}
+	}
+	for _, h := range hosts {
+		o.run(h, "authority status --fingerprint OLD")
+	}
+}
+
+// fileStoreBlock returns the undo's block for a file store. After a retirement it sets pair as the
+// guide says.
+func (o *operator) fileStoreBlock(h host, retired bool) string {
+	o.t.Helper()
+	block := guideBlock(o.t, undoHeading, "STORE_FILE")
+	if !retired {
+		return block
+	}
+	aside, err := filepath.Glob(filepath.Join(h.stateDir, "ca.superseded-*"))
+	if err != nil || len(aside) != 1 {
+		o.t.Fatalf("superseded directories: %v, %v", aside, err)
+	}
+	return strings.Replace(block, "ca/ca-previous", filepath.Base(aside[0])+"/ca", 1)
+}
+
+type keyCopy struct{ stateDir, pem string }
+
+func keysOn(t *testing.T, hosts []host) map[keyCopy]bool {
+	t.Helper()
+	keys := map[keyCopy]bool{}
+	for _, h := range hosts {
+		paths, err := filepath.Glob(filepath.Join(h.stateDir, "ca*", "*.key"))
+		must(t, err)
+		for _, path := range paths {
+			key, err := os.ReadFile(path)
+			must(t, err)
+			keys[keyCopy{h.stateDir, string(key)}] = true
+		}
+	}
+	return keys
+}

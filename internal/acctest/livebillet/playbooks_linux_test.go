@@ -1,0 +1,155 @@
+package livebillet
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+)
+
+const terraformConfig = `
+terraform {
+  required_providers { billet = { source = "billetdev/billet" } }
+}
+variable "consent" { default = null }
+resource "billet_wire_authority" "this" {
+  deployment            = %q
+  store                 = { file = { path = %q } }
+  allow_replacing_local = var.consent
+}
+output "ansible_vars" {
+  value = {
+    authority_deployment  = billet_wire_authority.this.deployment
+    authority_store       = "file=${billet_wire_authority.this.store.file.path}"
+    authority_fingerprint = billet_wire_authority.this.fingerprint
+  }
+}
+`
+
+// useTerraform accepts the published authority in a new state. It returns a function that applies.
+func (s *site) useTerraform() (apply func(flags ...string) string) {
+	s.t.Helper()
+	mirror, err := providerMirror()
+	must(s.t, err)
+	terraform, err := acctest.NewTerraform(s.dir, mirror)
+	must(s.t, err)
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "main.tf"),
+		fmt.Appendf(nil, terraformConfig, s.deployment.ID, s.values["STORE_FILE"]), 0o644))
+	run := func(arguments ...string) string {
+		s.t.Helper()
+		result, err := terraform.Run(s.t.Context(), arguments...)
+		if err != nil || result.ExitCode != 0 {
+			s.t.Fatalf("terraform %v: %v\n%s%s", arguments, err, result.Stdout, result.Stderr)
+		}
+		return string(result.Stdout)
+	}
+	apply = func(flags ...string) string {
+		s.t.Helper()
+		return run(append([]string{"apply", "-auto-approve", "-no-color"}, flags...)...)
+	}
+	run("init")
+	apply()
+	return apply
+}
+
+// useAnsible installs the collection and writes the file that the guide calls inventory.
+func (s *site) useAnsible(nodes ...*Node) {
+	s.t.Helper()
+	runner := ansible.New(s.t)
+	playbook, err := programs.Provide(s.t.Context(), "ansible-core", s.t.Output())
+	must(s.t, err)
+	s.env = append(s.env, "HOME="+runner.Home, "LC_ALL=C.UTF-8", "CHECKPOINT_DISABLE=1",
+		"PATH="+filepath.Dir(playbook)+":"+os.Getenv("PATH"),
+		"ANSIBLE_REMOTE_TEMP="+runner.Home, "ANSIBLE_PIPELINING=true")
+
+	d, inventory := s.deployment, &strings.Builder{}
+	fmt.Fprintf(inventory, `all:
+  vars:
+    ansible_connection: local
+    ansible_become: false
+    ansible_python_interpreter: "{{ ansible_playbook_python }}"
+    billet_service_user: %q
+    billet_service_group: %q
+    authority_binary: %q
+    authority_billet_binary: %q
+    authority_active_controller: %q
+control_plane:
+  hosts:
+`, d.Account.User, d.Account.Group, s.provider, d.Billet, s.controllers[0].Name)
+	for _, c := range s.controllers {
+		fmt.Fprintf(inventory, "    %s: {billet_config: {server: {state_dir: %q}}, "+
+			"authority_billet_config: %q, authority_restart_command: %q}\n",
+			c.Name, c.StateDir, c.Config, c.RestartCommand())
+	}
+	fmt.Fprint(inventory, "linux:\n  hosts:\n")
+	for _, n := range nodes {
+		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, ca: %q}}}}\n",
+			n.Name, n.Cert, n.CA)
+	}
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory"), []byte(inventory.String()), 0o644))
+}
+
+func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T) {
+	s := newSite(t, 2)
+	nodes := []*Node{s.controllers[0].Issue("first"), s.controllers[0].Issue("second")}
+	stolen := s.controllers[0].Issue("stolen")
+	// The thief's controller has a copy of OLD.
+	impostor := s.deployment.AddController("impostor")
+	s.run(impostor.host(), "authority adopt --fingerprint OLD")
+	apply := s.useTerraform()
+	s.useAnsible(nodes...)
+
+	s.run(host{}, guideBlock(t, "Rotate", "billetdev.authority.rotate"))
+	s.wantConnected(nodes...)
+	apply()
+	progress := guideBlock(t, "Rotate", "retire --check")
+	for i, n := range nodes {
+		if i == len(nodes)-1 {
+			s.wantFailure(host{}, progress)
+		}
+		s.issueByGuide(n)
+		s.wantConnected(nodes...)
+	}
+	s.run(host{}, progress)
+	s.run(host{}, guideBlock(t, "Rotate", "billetdev.authority.retire\n"))
+	s.wantConnected(nodes...)
+	s.wantCutOff(stolen)
+
+	// A node that still trusts OLD accepts the impostor's certificate, and only then is refused.
+	distrustsImpostor := func(n *Node) bool {
+		impostor.Serve()
+		err := n.Probe()
+		return err != nil && strings.Contains(err.Error(), "not issued by the authority")
+	}
+	s.copyNewCertificate()
+	for _, n := range nodes {
+		if distrustsImpostor(n) {
+			t.Errorf("node %s distrusts OLD already, so the guide's last step is needless", n.Name)
+		}
+		s.run(n.host(), guideBlock(t, "Rotate quickly after a leak", "new-ca.crt"))
+		if !distrustsImpostor(n) {
+			t.Errorf("node %s still trusts OLD", n.Name)
+		}
+	}
+	s.wantConnectedToEach(nodes...)
+	if output := apply(); !strings.Contains(output, s.fingerprint(s.hosts[0])) {
+		t.Errorf("Terraform did not accept NEW:\n%s", output)
+	}
+}
+
+func TestUndo_IsAcceptedByTerraformWithConsent(t *testing.T) {
+	s := newSite(t, 1)
+	apply := s.useTerraform()
+	s.rotateByHand()
+	apply()
+	s.undo(func() { s.run(s.hosts[0], s.fileStoreBlock(s.hosts[0], false)) }, s.hosts...)
+	apply("-var", "consent="+s.values["NEW"])
+	if output := apply(); !strings.Contains(output, s.values["OLD"]) {
+		t.Errorf("Terraform did not accept OLD:\n%s", output)
+	}
+}
