@@ -184,11 +184,11 @@
 
     - name: Show the next steps
       ansible.builtin.debug:
-        msg: "{{ [_publication_warnings, _next_steps] | flatten }}"
+        msg: "{{ [_publication_warnings, _next_steps, _failover_advice] | flatten }}"
       vars:
         _publication_warnings: "{{ (_publication.stdout | default('{}') | from_json).warnings | default([]) }}"
         _next_steps:
           - "The previous authority was retired, and only {{ _new }} remains. Update the trust bundle:"
           - "    terraform apply"
-          - "The ca.superseded-* directories on the controllers still hold old private keys."
+          - "Copies of the old key remain in ca.superseded-*, /var/lib/billet/upgrades and billet's backups."
       when: inventory_hostname == _active

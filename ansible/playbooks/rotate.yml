@@ -28,7 +28,7 @@
     _new: "{{ _successors | first | default('a new authority') }}"
     _holds_old: "{{ _status.local.fingerprint == _fingerprint }}"
     _needs_restart: >-
-      {{ _holds_old or _overlap.stat.checksum | default('') != (_new ~ '\n') | hash('sha256') }}
+      {{ _holds_old or _overlap.stat.checksum | default('') != _new | hash('sha256') }}
   tasks:
     - name: Inspect the controllers
       ansible.builtin.import_tasks: tasks/inspect_controllers.yml
@@ -128,11 +128,11 @@
 
     - name: Show the next steps
       ansible.builtin.debug:
-        msg: "{{ [_publication_warnings, _next_steps] | flatten }}"
+        msg: "{{ [_publication_warnings, _next_steps, _failover_advice] | flatten }}"
       vars:
         _publication_warnings: "{{ (_publication.stdout | default('{}') | from_json).warnings | default([]) }}"
         _next_steps:
-          - "The authority was rotated from {{ _fingerprint }} to {{ _new }}. Accept the rotation:"
+          - "The authority was rotated from {{ _fingerprint }} to {{ _new }}. Accept the rotation before you retire:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
           - "Then follow the nodes' renewals with billetdev.authority.retire --check."

@@ -24,14 +24,17 @@
     quiet: true
 
 - name: Connect to the controller
-  ansible.builtin.setup:
-    gather_subset: ["!all", "!min", user]
-  register: _connection
+  ansible.builtin.command: id -un
+  register: _remote_user
+  check_mode: false
+  changed_when: false
   ignore_unreachable: true
+  # Otherwise the play ends here, without the explanation below.
+  any_errors_fatal: false
 
 - name: Refuse an unreachable controller
   ansible.builtin.assert:
-    that: _connection is reachable
+    that: _remote_user is reachable
     fail_msg: >-
       The controller {{ inventory_hostname }} is unreachable. A controller that misses this step
       would disconnect nodes when it takes over. Restore access, or remove a controller that is
@@ -56,4 +59,6 @@
   ansible.builtin.stat:
     path: "{{ _overlap_file }}"
     checksum_algorithm: sha256
+    get_mime: false
+    get_attributes: false
   register: _overlap

@@ -41,9 +41,10 @@
     that: _mount is skipped or _mount.rc == 0
     fail_msg: >-
       The ledger volume {{ billet_ledger_volume_id | default('') }} is not mounted on
-      {{ _state_dir }}, and billet's role refuses to mount it over files. Run billet's playbook on
-      this host with billet_server_prepare_only=true, which mounts the volume without starting
-      billet. Then run this playbook again. Nothing was changed.
+      {{ _state_dir }}, and billet's role refuses to mount it over files. Nothing was changed.
+      Mount the volume without starting billet, and then run this playbook again:
+      billet fleet converge -inventory INVENTORY -limit {{ inventory_hostname | quote }}
+      -extra-vars '{"billet_server_prepare_only": true}'
     quiet: true
 
 # Where the directory exists, the host commands read the status themselves.

@@ -1,7 +1,7 @@
 ---
 - name: Record the overlap
   ansible.builtin.copy:
-    content: "{{ _loaded_overlap }}\n"
+    content: "{{ _loaded_overlap }}"
     dest: "{{ _overlap_file }}"
     owner: "{{ _user }}"
     group: "{{ _group }}"

@@ -13,8 +13,10 @@ _abandoned: >-
   {{ (_abandoned_value.split(',') if _abandoned_value is string else _abandoned_value)
      | map('string') | map('trim') | select | list }}
 
-_node_certificate: "{{ billet_config.node.tls.cert | default('/etc/billet/tls/node.crt') }}"
-_node_trust_bundle: "{{ billet_config.node.tls.ca | default('/etc/billet/tls/ca.crt') }}"
+# billet has no default for node.tls. These are the paths that "billet ca issue" suggests.
+_node_tls_dir: "{{ '/usr/local' if 'macos' in group_names else '' }}/etc/billet/tls"
+_node_certificate: "{{ billet_config.node.tls.cert | default(_node_tls_dir ~ '/node.crt') }}"
+_node_trust_bundle: "{{ billet_config.node.tls.ca | default(_node_tls_dir ~ '/ca.crt') }}"
 
 # billet uses no TLS on a loopback address.
 _node_has_no_certificate: >-

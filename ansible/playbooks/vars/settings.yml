@@ -28,7 +28,7 @@ _publish_flags: "{{ _flags + ['--kms-key-id=' ~ authority_kms_key_id | default('
 
 # billet cannot open keys that root wrote. become_user is not enough: Ansible ignores it when the
 # inventory sets ansible_become to false, and needs setfacl to use it.
-_as_billet: "{{ [] if ansible_facts.user_id == _user else ['runuser', '-u', _user, '-g', _group, '--'] }}"
+_as_billet: "{{ [] if _remote_user.stdout == _user else ['runuser', '-u', _user, '-g', _group, '--'] }}"
 _billet_ca: "{{ _as_billet + [authority_billet_binary | default('/usr/bin/billet'), 'ca'] }}"
 _billet_flags:
   - --config
@@ -38,6 +38,10 @@ _billet_flags:
 # writes the file after its restart and retire removes the file after its restart, so an interrupted
 # run knows which restarts are still due.
 _overlap_file: "{{ _state_dir }}/authority-overlap"
+
+_failover_advice: >-
+  {{ [] if _controllers | length == 1 else
+     ['A restart can promote the standby: check that the address reaches the controller that serves.'] }}
 
 # Every copy of the authority: the controllers' own, then the store as each controller sees it.
 _reports: "{{ _controllers | map('extract', hostvars, '_status') | list }}"

@@ -1,0 +1,152 @@
+package playbooks_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// installFromDirectory makes adopt install the binary, from a relative path.
+func (f *fleet) installFromDirectory() {
+	must(f.t, os.Mkdir(filepath.Join(f.ansible.Home, "built"), 0o755))
+	must(f.t, os.Symlink(f.variables.Binary,
+		filepath.Join(f.ansible.Home, "built", "terraform-provider-billet_linux_"+runtime.GOARCH)))
+	f.variables.Binary, f.variables.BinaryDir = filepath.Join(f.t.TempDir(), "installed"), "built"
+}
+
+func TestAdopt_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, augustStandIn, "a")
+	a := f.controllers[0]
+	f.installFromDirectory()
+	must(t, os.Remove(a.stateDir))
+	untouched := harness.Untouched(t, a.stateDir, f.variables.Binary)
+	harness.Wants(t, f.play("adopt", "--check"), "Would adopt", "changed=3")
+	untouched()
+
+	changes, output := f.playInterrupted("adopt", func() {})
+	wantChanges(t, changes, "a: Copy the binary", "a: Create the state directory for billet's account",
+		"a: Adopt the authority")
+	harness.WantsNot(t, output, "changed=1")
+	f.wantAuthority(f.variables.Fingerprint, "")
+	f.wantRestarts()
+	a.serve()
+	f.addNode("linux", "n1")
+	harness.WantsNot(t, f.changesNothing("adopt", "--check"), "changed=1")
+}
+
+func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, augustStandIn, "a")
+	dir := f.controllers[0].stateDir
+	f.inventory.host("a").Config.Server = serverConfig{IdentityDir: dir}
+	must(t, os.RemoveAll(filepath.Join(dir, "ca")))
+	harness.Wants(t, f.changesNothing("adopt", "--check"), "Would adopt", "changed=1")
+	harness.Wants(t, f.play("adopt"), "Restart billet-server", "changed=1")
+	f.wantAuthority(f.variables.Fingerprint, "")
+}
+
+func TestAdopt_Refusals(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, augustStandIn, "a")
+	dir := f.controllers[0].stateDir
+	f.refuses("adopt", "authority_deployment is not set", "-e", "authority_deployment=")
+	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
+	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
+	f.refuses("adopt", "does not belong to other", "-e", "billet_service_user=other")
+	f.refuses("adopt", "billet fleet converge -inventory INVENTORY -limit a -extra-vars", "-e", "billet_ledger_volume_id=vol-12345678")
+
+	for _, mode := range []string{"--check", "--diff"} {
+		f.refuses("adopt", harness.Print("a"), "-e", "authority_fingerprint="+harness.Print("a"), mode)
+	}
+	_, err := wirecerttest.Mint(dir, wirecerttest.Options{})
+	must(t, err)
+	for _, mode := range []string{"--check", "--diff"} {
+		f.refuses("adopt", "hold different authorities", mode)
+	}
+
+	must(t, os.Rename(dir, dir+" retired"))
+	hostRoot := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(hostRoot, "authority-status"), []byte(`{"phase":"done"}`), 0o644))
+	f.ansible.Environment = []string{wirecert.HostRootVariable + "=" + hostRoot}
+	defer harness.Untouched(t, dir)()
+	f.refuses("adopt", "away. Remove a from")
+}
+
+func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, augustStandIn, "a", "b")
+	if output, err := exec.Command("unshare", "--mount", "true").CombinedOutput(); err != nil {
+		t.Skipf("needs root, to create an account in a private copy of /etc: %v: %s", err, output)
+	}
+	root, volume := t.TempDir(), t.TempDir()
+	must(t, exec.Command("cp", "-a", "/etc", root).Run())
+	f.ansible.Wrapper = []string{"unshare", "--mount", "sh", "-ec",
+		`mount --bind "$0/etc" /etc; mount --bind "$1" "$2"; shift 2; exec "$@"`,
+		root, volume, f.controllers[0].stateDir}
+	// The controllers share one /etc.
+	f.ansible.Environment = []string{"ANSIBLE_FORKS=1"}
+	fresh := filepath.Join(root, "lib", "billet", "server")
+	f.inventory.host("a").LedgerVolume = "vol-12345678"
+	f.inventory.host("b").Config.Server.StateDir = fresh
+	for _, name := range []string{"a", "b"} {
+		f.inventory.host(name).User, f.inventory.host(name).Group = "billet-test", "billet-tests"
+	}
+
+	changes, _ := f.playInterrupted("adopt", func() {})
+	wantChanges(t, changes, "a: Create billet's group", "a: Create billet's user",
+		"b: Create the state directory's parents", "a: Create the state directory for billet's account",
+		"b: Create the state directory for billet's account", "a: Adopt the authority", "b: Adopt the authority")
+	for _, dir := range []string{volume, fresh} {
+		if got := hostsim.Judge(dir); got.Fingerprint != f.variables.Fingerprint {
+			t.Errorf("billet would load %+v from %s", got, dir)
+		}
+	}
+	output, err := exec.Command("unshare", "--mount", "sh", "-ec", `mount --bind "$0/etc" /etc
+		getent passwd billet-test; stat -c '%n %U:%G %a' "$1/ca/ca.key" "$2" "${2%/*}"`,
+		root, volume, fresh).CombinedOutput()
+	must(t, err)
+	harness.Wants(t, string(output), ":/var/lib/billet:/usr/sbin/nologin", "ca.key billet-test:billet-tests 600",
+		"server billet-test:billet-tests 700", "billet root:root 755")
+}
+
+func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, augustStandIn, "a")
+	f.addNode("linux", "n1")
+	f.refuses("adopt", "No controller matches", "--limit", "n1")
+	f.inventory["servers"] = f.inventory["control_plane"]
+	delete(f.inventory, "control_plane")
+	for _, playbook := range []string{"adopt", "rotate", "retire"} {
+		f.refuses(playbook, "No controller matches")
+	}
+}
+
+func TestCollection_InstallsFromAGitURL(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+	repository := t.TempDir()
+	output, err := exec.Command("sh", "-ec", `cp -R "$0/ansible" "$1"; cd "$1"; git init -q; git add .
+		git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm test`,
+		programs.Root(), repository).CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+	// Without an inventory, only localhost exists.
+	result := ansible.NewFrom(t, "git+file://"+repository+"#/ansible/").Play("billetdev.authority.adopt")
+	if result.Status == 0 {
+		t.Error("the playbook succeeded without an inventory")
+	}
+	harness.Wants(t, result.Output, "No controller matches")
+}

@@ -1,0 +1,239 @@
+package playbooks_test
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// fleet is one deployment: an authority that Terraform minted, the hosts and their inventory.
+type fleet struct {
+	t         *testing.T
+	billet    billet
+	ansible   *ansible.Runner
+	terraform *harness.Session
+	inventory inventory
+	variables extraVariables
+	// controllers starts with the active controller.
+	controllers []*controller
+	// nodes must connect after every step.
+	nodes []*node
+
+	store, restartLog string
+}
+
+// newFleet returns controllers that have not adopted the authority.
+func newFleet(t *testing.T, standInName string, controllers ...string) *fleet {
+	t.Helper()
+	dir := t.TempDir()
+	f := &fleet{t: t, ansible: ansible.New(t), billet: newBillet(t, standInName), inventory: inventory{},
+		store: filepath.Join(dir, "authority.json"), restartLog: filepath.Join(dir, "restarts")}
+	must(t, os.WriteFile(f.restartLog, nil, 0o600))
+	mirror, err := harness.BuiltProvider()
+	must(t, err)
+	f.variables = extraVariables{Deployment: wirecerttest.Deployment, Store: "file=" + f.store,
+		Binary: acctest.ProviderBinary(mirror), BilletBinary: f.billet.binary()}
+	if len(controllers) > 1 {
+		f.variables.ActiveController = controllers[0]
+	}
+	for _, name := range controllers {
+		c := f.billet.addController(name)
+		f.controllers = append(f.controllers, c)
+		f.inventory.add("control_plane", name, &hostVariables{
+			Config: billetConfig{Server: serverConfig{StateDir: c.stateDir}}, BilletConfigFile: c.config,
+			User: f.billet.account().User, Group: f.billet.account().Group,
+			RestartCommand: c.restart + " && echo " + name + " >>" + paste.Command(f.restartLog),
+		})
+	}
+	f.terraform = harness.NewSession(t, `
+resource "billet_wire_authority" "this" {
+  deployment = "`+wirecerttest.Deployment+`"
+  store      = { file = { path = "`+f.store+`" } }
+}
+output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, harness.StartedByTerraform)
+	f.applyTerraform()
+	return f
+}
+
+// runningFleet returns a fleet whose first controller serves.
+func runningFleet(t *testing.T, standInName string, controllers ...string) *fleet {
+	t.Helper()
+	f := newFleet(t, standInName, controllers...)
+	for _, c := range f.controllers {
+		f.hostCommand(c, "adopt")
+	}
+	f.controllers[0].serve()
+	return f
+}
+
+// applyTerraform is the Terraform step: apply, and export the fingerprint again.
+func (f *fleet) applyTerraform() {
+	f.t.Helper()
+	f.terraform.Apply(0)
+	f.variables.Fingerprint = f.terraform.Run(0, "output", "-raw", "fingerprint")
+}
+
+func (f *fleet) addNode(groupName, name string) *node {
+	n := f.controllers[0].issue(name)
+	f.nodes = append(f.nodes, n)
+	f.inventory.add(groupName, name, &hostVariables{
+		Config: billetConfig{Node: nodeConfig{TLS: nodeTLS{n.certificate, n.trustBundle}}},
+	})
+	return n
+}
+
+func (f *fleet) hostCommand(c *controller, arguments ...string) {
+	f.t.Helper()
+	output, err := exec.Command(f.variables.Binary, append(arguments, "--deployment", f.variables.Deployment,
+		"--state-dir", c.stateDir, "--store", f.variables.Store)...).CombinedOutput()
+	if err != nil {
+		f.t.Fatalf("%v on %s: %v\n%s", arguments, c.name, err, output)
+	}
+}
+
+// rotateByHand takes the manual steps, as far as the restart.
+func (f *fleet) rotateByHand() {
+	f.t.Helper()
+	f.controllers[0].ca("rotate")
+	f.hostCommand(f.controllers[0], "publish")
+	for _, c := range f.controllers[1:] {
+		f.hostCommand(c, "adopt", "--allow-replacing-local", f.variables.Fingerprint)
+	}
+	f.controllers[0].serve()
+}
+
+// makeUnreachable replaces the host's connection by an ssh that fails without dialling.
+func (f *fleet) makeUnreachable(name string) (restore func()) {
+	host := f.inventory.host(name)
+	host.Connection, host.SSHExecutable = "ssh", filepath.Join(f.t.TempDir(), "ssh")
+	must(f.t, os.WriteFile(host.SSHExecutable, []byte("#!/bin/sh\necho 'No route to host' >&2\nexit 255\n"), 0o755))
+	return func() { host.Connection = "local" }
+}
+
+func (f *fleet) arguments(playbook string, more ...string) []string {
+	return append([]string{"-v", "-i", ansible.WriteJSON(f.ansible, "inventory.json", f.inventory),
+		"-e", "@" + ansible.WriteJSON(f.ansible, "authority.json", f.variables),
+		"billetdev.authority." + playbook}, more...)
+}
+
+// play runs a playbook that must succeed, and returns its output.
+func (f *fleet) play(playbook string, more ...string) string {
+	f.t.Helper()
+	return f.succeeded(f.ansible.Play(f.arguments(playbook, more...)...))
+}
+
+func (f *fleet) succeeded(result ansible.Result) string {
+	f.t.Helper()
+	if result.Status != 0 {
+		f.t.Fatalf("ansible-playbook exited with status %d:\n%s", result.Status, result.Output)
+	}
+	f.wantNoKeyIn(result.Output)
+	f.wantNodesConnect()
+	return result.Output
+}
+
+// playInterrupted kills and repeats a playbook until it finishes, and returns the changes after
+// which it was killed. check runs after each kill.
+func (f *fleet) playInterrupted(playbook string, check func()) (changes []string, output string) {
+	f.t.Helper()
+	result := f.ansible.PlayInterrupted(func(change string) {
+		changes = append(changes, change)
+		f.wantNodesConnect()
+		check()
+	}, f.arguments(playbook)...)
+	return changes, f.succeeded(result)
+}
+
+// changesNothing runs a playbook that must succeed without a change, and returns its output.
+func (f *fleet) changesNothing(playbook string, more ...string) string {
+	f.t.Helper()
+	defer f.untouched()()
+	return f.play(playbook, more...)
+}
+
+// refuses runs a playbook that must fail without a change, and returns the last failure's output.
+func (f *fleet) refuses(playbook, reason string, more ...string) string {
+	f.t.Helper()
+	defer f.untouched()()
+	result := f.ansible.Play(f.arguments(playbook, more...)...)
+	// The verbose output quotes the failed task's source before the last task's result.
+	_, failure, _ := strings.Cut(result.Output, "[ERROR]")
+	if result.Status == 0 || !strings.Contains(failure, reason) {
+		f.t.Errorf("%s %v exited with status %d, want a refusal with %q:\n%s",
+			playbook, more, result.Status, reason, result.Output)
+	}
+	f.wantNoKeyIn(result.Output)
+	return result.Output
+}
+
+// untouched leaves out the database, which a running server writes.
+func (f *fleet) untouched() func() {
+	paths := []string{f.store, f.restartLog}
+	for _, c := range f.controllers {
+		for _, name := range []string{"ca", "deployment-id", "authority-overlap"} {
+			paths = append(paths, filepath.Join(c.stateDir, name))
+		}
+	}
+	return harness.Untouched(f.t, paths...)
+}
+
+func (f *fleet) wantNodesConnect() {
+	f.t.Helper()
+	for _, n := range f.nodes {
+		if err := n.connect(); err != nil {
+			f.t.Errorf("node %s is cut off: %v", n.name, err)
+		}
+	}
+}
+
+func (f *fleet) wantNoKeyIn(output string) {
+	f.t.Helper()
+	log := f.t.TempDir()
+	must(f.t, os.WriteFile(filepath.Join(log, "ansible.log"), []byte(output), 0o600))
+	for _, c := range f.controllers {
+		if _, err := os.Stat(filepath.Join(c.stateDir, "ca", "ca.key")); !errors.Is(err, os.ErrNotExist) {
+			_, err := acctest.Leaks(log, harness.KeyOf(f.t, c.stateDir))
+			must(f.t, err)
+		}
+	}
+}
+
+// wantAuthority checks every controller, and that the store agrees with each controller.
+func (f *fleet) wantAuthority(current, previous string) {
+	f.t.Helper()
+	for _, c := range f.controllers {
+		if got := hostsim.Judge(c.stateDir); got.Fingerprint != current || got.Previous != previous {
+			f.t.Errorf("%s holds %+v, want %s with previous %q", c.name, got, current, previous)
+		}
+		f.hostCommand(c, "status")
+	}
+}
+
+// wantRestarts checks the order of the restarts since the last call. An interruption may repeat a
+// restart.
+func (f *fleet) wantRestarts(want ...string) {
+	f.t.Helper()
+	log, err := os.ReadFile(f.restartLog)
+	must(f.t, errors.Join(err, os.Truncate(f.restartLog, 0)))
+	if got := slices.Compact(strings.Fields(string(log))); !slices.Equal(got, want) {
+		f.t.Errorf("restarted %v, want %v", got, want)
+	}
+}
+
+func wantChanges(t *testing.T, got []string, want ...string) {
+	t.Helper()
+	if !slices.Equal(got, want) {
+		t.Errorf("interrupted after:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}

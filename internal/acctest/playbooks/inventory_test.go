@@ -1,0 +1,71 @@
+package playbooks_test
+
+// inventory is Ansible's YAML inventory, by group name.
+type inventory map[string]group
+
+type group struct {
+	Hosts map[string]*hostVariables `json:"hosts"`
+}
+
+type hostVariables struct {
+	Connection    string `json:"ansible_connection"`
+	Become        bool   `json:"ansible_become"`
+	SSHExecutable string `json:"ansible_ssh_executable,omitempty"`
+
+	Config       billetConfig `json:"billet_config"`
+	User         string       `json:"billet_service_user,omitempty"`
+	Group        string       `json:"billet_service_group,omitempty"`
+	Home         string       `json:"billet_service_home,omitempty"`
+	LedgerVolume string       `json:"billet_ledger_volume_id,omitempty"`
+
+	BilletConfigFile string `json:"authority_billet_config,omitempty"`
+	RestartCommand   string `json:"authority_restart_command,omitempty"`
+}
+
+type billetConfig struct {
+	Server serverConfig `json:"server,omitzero"`
+	Node   nodeConfig   `json:"node,omitzero"`
+}
+
+type serverConfig struct {
+	StateDir    string `json:"state_dir,omitempty"`
+	IdentityDir string `json:"identity_dir,omitempty"`
+}
+
+type nodeConfig struct {
+	ServerAddress string  `json:"server_addr,omitempty"`
+	TLS           nodeTLS `json:"tls,omitzero"`
+}
+
+type nodeTLS struct {
+	Certificate string `json:"cert"`
+	TrustBundle string `json:"ca"`
+}
+
+// extraVariables is the file that is passed with -e.
+type extraVariables struct {
+	Deployment       string `json:"authority_deployment,omitempty"`
+	Store            string `json:"authority_store"`
+	Fingerprint      string `json:"authority_fingerprint"`
+	Binary           string `json:"authority_binary"`
+	BinaryDir        string `json:"authority_binary_dir,omitempty"`
+	BilletBinary     string `json:"authority_billet_binary"`
+	ActiveController string `json:"authority_active_controller,omitempty"`
+}
+
+func (i inventory) add(groupName, host string, variables *hostVariables) {
+	if i[groupName].Hosts == nil {
+		i[groupName] = group{Hosts: map[string]*hostVariables{}}
+	}
+	variables.Connection = "local"
+	i[groupName].Hosts[host] = variables
+}
+
+func (i inventory) host(name string) *hostVariables {
+	for _, g := range i {
+		if variables, ok := g.Hosts[name]; ok {
+			return variables
+		}
+	}
+	return nil
+}
