@@ -12,8 +12,12 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// firstRelease had no consent ledger, keep_previous_key or promote_key.
-const firstRelease = "58ba21e"
+const (
+	// firstRelease had no consent ledger, keep_previous_key or promote_key.
+	firstRelease = "58ba21e"
+	// secondRelease was the last release that required state_dir.
+	secondRelease = "c1ea69a"
+)
 
 func forEachRelease(t *testing.T, test func(t *testing.T, release string)) {
 	t.Parallel()
@@ -162,11 +166,13 @@ func TestAccUpgrade_a_different_local_authority_is_not_published(t *testing.T) {
 		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
 		fixture.HostFiles = nil
 		s := stores.restore(fixture)
-		for name := range fixture.Documents {
+		accepted := acceptedFingerprints(t, fixture.state)
+		maps.DeleteFunc(accepted, func(name, _ string) bool { return strings.HasSuffix(name, storeOnlyScenario) })
+		for name := range accepted {
 			stores.mint(name)
 		}
 		defer stores.expectNoWrites()()
-		wantRefusals(s, acceptedFingerprints(t, fixture.state))
+		wantRefusals(s, accepted)
 	})
 }
 

@@ -146,6 +146,9 @@ func recordMemberlist(t *testing.T, binary string) {
 	r.save("memberlist", upgradeFixture{Secrets: secrets})
 }
 
+// storeOnlyScenario names the resources without state_dir.
+const storeOnlyScenario = "store_only_minted"
+
 func (r fixtureRecorder) setAuthority(kind, scenario string, arguments ...string) {
 	name := kind + "_" + scenario
 	store := map[string]string{
@@ -153,9 +156,11 @@ func (r fixtureRecorder) setAuthority(kind, scenario string, arguments ...string
 		"secret":    `secrets_manager = { secret_id = "@AWS_NAME@/%s" }`,
 		"parameter": `ssm_parameter = { prefix = "/@AWS_NAME@/%s" }`,
 	}[kind]
+	if scenario != storeOnlyScenario {
+		arguments = append([]string{fmt.Sprintf(`state_dir = "@ROOT@/hosts/%s"`, name)}, arguments...)
+	}
 	r.set("billet_wire_authority", name, append([]string{
 		fmt.Sprintf("deployment = %q", upgradeDeployment(name)),
-		fmt.Sprintf(`state_dir = "@ROOT@/hosts/%s"`, name),
 		fmt.Sprintf("store = { "+store+" }", name),
 	}, arguments...)...)
 }
@@ -177,6 +182,9 @@ func recordAuthority(t *testing.T, binary string) {
 		r.setAuthority(kind, "adopted", `deletion_policy = "delete_published"`)
 		r.setAuthority(kind, "minted", `deletion_policy = "delete_published"`)
 		r.setAuthority(kind, "rotating", "publish_rotations = true")
+		if r.release != firstRelease && r.release != secondRelease {
+			r.setAuthority(kind, storeOnlyScenario, `deletion_policy = "delete_published"`)
+		}
 		name := kind + "_consent"
 		replaced[name] = stores.document(name)
 		stores.mint(name)
