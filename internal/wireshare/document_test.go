@@ -71,6 +71,16 @@ func TestWhiteSpaceAndKeyOrderDoNotMatter(t *testing.T) {
 	must(t, err)
 }
 
+func TestDecodeDocument_IgnoresUnknownFields(t *testing.T) {
+	a := newAuthority(t, wirecerttest.Options{}, nil)
+	for _, extra := range []string{`"version":2`, `"by":null`, `"signature":{"files":{"ca.key":"x"}},"hosts":["a"]`} {
+		doc, err := wireshare.DecodeDocument([]byte(swap("{", "{"+extra+",")(string(encode(t, a)))), deployment)
+		if err != nil || !doc.Authority.Files().Equal(a.Files()) {
+			t.Errorf("with %s: error %v, or different files", extra, err)
+		}
+	}
+}
+
 // edit changes one document's JSON.
 type edit func(body string) string
 
@@ -132,7 +142,9 @@ func TestADocumentIsReadStrictly(t *testing.T) {
 		"a duplicate field in other letters": {swap(`{"deployment"`, `{"Deployment":"`+
 			deployment+`","deployment"`), wireshare.ErrDocument},
 		"a field in capital letters": {swap(`"files"`, `"FILES"`), wireshare.ErrDocument},
-		"an unknown field":           {field("version", "2"), wireshare.ErrDocument},
+		"a field with a long s":      {field("fileſ", map[string]string{}), wireshare.ErrDocument},
+		"a duplicate unknown field":  {swap(`{`, `{"v":1,"v":2,`), wireshare.ErrDocument},
+		"a broken unknown field":     {swap(`{`, `{"v":[1,`), wireshare.ErrDocument},
 		"no deployment":              {field("deployment", nil), wireshare.ErrDocument},
 		"no fingerprint":             {field("fingerprint", nil), wireshare.ErrDocument},
 		"no published_at":            {field("published_at", nil), wireshare.ErrDocument},

@@ -175,7 +175,7 @@ func readPublished(ctx context.Context, store ConditionalStore, deployment strin
 	if errors.Is(err, wirecert.ErrDeployment) {
 		err = fmt.Errorf("%w. Check the deployment ID. If the ID is right, leave that authority in "+
 			"place and use a separate store", err)
-	} else if err != nil {
+	} else if err != nil && !errors.As(err, new(*NotADocumentError)) {
 		how := "restore an earlier version, or move the document away and publish from a host that " +
 			"has the authority"
 		if r, ok := store.(restorer); ok {

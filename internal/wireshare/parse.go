@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -24,13 +26,34 @@ var ErrDocument = errors.New("the published document is malformed")
 // MaxDocument is the largest document, in bytes, that is read.
 const MaxDocument = 1 << 20
 
-// parseDocument reads the JSON object token by token. The standard decoder would let the last of
-// two equal keys win, ignore unknown fields and match names in any case, so two readers could see
-// two authorities in one document. Errors of the decoder are dropped, because they quote.
+// documentFields are the fields that every document has.
+var documentFields = []string{"deployment", "fingerprint", "published_at", "files"}
+
+// isDocumentField matches a key as encoding/json, and therefore billet, does.
+func isDocumentField(key string) bool {
+	return slices.ContainsFunc(documentFields, func(field string) bool {
+		return strings.EqualFold(field, key)
+	})
+}
+
+// parseDocument reads a document, or says what the body is instead.
 func parseDocument(body []byte) (wireDocument, error) {
 	if len(body) > MaxDocument {
 		return wireDocument{}, malformed("it is larger than 1 MiB")
 	}
+	doc, err := parseFields(body)
+	if err != nil {
+		if mistake := recognizeMistake(body); mistake != nil {
+			return wireDocument{}, mistake
+		}
+	}
+	return doc, err
+}
+
+// parseFields reads the JSON object token by token. The standard decoder would let the last of two
+// equal keys win and match names in any case, so two readers could see two authorities in one
+// document. Errors of the decoder are dropped, because they quote the input.
+func parseFields(body []byte) (wireDocument, error) {
 	if !utf8.Valid(body) {
 		return wireDocument{}, malformed("it is not UTF-8")
 	}
@@ -47,12 +70,19 @@ func parseDocument(body []byte) (wireDocument, error) {
 		case "files":
 			return parseFiles(dec, &doc)
 		}
-		return malformed("it has an unknown field (if a newer version wrote it, upgrade the provider)")
+		if isDocumentField(key) {
+			return malformed("a field name is not in lower case")
+		}
+		// billet ignores unknown fields and updates itself, so a newer billet may add a field.
+		if dec.Decode(new(json.RawMessage)) != nil {
+			return malformed("it is not valid JSON")
+		}
+		return nil
 	})
 	if err != nil {
 		return wireDocument{}, err
 	}
-	if seen != 4 {
+	if slices.ContainsFunc(documentFields, func(field string) bool { return !seen[field] }) {
 		return wireDocument{}, malformed(
 			"it lacks one of the fields deployment, fingerprint, published_at and files")
 	}
@@ -76,30 +106,30 @@ func parseFiles(dec *json.Decoder, doc *wireDocument) error {
 }
 
 // parseObject reads an object, calls value for every key, refuses a key that comes twice, and
-// returns the number of keys.
-func parseObject(dec *json.Decoder, value func(key string) error) (int, error) {
+// returns the keys.
+func parseObject(dec *json.Decoder, value func(key string) error) (map[string]bool, error) {
 	if token, err := dec.Token(); err != nil || token != json.Delim('{') {
-		return 0, malformed("a JSON object was expected")
+		return nil, malformed("a JSON object was expected")
 	}
 	seen := map[string]bool{}
 	for dec.More() {
 		token, err := dec.Token()
 		key, ok := token.(string)
 		if err != nil || !ok {
-			return 0, malformed("it is not valid JSON")
+			return nil, malformed("it is not valid JSON")
 		}
 		if seen[key] {
-			return 0, malformed("a key appears twice")
+			return nil, malformed("a key appears twice")
 		}
 		seen[key] = true
 		if err := value(key); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 	if token, err := dec.Token(); err != nil || token != json.Delim('}') {
-		return 0, malformed("it is not valid JSON")
+		return nil, malformed("it is not valid JSON")
 	}
-	return len(seen), nil
+	return seen, nil
 }
 
 func parseString(dec *json.Decoder, into *string) error {
