@@ -15,6 +15,8 @@ const (
 
 // input is the union of what the calls take.
 type input struct {
+	ParameterFilters []parameterFilter
+
 	SecretID             string `json:"SecretId"`
 	Name                 string
 	Description          string

@@ -67,6 +67,7 @@ var operations = map[string]func(*Account, Call, input) (output, *Refusal){
 	"DeleteSecret":             (*Account).deleteSecret, "RestoreSecret": (*Account).restoreSecret,
 	"GetParameter": (*Account).getParameter, "PutParameter": (*Account).putParameter,
 	"DeleteParameter": (*Account).deleteParameter, "GetParameterHistory": (*Account).getParameterHistory,
+	"DescribeParameters": (*Account).describeParameters,
 }
 
 func (a *Account) carryOut(c Call, in input) (output, *Refusal) {

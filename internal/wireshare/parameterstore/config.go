@@ -12,9 +12,8 @@ import (
 type Config struct {
 	// Prefix is the path above the parameter, such as "/billet/prod".
 	Prefix string
-	// KMSKeyID is the key of every publish. Empty: the account's own key for Parameter Store,
-	// also when the parameter had another one, because the service keeps none. Give the key that
-	// billet is configured with.
+	// KMSKeyID is the key of every publish. If it is empty, an existing parameter keeps its key,
+	// provided that the role may look the key up. Otherwise the service uses alias/aws/ssm.
 	KMSKeyID string
 	// Region is where the calls go, for messages. It may be empty.
 	Region string

@@ -16,8 +16,8 @@ import (
 
 // SwapAuthority publishes body if the parameter is still at read (with the zero Version: if there
 // still is none). Otherwise the error wraps wireshare.ErrChanged and nothing was written, or it is
-// an *OverwrittenError and something was. Three calls when nothing goes wrong, two for a first
-// publish.
+// an *OverwrittenError and something was. A first publish takes two calls. An overwrite takes
+// four, and one more to look up the KMS key if none is configured.
 //
 // nil means that the parameter was seen to hold body. An error that wraps wireshare.ErrNotConfirmed
 // means that the service accepted it and does not show it yet.
@@ -29,7 +29,7 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8",
 			s.site.Subject)
 	}
-	p := &publication{Store: s, body: string(body)}
+	p := &publication{Store: s, body: string(body), keyID: s.config.KMSKeyID}
 	if read == "" {
 		return p.requests.Wrap(p.first(ctx))
 	}
@@ -40,6 +40,7 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 type publication struct {
 	*Store
 	body     string
+	keyID    string // empty for the default key
 	requests awscall.Requests
 }
 
@@ -51,8 +52,8 @@ func (p *publication) put(
 		Name: &p.name, Value: &p.body, Overwrite: &overwrite,
 		Type: types.ParameterTypeSecureString, Tier: types.ParameterTierIntelligentTiering,
 	}
-	if p.config.KMSKeyID != "" {
-		input.KeyId = &p.config.KMSKeyID
+	if p.keyID != "" {
+		input.KeyId = &p.keyID
 	}
 	output, err := p.client.PutParameter(ctx, input, again)
 	if err != nil {
@@ -104,12 +105,18 @@ const attempts = 4
 
 // overwrite looks, writes, and looks at the number that the write got.
 func (p *publication) overwrite(ctx context.Context, read wireshare.Version) error {
+	// The lookup comes first, so that it adds no time between the comparison and the write. Its error
+	// comes last, because a deleted parameter has no key and must be reported as a change.
+	keyErr := p.keepKey(ctx)
 	before, err := p.get(ctx, 0)
 	if err != nil {
 		return err
 	}
 	if before.version() != read {
 		return p.moved(read, before)
+	}
+	if keyErr != nil {
+		return keyErr
 	}
 	var lost *awscall.Error
 	for attempt := 1; ; attempt++ {
@@ -228,7 +235,7 @@ func (p *publication) passed(
 func (p *publication) overwritten(ours, theirs int64) error {
 	p.requests.Settle(sent.Written)
 	return &OverwrittenError{
-		Parameter: p.name, Region: p.config.Region, KMSKeyID: p.config.KMSKeyID, Ours: ours, Theirs: theirs,
+		Parameter: p.name, Region: p.config.Region, KMSKeyID: p.keyID, Ours: ours, Theirs: theirs,
 	}
 }
 

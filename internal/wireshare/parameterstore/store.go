@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -31,6 +32,7 @@ const SizeLimit = 8_192
 
 // API are the calls the store makes. *ssm.Client has them.
 type API interface {
+	ssm.DescribeParametersAPIClient
 	GetParameter(context.Context, *ssm.GetParameterInput,
 		...func(*ssm.Options)) (*ssm.GetParameterOutput, error)
 	PutParameter(context.Context, *ssm.PutParameterInput,
@@ -48,6 +50,8 @@ type Store struct {
 	site   awscall.Site
 	// sleep waits between reads; tests have it take no time.
 	sleep func(context.Context, time.Duration) error
+
+	keyLookupDenied atomic.Bool
 }
 
 var _ wireshare.ConditionalStore = (*Store)(nil)

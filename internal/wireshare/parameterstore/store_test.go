@@ -38,7 +38,7 @@ func TestTheCallsOfEachOperation(t *testing.T) {
 	if err := store.SwapAuthority(t.Context(), document("B"), read); err != nil {
 		t.Fatal(err)
 	}
-	storetest.WantCalls(t, b.Proxy, "GetParameter", "PutParameter", "GetParameter", "GetParameter")
+	storetest.WantCalls(t, b.Proxy, "DescribeParameters", "GetParameter", "PutParameter", "GetParameter", "GetParameter")
 	wantHistory(t, b, document("A"), document("B"))
 }
 
