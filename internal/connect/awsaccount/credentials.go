@@ -115,7 +115,8 @@ func (o *opening) sts(cfg aws.Config) *sts.Client {
 // fetch retrieves the credentials in cfg.
 func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role string) error {
 	if cfg.Credentials == nil {
-		return &CredentialsError{Problem: noCredentials + ". " + credentialsRemedy}
+		return &CredentialsError{Problem: noCredentials + ". " +
+			cmp.Or(o.sudoRemedy(), credentialsRemedy)}
 	}
 	// The digits of its account are in the hex of some session token now and then.
 	if named, err := arn.Parse(role); err == nil {

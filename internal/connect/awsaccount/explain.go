@@ -1,6 +1,7 @@
 package awsaccount
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,7 +46,8 @@ func (o *opening) credentialsError(attribute, role string, err error) *Credentia
 	} else if process, ok := errors.AsType[*ProcessError](err); ok {
 		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 	} else if role == "" {
-		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " + credentialsRemedy
+		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " +
+			cmp.Or(o.sudoRemedy(), credentialsRemedy)
 	} else if cause.Of(err) == cause.Unauthorised {
 		text = strings.TrimSuffix(text, ".") + ". Check that the role's trust policy allows the caller"
 	}

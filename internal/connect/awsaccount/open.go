@@ -121,7 +121,7 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 	}
 	if first.Region == "" && o.fallbackRegion != nil {
 		if o.settings.Region, err = o.fallbackRegion(ctx, metadata); err != nil {
-			return aws.Config{}, err
+			return aws.Config{}, o.withSudoRemedy(err)
 		}
 	}
 	cfg, err := o.loadWith(ctx, options...)

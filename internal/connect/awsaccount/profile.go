@@ -56,9 +56,9 @@ func (o *opening) profileFault(err error, problem, cure string) error {
 }
 
 func (o *opening) missingProfile(err error) error {
-	return o.profileFault(err,
+	return o.withSudoRemedy(o.profileFault(err,
 		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
-		"Check the profile name and the paths of those files")
+		"Check the profile name and the paths of those files"))
 }
 
 // checkFallback refuses the machine's role in place of a named profile or credentials file. The SDK
