@@ -30,17 +30,20 @@ func main() {
 		return
 	case err != nil:
 		fail(fmt.Errorf("%w; a command comes before its flags, see --help", err))
-	case *show:
+	case *show, flags.Arg(0) == "version":
 		fmt.Fprintln(os.Stdout, "terraform-provider-billet "+version)
 		return
+	case flags.NArg() == 0 && !*debug && !startup.ByTerraform():
+		fmt.Fprint(os.Stderr, hostcmd.Usage)
+		os.Exit(1)
 	}
 	if err := startup.Logs(); err != nil {
 		fail(err)
 	}
 	if flags.NArg() > 0 {
-		stderr := os.Stderr
+		streams := hostcmd.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}
 		startup.Silence() // only redacted text may reach the real stream
-		os.Exit(hostcmd.Run(context.Background(), version, flags.Args(), os.Stdout, stderr))
+		os.Exit(hostcmd.Run(context.Background(), version, flags.Args(), streams))
 	}
 	var options []tf6server.ServeOpt
 	if *debug {

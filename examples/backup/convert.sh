@@ -2,9 +2,14 @@
 # Converts a backup of "name base64" lines, which earlier versions of main.tf wrote, into the
 # JSON document that the adopt command reads. Needs jq and openssl. The output holds private keys.
 #
-#   (umask 077; gpg --decrypt node-wire-authority.gpg | bash convert.sh DEPLOYMENT >authority.json)
+#   (
+#     set -o pipefail
+#     document=$(gpg --decrypt node-wire-authority.gpg | bash convert.sh DEPLOYMENT) &&
+#       printf %s "$document" | terraform-provider-billet adopt --deployment DEPLOYMENT \
+#         --state-dir /var/lib/billet/server --store file=-
+#   )
 set -euo pipefail
-deployment=${1:?usage: convert.sh DEPLOYMENT <backup >authority.json}
+deployment=${1:?usage: convert.sh DEPLOYMENT <backup}
 lines=$(cat)
 
 sum=$(printf '%s\n' "$lines" | sed -n 's/^ca\.crt //p' | base64 -d |

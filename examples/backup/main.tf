@@ -3,8 +3,8 @@
 #
 #   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
 #
-# The backup has the format of a file store, so the adopt command restores it: see
-# docs/guides/ca-rotation.md. For an older backup of "name base64" lines, run convert.sh first.
+# The backup has the format of a file store, so "adopt --store file=-" restores it from a pipe: see
+# docs/guides/ca-rotation.md. For an older backup of "name base64" lines, add convert.sh to the pipe.
 terraform {
   required_version = ">= 1.10"
 

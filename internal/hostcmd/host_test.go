@@ -28,6 +28,8 @@ type hosts struct {
 	t       *testing.T
 	store   string
 	env     []string
+	flags   []string // of every command
+	stdin   []byte
 	printed bytes.Buffer
 }
 
@@ -45,10 +47,23 @@ func (h *hosts) command(name, dir string, flags ...string) *exec.Cmd {
 	must(h.t, err)
 	cmd := exec.CommandContext(h.t.Context(), acctest.ProviderBinary(mirror), slices.Concat([]string{
 		name, "--deployment", wirecerttest.Deployment, "--state-dir", dir, "--store", h.store,
-		"--region", harness.TestRegion}, flags)...)
+		"--region", harness.TestRegion}, h.flags, flags)...)
 	cmd.Env = append([]string{"HOME=" + h.t.TempDir(), "AWS_EC2_METADATA_DISABLED=true",
 		wirecert.HostRootVariable + "=" + h.t.TempDir()}, h.env...)
+	if h.stdin != nil {
+		cmd.Stdin = bytes.NewReader(h.stdin)
+	}
 	return cmd
+}
+
+// exitsWith checks a command's exit status and returns both of its outputs.
+func exitsWith(t *testing.T, status int, cmd *exec.Cmd) string {
+	t.Helper()
+	output, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != status {
+		t.Errorf("%v, want exit status %d:\n%s", err, status, output)
+	}
+	return string(output)
 }
 
 // ending is how a command must end.

@@ -8,22 +8,41 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 )
 
+// Streams are the standard streams of a command.
+type Streams struct {
+	In       *os.File
+	Out, Err io.Writer
+}
+
+// invocation is one run of a command.
+type invocation struct {
+	options
+	streams Streams
+	process setting.Process
+	// region is where the store's calls go. It is empty until it is resolved, and for a file.
+	region string
+}
+
 // Run runs the command args[0] with the flags args[1:], and returns the exit status.
-func Run(ctx context.Context, version string, args []string, stdout, stderr io.Writer) int {
+func Run(ctx context.Context, version string, args []string, streams Streams) int {
 	// A signal cancels waiting. An installation that has begun finishes, and the lock is released.
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
@@ -32,9 +51,15 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 	var r report
 	redactor := mask.New()
 	o, err := parse(args)
+	c := &invocation{options: o, streams: streams, process: setting.Process{
+		Env: os.LookupEnv, Known: redactor, UserAgent: setting.Product + "/" + version,
+	}}
+	if o.store.Kind != stores.File {
+		c.region = o.store.OwnRegion()
+	}
 	switch {
 	case errors.Is(err, flag.ErrHelp):
-		fmt.Fprint(stdout, Usage)
+		fmt.Fprint(streams.Out, Usage)
 		return 0
 	case err != nil:
 		err = fmt.Errorf("%w\nSee terraform-provider-billet --help", err)
@@ -42,9 +67,7 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 		redactor.Show(o.deployment)
 		ctx, cancel := context.WithTimeout(ctx, o.timeout)
 		defer cancel()
-		r, err = o.run(ctx, setting.Process{
-			Env: os.LookupEnv, Known: redactor, UserAgent: setting.Product + "/" + version,
-		})
+		r, err = c.run(ctx)
 		if errors.Is(err, context.Canceled) && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			err = fmt.Errorf("%w: %w", ctx.Err(), err) // a credential lookup sees only a cancellation
 		}
@@ -52,52 +75,80 @@ func Run(ctx context.Context, version string, args []string, stdout, stderr io.W
 	if err != nil {
 		r.Outcome, r.Error = outcomeFailed, errorText(err)
 	}
+	if o.store.Kind != "" {
+		r.Store, r.Region = o.store.Kind+"="+o.store.Place, c.region
+	}
 	r.Warnings = append(r.Warnings, o.warnings...)
 	r.redact(redactor)
-	r.printProblems(stderr)
+	r.printProblems(streams.Err)
 	write := r.printText
 	if o.json {
 		write = r.printJSON
 	}
-	if err := write(stdout); err != nil {
-		fmt.Fprintln(stderr, "Error:", err)
+	if err := write(streams.Out); err != nil {
+		fmt.Fprintln(streams.Err, "Error:", err)
 		return 1
 	}
 	return r.exitStatus()
 }
 
-func (o options) run(ctx context.Context, process setting.Process) (report, error) {
+func (c *invocation) run(ctx context.Context) (report, error) {
 	if err := wirecert.CheckNotRetired(); err != nil {
 		return report{}, err
 	}
 	// A directory created here would have the wrong owner, or hide a typo or an unmounted disk.
-	if _, err := os.Stat(o.stateDir); err != nil {
+	if _, err := os.Stat(c.stateDir); err != nil {
 		return report{}, fmt.Errorf("--state-dir must be an existing directory that billet's user "+
 			"owns: %w", err)
 	}
-	store, err := o.openStore(ctx, process)
+	wireshare.RegisterLocalKeys(c.stateDir, c.register)
+	// Standard input can be read only once.
+	if !c.wait || c.readsStdin() {
+		return c.attempt(ctx)
+	}
+	return retry(ctx, func() (report, error) { return c.attempt(ctx) }, func(progress string) {
+		fmt.Fprintf(c.streams.Err, "%s\n\n", paste.Tidy(c.process.Known.CleanMessage(progress)))
+	})
+}
+
+// attempt opens the store anew, so that a retry finds credentials that have appeared meanwhile.
+func (c *invocation) attempt(ctx context.Context) (report, error) {
+	store, err := c.openStore(ctx)
 	if err != nil {
 		return report{}, err
 	}
-	if o.command == status {
-		return o.compare(ctx, store)
+	if c.command == status {
+		return c.compare(ctx, store)
 	}
-	return o.transfer(ctx, store)
+	return c.transfer(ctx, store)
 }
 
-func (o options) openStore(ctx context.Context, process setting.Process) (wireshare.ConditionalStore, error) {
-	register := func(content []byte) { awsaccount.LearnValue(process.Known, string(content)) }
-	wireshare.RegisterLocalKeys(o.stateDir, register)
-	if o.store.Kind == stores.File {
-		return o.store.Open(nil, register), nil
+// register passes a document or a key file to the redactor.
+func (c *invocation) register(content []byte) {
+	awsaccount.LearnValue(c.process.Known, string(content))
+}
+
+func (o options) readsStdin() bool {
+	return o.store.Kind == stores.File && o.store.Place == stdinPlace
+}
+
+func (c *invocation) openStore(ctx context.Context) (wireshare.ConditionalStore, error) {
+	if c.readsStdin() {
+		return readStdin(ctx, c.streams.In, c.register)
+	}
+	if c.store.Kind == stores.File {
+		return c.store.Open(nil, c.register), nil
 	}
 	// A controller in a private subnet may reach its store but not STS.
-	settings := awsaccount.Settings{Region: o.store.OwnRegion(), SkipCredentialsValidation: true}
-	account, err := awsaccount.NewLazy(settings, process).OpenFor(ctx, settings.Region)
+	settings := awsaccount.Settings{Region: c.store.OwnRegion(), SkipCredentialsValidation: true}
+	account, err := awsaccount.NewLazy(settings, c.process).OpenFor(ctx, settings.Region)
+	if account != nil { // the region is known even if the credentials are missing
+		c.region = c.store.RegionIn(account)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("AWS configuration: %w", err)
 	}
-	return o.store.Open(account, register), nil
+	return c.store.Open(account, c.register), nil
 }
 
 // transfer runs adopt or publish.
@@ -108,13 +159,19 @@ func (o options) transfer(ctx context.Context, store wireshare.ConditionalStore)
 	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
 	r.Changed = result.Sent.State() > sent.Refused
-	if err == nil && r.Changed && o.command == adopt {
+	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
+		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
+	switch {
+	case r.StoreCreated:
+		r.Message = messageStoreCreated
+	case err == nil && r.Changed && o.command == adopt:
 		r.Message = "Restart billet-server on this host if it is running."
 	}
-	if r.Changed && o.command == publish && o.store.Kind == stores.SSMParameter &&
-		o.store.KMSKeyID == "" {
-		r.Warnings = append(r.Warnings, "Without --kms-key-id, SSM encrypts the new version with "+
-			"alias/aws/ssm, even if the parameter had its own key.")
+	if r.Inaccessible != nil {
+		r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)
+	}
+	if parameter, ok := store.(*parameterstore.Store); ok && r.Changed && parameter.KeyLookupDenied() {
+		r.Warnings = append(r.Warnings, warningDefaultKey)
 	}
 	return r, err
 }
@@ -129,7 +186,13 @@ func (o options) compare(ctx context.Context, store wireshare.ConditionalStore) 
 	r := o.newReport(seen, decision.Warnings)
 	r.Outcome = outcomeDiffer
 	switch {
+	case r.Inaccessible != nil && errors.Is(seen.Local.Err(), fs.ErrPermission) &&
+		seen.Published.Err() == nil:
+		// billet's own user gets the same answer as root, who can read the files.
 	case seen.Local.Err() != nil || seen.Published.Err() != nil:
+		if r.Inaccessible != nil {
+			r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)
+		}
 		return r, refusal
 	case seen.Published.State == wireshare.Absent:
 		r.Message = "No authority is published. " + remedyEmptyStore
@@ -142,6 +205,9 @@ func (o options) compare(ctx context.Context, store wireshare.ConditionalStore) 
 		r.Message = errorText(refusal)
 	default:
 		r.Message = "This host lacks the authority or deployment-id. Run adopt."
+	}
+	if r.Inaccessible != nil {
+		r.Outcome, r.Message = outcomeDiffer, r.Inaccessible.Remedy+r.Message
 	}
 	return r, nil
 }

@@ -66,20 +66,6 @@ func TestEachCommandWritesOnlyItsOwnSide(t *testing.T) {
 	}
 }
 
-func TestPublishPassesTheKMSKeyToSSM(t *testing.T) {
-	c, dir := harness.NewCloud(t), t.TempDir()
-	h := awsHosts(t, c, harness.InParameterStore)
-	c.Mint(dir, wirecerttest.Options{})
-	harness.Wants(t, h.run(changed, "publish", dir), "Without --kms-key-id")
-	c.Rotate(dir)
-	var requests harness.Overheard
-	c.Proxy.Inject(harness.Overhear(&requests, "PutParameter"))
-	h.run(changed, "publish", dir, "--kms-key-id", "alias/billet")
-	if !strings.Contains(strings.Join(requests.All(), ""), `"KeyId":"alias/billet"`) {
-		t.Error("PutParameter did not name the key")
-	}
-}
-
 // faultyStore returns hosts whose SSM endpoint is the handler.
 func faultyStore(t *testing.T, handler http.HandlerFunc) *hosts {
 	server := httptest.NewServer(handler)

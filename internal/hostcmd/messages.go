@@ -22,16 +22,24 @@ const (
 	remedyUndo = "To undo the rotation, do not publish, and do not run billet ca retire. Stop " +
 		"billet-server, move ca/ aside, run adopt, and start billet-server. That disconnects the " +
 		"nodes that hold a certificate from the new authority."
+
+	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
+		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
+		"holds the private keys: delete that copy."
+	warningDefaultKey = "Without --kms-key-id, SSM encrypts the new version with alias/aws/ssm, " +
+		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id, or allow " +
+		"ssm:DescribeParameters on all resources."
 )
 
 // remedies precede the consents, because a remedy often replaces nothing.
 var remedies = map[error]string{
-	wireshare.ErrNoAuthority:       remedyEmptyStore,
-	wireshare.ErrUnexpected:        remedyUnexpected,
-	wireshare.ErrNothingToPublish:  "Check --state-dir, or run adopt.",
-	wireshare.ErrLocalAhead:        "To keep the rotation, run publish on this host.",
-	wireshare.ErrPublishedPresents: "Check that every node has renewed before you publish a retirement.",
-	wireshare.ErrExpired:           "Rotate the authority with billet on the host that has it.",
+	wireshare.ErrNoAuthority:        remedyEmptyStore,
+	wireshare.ErrUnexpected:         remedyUnexpected,
+	wireshare.ErrNothingToPublish:   "Check --state-dir, or run adopt.",
+	wireshare.ErrLocalAhead:         "To keep the rotation, run publish on this host.",
+	wireshare.ErrPublishedPresents:  "Check that every node has renewed before you publish a retirement.",
+	wireshare.ErrPredecessorMissing: "Check --store, --region and the AWS account.",
+	wireshare.ErrExpired:            "Rotate the authority with billet on the host that has it.",
 	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are connected to: " +
 		"run status there. Keeping the wrong authority disconnects every node.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
@@ -76,13 +84,26 @@ func errorText(err error) string {
 				paste.Block(paste.Command("--allow-replacing-published", consent.Value))
 		}
 	}
-	if errors.Is(refusal.Err, wireshare.ErrLocalAhead) {
+	switch {
+	case errors.Is(refusal.Err, wireshare.ErrLocalAhead):
 		text += "\n\n" + remedyUndo
+	case errors.Is(refusal.Err, wireshare.ErrPredecessorMissing):
+		text += " If this is the right store and its content was lost, run publish with:" +
+			paste.Block(paste.Command("--fingerprint", refusal.Local))
 	}
 	return text
 }
 
-// warningText returns "" for the warnings that only announce a plan's action.
+// findingText is errorText without a refusal's remedies, which do not apply while adopt waits.
+func findingText(err error) string {
+	if refusal, refused := errors.AsType[*wireshare.Refusal](err); refused && refusal.Cause == nil {
+		return refusal.Finding()
+	}
+	return errorText(err)
+}
+
+// warningText returns "" for the warnings that only announce a plan's action, and for those that
+// have a field of their own in the report.
 func warningText(w wireshare.Warning, stateDir string) string {
 	names, date := strings.Join(w.Names, ", "), w.Time.Format(time.RFC3339)
 	switch w.Kind {
@@ -94,8 +115,6 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return fmt.Sprintf("%s is not valid until %s. Check this host's clock.", w.Fingerprint, date)
 	case wireshare.WarnLeftovers:
 		return "Leftover files may hold private keys. Check each before removing it: " + names
-	case wireshare.WarnMisowned:
-		return "The state directory's owner cannot read the authority. Run:" + w.Command(stateDir)
 	case wireshare.WarnStateDirOfRoot:
 		return names + " belongs to root. If billet runs as the user billet, run:" +
 			w.Command(stateDir)

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag" //nolint:depguard // golden.Check renders diagnostics
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -28,6 +29,7 @@ func TestGoldenMessages(t *testing.T) {
 			Consents: []wireshare.Consent{local}},
 		{Err: wireshare.ErrPreviousDiffer, Local: next, LocalPrevious: old, Published: next,
 			PublishedPrevious: "SHA256:OTHER"},
+		{Err: wireshare.ErrPredecessorMissing, Detail: old, Local: next, LocalPrevious: old},
 		{Err: wireshare.ErrExpired, Published: old},
 		{Err: wireshare.ErrPublishedUnreadable, Cause: context.DeadlineExceeded},
 	} {
@@ -37,12 +39,26 @@ func TestGoldenMessages(t *testing.T) {
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
 		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
-		{Kind: wireshare.WarnMisowned, Names: []string{dir + "/ca/ca.key"}},
 		{Kind: wireshare.WarnStateDirOfRoot, Names: []string{dir}},
 		{Kind: wireshare.WarnStoreExposed, Names: []string{"/mnt/share/ca.json"}},
 	} {
 		w.Fingerprint, w.Time = old, time.Date(2031, 3, 1, 12, 0, 0, 0, time.UTC)
 		diags.AddWarning("(host command)", warningText(w, dir))
+	}
+	noAuthority := &wireshare.Refusal{Err: wireshare.ErrNoAuthority}
+	for _, err := range []error{errStdinEmpty, errStdinTerminal,
+		&waitError{missing: missingPrerequisite(noAuthority), last: noAuthority, ended: context.DeadlineExceeded},
+	} {
+		diags.AddError("(host command)", errorText(err))
+	}
+	for _, flag := range []string{"--wait", "--timeout=5min", "--region=a\nb", "--fingerprint=--json",
+		"--store=file=-", "--store=-", "--store=file=/dev/stdin", "--store=file={}", "extra"} {
+		_, err := parse([]string{publish, flag})
+		diags.AddError("(host command)", errorText(err))
+	}
+	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
+	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated, warningDefaultKey} {
+		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)
 }

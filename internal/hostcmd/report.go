@@ -9,6 +9,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -30,6 +31,13 @@ type report struct {
 	Message    string            `json:"message,omitempty"`
 	Warnings   []string          `json:"warnings,omitempty"`
 	Error      string            `json:"error,omitempty"`
+	// Store is KIND=PLACE. It is empty only if --store is missing or invalid.
+	Store string `json:"store,omitempty"`
+	// Region is empty for a file, and after a failure that came before the region was resolved.
+	Region string `json:"region,omitempty"`
+	// StoreCreated says that publish found no authority in the store.
+	StoreCreated bool          `json:"store_created,omitempty"`
+	Inaccessible *inaccessible `json:"inaccessible,omitempty"`
 }
 
 // side describes the host or the store. The zero side was not observed.
@@ -63,7 +71,8 @@ func (s side) String() string {
 }
 
 func (o options) newReport(seen wireshare.Observation, warnings []wireshare.Warning) report {
-	r := report{Local: newSide(seen.Local), Published: newSide(seen.Published)}
+	r := report{Local: newSide(seen.Local), Published: newSide(seen.Published),
+		Inaccessible: newInaccessible(wirecert.FindInaccessible(o.stateDir), o.stateDir)}
 	for _, warning := range warnings {
 		if text := warningText(warning, o.stateDir); text != "" {
 			r.Warnings = append(r.Warnings, text)
@@ -76,6 +85,10 @@ func (o options) newReport(seen wireshare.Observation, warnings []wireshare.Warn
 func (r *report) redact(redactor *mask.Mask) {
 	r.Error = paste.Tidy(redactor.CleanMessage(r.Error))
 	r.Message = paste.Tidy(redactor.CleanMessage(r.Message))
+	r.Store = redactor.CleanMessage(r.Store)
+	if r.Inaccessible != nil {
+		r.Inaccessible.Remedy = paste.Tidy(redactor.CleanMessage(r.Inaccessible.Remedy))
+	}
 	for i, warning := range r.Warnings {
 		r.Warnings[i] = paste.Tidy(redactor.CleanMessage(warning))
 	}
@@ -102,7 +115,18 @@ func (r *report) printProblems(w io.Writer) {
 	if r.Changed {
 		effect = "Something may have been written. Run status before starting billet-server."
 	}
-	fmt.Fprintf(w, "Error: %s\n\n%s\n", r.Error, effect)
+	fmt.Fprintf(w, "Error: %s\n\n%s%s\n", r.Error, r.storeLine(), effect)
+}
+
+// storeLine names the store and its region, or is empty if the store is not known.
+func (r *report) storeLine() string {
+	switch {
+	case r.Store == "":
+		return ""
+	case r.Region == "":
+		return "Store:     " + r.Store + "\n"
+	}
+	return "Store:     " + r.Store + " in region " + r.Region + "\n"
 }
 
 func (r *report) printJSON(w io.Writer) error { return json.NewEncoder(w).Encode(r) }
@@ -111,6 +135,7 @@ func (r *report) printText(w io.Writer) error {
 	var b strings.Builder
 	if r.Error == "" {
 		fmt.Fprintf(&b, "Outcome:   %s\nThis host: %s\nPublished: %s\n", r.Outcome, r.Local, r.Published)
+		b.WriteString(r.storeLine())
 	}
 	for _, path := range r.MovedAside {
 		fmt.Fprintln(&b, "Moved aside:", path)

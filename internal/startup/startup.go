@@ -20,6 +20,10 @@ var levels = []string{
 	"TF_LOG_SDK", "TF_LOG_SDK_PROTO", "TF_LOG_SDK_FRAMEWORK", "TF_LOG_PROVIDER_BILLET",
 }
 
+// ByTerraform reports whether Terraform or OpenTofu started the process as a plugin. The plugin SDK
+// checks the variable's value.
+func ByTerraform() bool { return os.Getenv("TF_PLUGIN_MAGIC_COOKIE") != "" }
+
 // Silence ends what libraries write to the standard error, which Terraform logs. The SDK of AWS lets the
 // credential programs of some profiles write there. It is called when the provider is configured: only
 // then the plugin SDK has put a stream of its own there. The loggers and a panic have the one from before.

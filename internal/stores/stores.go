@@ -47,13 +47,18 @@ func (c Config) OwnRegion() string {
 	return cmp.Or(c.Region, secretsmanagerstore.RegionOf(c.Place))
 }
 
+// RegionIn returns the region that the store's calls go to.
+func (c Config) RegionIn(account *awsaccount.Account) string {
+	return cmp.Or(c.OwnRegion(), account.Region())
+}
+
 // Open returns the store. A file store needs no account and passes each document to register for
 // redaction; the account's clients register documents themselves.
 func (c Config) Open(account *awsaccount.Account, register func([]byte)) wireshare.Withdrawer {
 	if c.Kind == File {
 		return filestore.New(c.Place).Telling(register)
 	}
-	region := cmp.Or(c.OwnRegion(), account.Region())
+	region := c.RegionIn(account)
 	if c.Kind == SSMParameter {
 		return parameterstore.New(account.SSM(region), parameterstore.Config{
 			Prefix: c.Place, KMSKeyID: c.KMSKeyID, Region: region,

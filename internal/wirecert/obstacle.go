@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -73,40 +72,6 @@ func foreign(dir string) error {
 		"who could not read keys written by the current user (%d); run as the owner or as "+
 		"root", owner,
 		self)}
-}
-
-// misowned are paths as root has restored or made them, of which billet's user, who owns the directory,
-// cannot make the use that he has to.
-func misowned(stateDir string) []string {
-	owner, group, err := safefile.Owner(stateDir)
-	if err != nil || os.Geteuid() != 0 || owner <= 0 {
-		return nil
-	}
-	const read, write, search = 4, 2, 1
-	uses := map[string]fs.FileMode{
-		filepath.Join(stateDir, dirName): read | write | search, LockPath(stateDir): read | write,
-		filepath.Join(stateDir, idName): read,
-	}
-	for _, name := range Names() {
-		uses[Path(stateDir, name)] = read
-	}
-	var found []string
-	for path, need := range uses {
-		info, err := os.Stat(path)
-		uid, gid, unknown := safefile.Owner(path)
-		if err != nil || unknown != nil || uid == owner {
-			continue
-		}
-		may := info.Mode() & 7
-		if gid == group {
-			may = info.Mode() >> 3 & 7
-		}
-		if may&need != need {
-			found = append(found, path)
-		}
-	}
-	slices.Sort(found)
-	return found
 }
 
 // unlockable is why this user cannot take the lock, which is there or has to be made.

@@ -13,13 +13,19 @@ import (
 // ErrUnexpected means that a command found a different authority than its caller expected.
 var ErrUnexpected = errors.New("the authority does not match the expected fingerprint")
 
+// ErrPredecessorMissing means that a rotation was to be published to an empty store. The caller
+// expects the predecessor there, so the store is more likely the wrong one than lost.
+var ErrPredecessorMissing = errors.New("the store is empty, but should hold the authority that " +
+	"this host's rotation replaced")
+
 // Command is a request from a caller without Terraform state. A command writes in one direction
 // and never mints.
 type Command struct {
 	// Action is ActionAdopt or ActionPublish.
 	Action Action
 	// Expected, if set, is the fingerprint of the authority to adopt or publish. Publishing also
-	// accepts its successor, because Terraform learns of a rotation only from the store.
+	// accepts its successor, because Terraform learns of a rotation only from the store, but
+	// not for an empty store.
 	Expected string
 	// Consent is the fingerprint that may be replaced on the side that Action writes.
 	Consent string
@@ -46,6 +52,8 @@ func (c Command) decide(o Observation, now time.Time) (Decision, error) {
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)
 	switch {
+	case source.State == Absent && o.Local.State == Unreadable: // a publication would not help
+		return refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
 	case source.State == Absent && adopts:
 		return refuse(o, &Refusal{Err: ErrNoAuthority})
 	case source.State == Absent:
@@ -54,12 +62,19 @@ func (c Command) decide(o Observation, now time.Time) (Decision, error) {
 		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected})
 	case adopts:
 		return Decide(o, "", Settings{AllowReplacingLocal: c.Consent}, now)
+	case source.State == Whole && o.Published.State == Absent && c.Expected != "" &&
+		c.Expected != source.Info.Fingerprint:
+		return refuse(o, &Refusal{Err: ErrPredecessorMissing, Detail: c.Expected})
 	}
 	// A rotation keeps the predecessor's key, and every copy carries that key until a retirement. A
 	// host that lacks the predecessor named in its certificate therefore proves the retirement. If
 	// the certificate names no predecessor, Decide asks for consent.
-	return Decide(o, "", Settings{AllowReplacingPublished: c.Consent, PublishRotations: true,
+	d, err := Decide(o, "", Settings{AllowReplacingPublished: c.Consent, PublishRotations: true,
 		PriorLocalPrevious: source.Info.Replaces}, now)
+	if err == nil && o.Published.State == Absent {
+		d.warn(Warning{Kind: WarnStoreEmpty})
+	}
+	return d, err
 }
 
 // Agree reports whether both sides hold the same certificates, including the previous certificate.

@@ -15,6 +15,8 @@ const (
 	WarnMint WarningKind = "mint"
 	// WarnCopyGone: the published copy was gone and is published again.
 	WarnCopyGone WarningKind = "copy_gone"
+	// WarnStoreEmpty: a command publishes to an empty store, which may be the wrong store.
+	WarnStoreEmpty WarningKind = "store_empty"
 	// WarnReplaces: Fingerprint takes the place of Other on the side Names[0], "local" or
 	// "published".
 	WarnReplaces WarningKind = "replaces"

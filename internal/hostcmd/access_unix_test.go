@@ -1,0 +1,53 @@
+//go:build unix
+
+package hostcmd_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+)
+
+const billetID = 4711
+
+func TestStatus_ExitsWith2IfBilletCannotUseAFile(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("needs root, to give files to another user")
+	}
+	f, dir := harness.NewFleet(t), filepath.Join(t.TempDir(), "it's billet's")
+	f.Publisher()
+	must(t, os.Mkdir(dir, 0o700))
+	must(t, os.Chown(dir, billetID, billetID))
+	h := &hosts{t: t, store: "file=" + f.Store}
+	h.run(changed, "adopt", dir)
+	for _, test := range []struct{ damage, repair string }{
+		{"chown 0:0 ca/ca.key", "chown"},
+		{"chown -R 0:0 ca", "chown"},
+		{"chown 4712:4712 deployment-id && chmod 600 deployment-id", "chown"},
+		{"chmod 000 ca/ca.key", "chmod"},
+		{"chmod 600 ca", "chmod"},
+	} {
+		must(t, exec.Command("sh", "-ec", "cd "+paste.Quote(dir)+"; "+test.damage).Run())
+		harness.Wants(t, h.run(differs, "status", dir), `"inaccessible":{"paths":["`+dir)
+		harness.Wants(t, h.run(unchanged, "adopt", dir), `"warnings":["billet runs as`, `"inaccessible"`)
+		text, _ := h.command("status", dir).Output()
+		must(t, exec.Command("sh", "-ec", harness.Pasted(t, string(text), test.repair)).Run())
+		harness.WantsNot(t, h.run(unchanged, "status", dir), "inaccessible")
+	}
+
+	// billet's own user cannot read the key at all, and must get the same answer.
+	must(t, os.Chown(wirecert.Path(dir, wirecert.KeyName), 0, 0))
+	cmd, public := h.command("status", dir, "--store=file=-"), filepath.Dir(dir)
+	must(t, exec.Command("install", "-m", "755", cmd.Path, filepath.Join(public, "provider")).Run())
+	must(t, exec.Command("chmod", "755", public, filepath.Dir(public)).Run())
+	cmd.Path, cmd.Stdin = filepath.Join(public, "provider"), bytes.NewReader(document(t, f))
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: billetID, Gid: billetID}}
+	harness.Wants(t, exitsWith(t, 2, cmd), "chown --reference")
+}

@@ -1,0 +1,64 @@
+package hostcmd_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+func TestPublish_KeepsTheParametersKMSKey(t *testing.T) {
+	const own, warning = `"KeyId":"alias/own"`, "Without --kms-key-id"
+	emptyPage := moto.Fault{Operation: "DescribeParameters", Times: 1, Act: func(x *moto.Exchange) moto.Answer {
+		return x.Forward().Edit(func(page map[string]any) { page["Parameters"], page["NextToken"] = nil, "0" })
+	}}
+	for name, test := range map[string]struct {
+		before, flag string
+		faults       []moto.Fault
+		// key is the request's KeyId field, if the request has that field.
+		key, warning string
+	}{
+		"its own key":         {before: "alias/own", key: own},
+		"after an empty page": {before: "alias/own", key: own, faults: []moto.Fault{emptyPage}},
+		"the default key":     {},
+		"the flag wins":       {before: "alias/own", flag: "alias/new", key: `"KeyId":"alias/new"`},
+		"lookup denied":       {before: "alias/own", warning: warning, faults: []moto.Fault{moto.Deny("DescribeParameters")}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c, dir := harness.NewCloud(t), t.TempDir()
+			h := awsHosts(t, c, harness.InParameterStore)
+			c.Mint(dir, wirecerttest.Options{})
+			harness.WantsNot(t, h.run(changed, "publish", dir, "--kms-key-id", test.before), warning)
+			c.Rotate(dir)
+			var requests harness.Overheard
+			c.Proxy.Inject(append(test.faults, harness.Overhear(&requests, "PutParameter"))...)
+			output := h.run(changed, "publish", dir, "--kms-key-id", test.flag)
+			request := strings.Join(requests.All(), "")
+			if !strings.Contains(request, test.key) || test.key == "" && strings.Contains(request, "KeyId") {
+				t.Errorf("PutParameter did not have the key %q", test.key)
+			}
+			if strings.Contains(output, warning) != (test.warning != "") {
+				t.Errorf("want the warning %q in %s", test.warning, output)
+			}
+		})
+	}
+}
+
+func TestPublish_StopsIfTheKMSKeyLookupFails(t *testing.T) {
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.PublishTo(c.Parameter(), dir)
+	c.Rotate(dir)
+	h := awsHosts(t, c, harness.InParameterStore)
+	h.env = append(h.env, "AWS_MAX_ATTEMPTS=1")
+	c.Proxy.Inject(moto.Unavailable("DescribeParameters", 1), moto.Fault{Operation: "DescribeParameters",
+		Act: func(x *moto.Exchange) moto.Answer {
+			return x.Forward().Edit(func(page map[string]any) { delete(page, "Parameters") })
+		}})
+	for range 2 {
+		harness.Wants(t, h.run(failed, "publish", dir), "could not look up the KMS key", "--kms-key-id")
+	}
+	c.WroteNothing(c.Parameter())
+}

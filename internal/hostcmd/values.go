@@ -1,0 +1,46 @@
+package hostcmd
+
+import (
+	"errors"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+)
+
+// quotes are the pairs that reach a value from "terraform output" without -raw, from jq without -r,
+// from an environment file or from a word processor.
+var quotes = [][2]string{{`"`, `"`}, {"'", "'"}, {"“", "”"}, {"‘", "’"}}
+
+// cleanValue removes the white space, byte order mark and quotes around a flag's value. Its errors
+// never quote the value, which may be a pasted secret.
+func cleanValue(value string) (string, error) {
+	value = strings.TrimSpace(strings.TrimPrefix(value, "\ufeff"))
+	for _, pair := range quotes {
+		rest, opens := strings.CutPrefix(value, pair[0])
+		if inner, closes := strings.CutSuffix(rest, pair[1]); opens && closes {
+			return cleanValue(inner)
+		}
+	}
+	switch {
+	case strings.ContainsFunc(value, unicode.IsControl):
+		return "", errors.New("the value has several lines or a control character. Check the " +
+			"output of the command that produced the value")
+	case strings.HasPrefix(value, "--"):
+		return "", errors.New("the value is missing, and the next flag took its place. Check for " +
+			"an empty shell variable")
+	}
+	return value, nil
+}
+
+// parseTimeout reads a Go duration, or seconds as curl and timeout(1) do.
+func parseTimeout(value string) (time.Duration, error) {
+	if _, err := strconv.ParseFloat(value, 64); err == nil {
+		value += "s"
+	}
+	timeout, err := time.ParseDuration(value)
+	if err != nil || timeout <= 0 {
+		return 0, errors.New("must be a positive number with the unit s, m or h, such as 30s or 5m")
+	}
+	return timeout, nil
+}

@@ -1,0 +1,67 @@
+package wirecert
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+)
+
+// Inaccessible lists the paths that billet needs and that its user, the owner of the state
+// directory, cannot use. Both lists are sorted.
+type Inaccessible struct {
+	// Misowned paths belong to another user, as after a restore or a rotation by root.
+	Misowned []string
+	// Unreadable paths have a mode that denies their own owner.
+	Unreadable []string
+}
+
+// FindInaccessible judges by owners and modes, because root can open every file. It skips a path
+// that it cannot inspect, which a read of the authority reports.
+func FindInaccessible(stateDir string) Inaccessible {
+	var found Inaccessible
+	owner, group, err := safefile.Owner(stateDir)
+	if err != nil || owner <= 0 {
+		return found
+	}
+	const read, write, search = 4, 2, 1
+	uses := map[string]fs.FileMode{
+		filepath.Join(stateDir, dirName): read | write | search, LockPath(stateDir): read | write,
+		filepath.Join(stateDir, idName): read,
+	}
+	for _, name := range Names() {
+		uses[Path(stateDir, name)] = read
+	}
+	for path, need := range uses {
+		info, err := os.Lstat(path)
+		uid, gid, unknown := safefile.Owner(path)
+		// A read refuses links, and a printed chown or chmod would follow them.
+		if err != nil || unknown != nil || info.Mode()&fs.ModeSymlink != 0 {
+			continue
+		}
+		may := info.Mode() & 7
+		if gid == group {
+			may = info.Mode() >> 3 & 7
+		}
+		if uid != owner && may&need != need {
+			found.Misowned = append(found.Misowned, path)
+		}
+		// An owner may have made the authority read-only on purpose, and billet still starts.
+		if need &^= write; uid == owner && (info.Mode()>>6)&need != need {
+			found.Unreadable = append(found.Unreadable, path)
+		}
+	}
+	slices.Sort(found.Misowned)
+	slices.Sort(found.Unreadable)
+	return found
+}
+
+// misowned is State.Misowned.
+func misowned(stateDir string) []string {
+	if os.Geteuid() != 0 {
+		return nil
+	}
+	return FindInaccessible(stateDir).Misowned
+}
