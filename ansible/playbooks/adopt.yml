@@ -32,6 +32,10 @@
       changed_when: _adoption.stdout | default('') is match('{') and (_adoption.stdout | from_json).changed
       when: not ansible_check_mode
 
+    - name: Require billet's access to the authority
+      ansible.builtin.import_tasks: tasks/require_access.yml
+      vars: { _report: "{{ _adoption.stdout | default('{}') | from_json }}" }
+
     - name: Show the command's advice
       ansible.builtin.debug:
         msg: "{{ _advice }}"

@@ -21,3 +21,7 @@
 - name: Record the comparison
   ansible.builtin.set_fact:
     _status: "{{ _status_command.stdout | from_json }}"
+
+- name: Require billet's access to the authority
+  ansible.builtin.import_tasks: require_access.yml
+  vars: { _report: "{{ _status }}" }

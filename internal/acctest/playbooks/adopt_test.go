@@ -131,6 +131,24 @@ func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
 	}
 }
 
+func TestPlaybooks_RefuseAKeyThatBilletCannotRead(t *testing.T) {
+	t.Parallel()
+	if os.Geteuid() != 0 {
+		t.Skip("needs root, to give the key to another user")
+	}
+	f := runningFleet(t, augustStandIn, "a")
+	f.addNode("linux", "n1")
+	key := wirecert.Path(f.controllers[0].stateDir, wirecert.KeyName)
+	must(t, os.Chown(key, 0, 0))
+	f.refuses("adopt", "chown --reference", "--check")
+	for _, playbook := range []string{"adopt", "rotate", "retire"} {
+		f.refuses(playbook, "chown --reference")
+	}
+	must(t, os.Chown(key, f.billet.account().UID, f.billet.account().GID))
+	f.changesNothing("adopt")
+	f.changesNothing("adopt", "--check")
+}
+
 func TestCollection_InstallsFromAGitURL(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
