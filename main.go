@@ -29,7 +29,7 @@ func main() {
 		fmt.Fprint(os.Stdout, hostcmd.Usage)
 		return
 	case err != nil:
-		fail(fmt.Errorf("%w; a command comes before its flags, see --help", err))
+		fail(fmt.Errorf("%w; a command comes before its flags, see --help", hostcmd.FlagError(err)))
 	case *show, flags.Arg(0) == "version":
 		fmt.Fprintln(os.Stdout, "terraform-provider-billet "+version)
 		return

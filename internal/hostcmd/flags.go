@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
@@ -68,7 +69,7 @@ func parse(args []string) (options, error) {
 	})
 	switch {
 	case parseErr != nil:
-		return o, fmt.Errorf("%s: %w", o.command, parseErr)
+		return o, fmt.Errorf("%s: %w", o.command, FlagError(parseErr))
 	case flags.NArg() > 0:
 		errs = append(errs, fmt.Errorf("%s takes flags only. Quote a value that has spaces. "+
 			"--wait and --json take no value", o.command))
@@ -125,6 +126,9 @@ func (o *options) setStore(value string) (err error) {
 		return err
 	}
 	if err := store.Validate(); err != nil {
+		if fault, ok := errors.AsType[*awscall.ConfigError](err); ok { // without Terraform's attribute
+			return errors.New(fault.Problem + ". " + fault.Cure)
+		}
 		return err
 	}
 	switch {

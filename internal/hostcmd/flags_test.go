@@ -26,6 +26,8 @@ func TestBinary_PrintsUsageAndVersion(t *testing.T) {
 		t.Errorf("version printed %q, and --version %q", command, flag)
 	}
 
+	harness.WantsNot(t, exitsWith(t, 1, bare("-----BEGIN\ncanary")), "canary")
+
 	debug := bare("-debug")
 	stdout, err := debug.StdoutPipe()
 	must(t, err)
@@ -65,6 +67,9 @@ func TestFlags_NameTheSlipWithoutQuotingTheValue(t *testing.T) {
 		{"adopt", `--fingerprint=""`, "it is empty"},
 		{"adopt", "--fingerprint --wait", "the value is missing"},
 		{"adopt", "--store=file=/canary\nWarning", "several lines"},
+		{"adopt", "--store=ssm_parameter=canary", "--store: it does not begin with a slash"},
+		{"adopt", "-----BEGIN\ncanary", "not a valid flag"},
+		{"adopt", "--wait=canary", "not a valid flag"},
 	} {
 		harness.Wants(t, h.run(failed, test.command, dir, strings.Split(test.flags, " ")...), test.says)
 	}

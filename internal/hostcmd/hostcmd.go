@@ -134,7 +134,7 @@ func (o options) readsStdin() bool {
 
 func (c *invocation) openStore(ctx context.Context) (wireshare.ConditionalStore, error) {
 	if c.readsStdin() {
-		return readStdin(ctx, c.streams.In, c.register)
+		return readStdin(ctx, c.streams.In, c.deployment, c.register)
 	}
 	if c.store.Kind == stores.File {
 		return c.store.Open(nil, c.register), nil

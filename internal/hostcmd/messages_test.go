@@ -46,13 +46,13 @@ func TestGoldenMessages(t *testing.T) {
 		diags.AddWarning("(host command)", warningText(w, dir))
 	}
 	noAuthority := &wireshare.Refusal{Err: wireshare.ErrNoAuthority}
-	for _, err := range []error{errStdinEmpty, errStdinTerminal,
+	for _, err := range []error{errStdinEmpty, errStdinTerminal, errStdinNoDocument,
 		&waitError{missing: missingPrerequisite(noAuthority), last: noAuthority, ended: context.DeadlineExceeded},
 	} {
 		diags.AddError("(host command)", errorText(err))
 	}
 	for _, flag := range []string{"--wait", "--timeout=5min", "--region=a\nb", "--fingerprint=--json",
-		"--store=file=-", "--store=-", "--store=file=/dev/stdin", "--store=file={}", "extra"} {
+		"--store=file=-", "--store=-", "--store=file=/dev/stdin", "--store=file={}", "extra", "---"} {
 		_, err := parse([]string{publish, flag})
 		diags.AddError("(host command)", errorText(err))
 	}

@@ -23,6 +23,8 @@ var (
 	// A failed decryption prints nothing, which says nothing about what the backup holds.
 	errStdinEmpty = errors.New("standard input is empty. Check that the command before the pipe " +
 		"succeeded and prints the document")
+	errStdinNoDocument = errors.New("standard input is not an authority. Check that the command " +
+		"before the pipe prints the store's JSON document")
 	errStdinReadOnly = errors.New("standard input cannot be written")
 )
 
@@ -37,7 +39,9 @@ type stdinStore struct{ document []byte }
 
 // readStdin reads the whole input before any lock is taken, because the program that decrypts a
 // backup may be waiting for a passphrase.
-func readStdin(ctx context.Context, in *os.File, register func([]byte)) (*stdinStore, error) {
+func readStdin(
+	ctx context.Context, in *os.File, deployment string, register func([]byte),
+) (*stdinStore, error) {
 	if term.IsTerminal(int(in.Fd())) {
 		return nil, errStdinTerminal
 	}
@@ -61,6 +65,10 @@ func readStdin(ctx context.Context, in *os.File, register func([]byte)) (*stdinS
 		return nil, errStdinEmpty
 	}
 	register(document)
+	// The engine's remedy for such a value is about emptying a store.
+	if _, err := wireshare.DecodeDocument(document, deployment); errors.Is(err, wireshare.ErrPlaceholder) {
+		return nil, errStdinNoDocument
+	}
 	return &stdinStore{document}, nil
 }
 

@@ -37,11 +37,13 @@ func TestStdin_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {
 	h := &hosts{t: t, store: "file=-"}
 	defer harness.Untouched(t, dir)()
 	for _, input := range []string{"", " \r\n", whole[:len(whole)/2], whole + whole, key,
-		"age-encryption.org/v1\n\xff", strings.Repeat("x", 2<<20)} {
+		`{"x":"y"}`, strings.Repeat("x", 2<<20)} {
 		h.stdin = []byte(input)
 		harness.Wants(t, h.run(failed, "status", dir), "the command before the pipe")
 		harness.Wants(t, h.run(failed, "adopt", dir, "--wait"), "the command before the pipe")
 	}
+	h.stdin = []byte("age-encryption.org/v1\n\xff")
+	harness.Wants(t, h.run(failed, "adopt", dir), "not decrypted")
 	for _, path := range []string{"-", "file=/dev/stdin", "file=/dev/fd/63", "file=" + strings.Join(strings.Fields(whole), "")} {
 		harness.Wants(t, h.run(failed, "adopt", dir, "--store", path), "--store file=-")
 	}

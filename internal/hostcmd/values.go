@@ -2,6 +2,8 @@ package hostcmd
 
 import (
 	"errors"
+	"flag"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -31,6 +33,18 @@ func cleanValue(value string) (string, error) {
 			"an empty shell variable")
 	}
 	return value, nil
+}
+
+// namesOnlyAFlag matches the errors of the flag package that quote a flag's name and nothing else.
+var namesOnlyAFlag = regexp.MustCompile(`^[a-z ]+: -+[A-Za-z][A-Za-z_-]{0,30}$`)
+
+// FlagError returns an error of the flag package in a form that is safe to print. That package
+// quotes any argument that it rejects, and a pasted PEM key begins with a dash like a flag.
+func FlagError(err error) error {
+	if errors.Is(err, flag.ErrHelp) || namesOnlyAFlag.MatchString(err.Error()) {
+		return err
+	}
+	return errors.New("an argument is not a valid flag. Write --NAME VALUE, or --json or --wait alone")
 }
 
 // parseTimeout reads a Go duration, or seconds as curl and timeout(1) do.

@@ -52,7 +52,8 @@ var wrappings = []struct {
 		"the document is encoded in base64", "Pipe the value through:" + paste.Block("base64 -d")}},
 }
 
-var errPlaceholder = &NotADocumentError{
+// ErrPlaceholder says that the value has no trace of a document.
+var ErrPlaceholder = &NotADocumentError{
 	"the store's value is not an authority",
 	"Check the store's name. Before the first publication, a secret must have no value, and a " +
 		"parameter or a file must not exist. Use a store that nothing else writes. If the value " +
@@ -75,5 +76,5 @@ func recognizeMistake(body []byte) *NotADocumentError {
 		text[0] == '{' && !json.Valid(text) {
 		return nil
 	}
-	return errPlaceholder
+	return ErrPlaceholder
 }
