@@ -213,6 +213,9 @@ func localSide(state wirecert.State, deployment string, err error) Side {
 	return side
 }
 
+// UnreadableSide returns the side for a read that a caller made itself, and that failed with err.
+func UnreadableSide(err error) Side { return unreadable(err) }
+
 func unreadable(err error) Side { return Side{State: Unreadable, Reason: err.Error(), err: err} }
 
 // obstacleText is the place and what is wrong there: the refusal says that it is an obstacle.

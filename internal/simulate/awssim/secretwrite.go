@@ -116,6 +116,19 @@ func (a *Account) writable(c Call, id string) (place, *secret, *Refusal) {
 	return at, found, nil
 }
 
+// updateSecret models only a change of the KMS key.
+func (a *Account) updateSecret(c Call, in input) (output, *Refusal) {
+	at, found, refusal := a.writable(c, in.SecretID)
+	switch {
+	case refusal != nil:
+		return nil, refusal
+	case in.KmsKeyID == "":
+		return nil, refused("UnknownOperationException", "Only a change of KmsKeyId is simulated.")
+	}
+	a.store(c, at, found.with(func(s *secret) { s.key = in.KmsKeyID }), "")
+	return output{"ARN": found.arn, "Name": found.name}, nil
+}
+
 func (a *Account) putSecretValue(c Call, in input) (output, *Refusal) {
 	token, value, refusal := a.incoming(in)
 	switch {

@@ -65,6 +65,7 @@ var operations = map[string]func(*Account, Call, input) (output, *Refusal){
 	"CreateSecret": (*Account).createSecret, "PutSecretValue": (*Account).putSecretValue,
 	"UpdateSecretVersionStage": (*Account).updateSecretVersionStage,
 	"DeleteSecret":             (*Account).deleteSecret, "RestoreSecret": (*Account).restoreSecret,
+	"UpdateSecret": (*Account).updateSecret,
 	"GetParameter": (*Account).getParameter, "PutParameter": (*Account).putParameter,
 	"DeleteParameter": (*Account).deleteParameter, "GetParameterHistory": (*Account).getParameterHistory,
 	"DescribeParameters": (*Account).describeParameters,

@@ -167,8 +167,7 @@ func TestTheCredentialsOfTheShellMoveNoAuthority(t *testing.T) {
 	}
 }
 
-// What a secret gets only when it is made does not change in silence.
-func TestAnArgumentOfTheSecretThatChangesNothingSaysSo(t *testing.T) {
+func TestAChangedKMSKeyTakesOneWrite(t *testing.T) {
 	t.Parallel()
 	for store, place := range map[string]string{"secrets_manager": "secret_id", "ssm_parameter": "prefix"} {
 		w := newTroubled(t, t.TempDir())
@@ -178,9 +177,8 @@ func TestAnArgumentOfTheSecretThatChangesNothingSaysSo(t *testing.T) {
 		wrote := len(w.account.Writes())
 		_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state, terraform.Options{})
 		w.well(said)
-		if text := said.String(); len(w.account.Writes()) != wrote ||
-			!strings.Contains(text, "is not updated") && !strings.Contains(text, "at the next publish") {
-			t.Errorf("%s: %s", store, said)
+		if writes := len(w.account.Writes()) - wrote; writes != 1 {
+			t.Errorf("%s: %d writes: %s", store, writes, said)
 		}
 	}
 }

@@ -14,9 +14,9 @@ import (
 type Config struct {
 	// SecretID is the secret's name or its full ARN. By ARN the secret must exist already.
 	SecretID string
-	// KMSKeyID, Description and the tags are used when the store creates the secret, and are
-	// never applied to one that exists. Tags win over DefaultTags. An empty KMSKeyID is the
-	// account's own key for Secrets Manager.
+	// KMSKeyID, Description and the tags are used when the store creates the secret, and by
+	// UpdateSettings. Tags win over DefaultTags. A publish refuses a secret whose key is known to
+	// differ from KMSKeyID. An empty KMSKeyID accepts any key, and creates with the default key.
 	KMSKeyID          string
 	Description       string
 	Tags, DefaultTags map[string]string

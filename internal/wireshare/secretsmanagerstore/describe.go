@@ -28,7 +28,14 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 	if err := s.checkARN(output.ARN); err != nil {
 		return state{}, err
 	}
-	found := state{exists: true, versions: output.VersionIdsToStages}
+	found := state{
+		exists: true, versions: output.VersionIdsToStages, arn: aws.ToString(output.ARN),
+		kmsKeyID: aws.ToString(output.KmsKeyId), description: aws.ToString(output.Description),
+		tags: map[string]string{},
+	}
+	for _, tag := range output.Tags {
+		found.tags[aws.ToString(tag.Key)] = aws.ToString(tag.Value)
+	}
 	for version, stages := range output.VersionIdsToStages {
 		if slices.Contains(stages, currentStage) {
 			found.current = version
@@ -76,9 +83,10 @@ func (found state) refusal() error {
 }
 
 // CheckPublish reports, for a plan, why a document of size bytes could not be published: its
-// size, the recovery window, a replica, an ARN of no secret. It writes nothing and makes one call,
-// or none when the size or the configuration is the reason, or when a read has had to describe the
-// secret already. A binary value is not looked for: the read that every plan begins with refuses it.
+// size, the recovery window, a replica, an ARN of no secret, a different KMS key. It writes nothing
+// and makes one call, or none when the size or the configuration is the reason, or when a read has had
+// to describe the secret already. A binary value is not looked for: the read that every plan begins
+// with refuses it.
 func (s *Store) CheckPublish(ctx context.Context, size int) error {
 	if err := s.config.Validate(); err != nil {
 		return err
@@ -92,6 +100,10 @@ func (s *Store) CheckPublish(ctx context.Context, size int) error {
 	}
 	if !found.exists && isARN(s.config.SecretID) {
 		return &AbsentError{Subject: s.site.Subject}
+	}
+	if mismatch := s.keyMismatch(found); mismatch != nil && found.refusal() == nil &&
+		mismatch.Comparison == DifferentKey && !s.mayChangeKey {
+		return mismatch
 	}
 	return found.refusal()
 }

@@ -29,7 +29,11 @@ var permissions = map[string]string{
 	"PutSecretValue": "secretsmanager:PutSecretValue on the secret, and kms:GenerateDataKey and " +
 		"kms:Decrypt on a customer managed key",
 	"UpdateSecretVersionStage": "secretsmanager:UpdateSecretVersionStage on the secret",
-	"DeleteSecret":             "secretsmanager:DeleteSecret on the secret",
+	"UpdateSecret": "secretsmanager:UpdateSecret on the secret and, to change the key, " +
+		"kms:GenerateDataKey, kms:Encrypt and kms:Decrypt on the new key",
+	"TagResource":   "secretsmanager:TagResource on the secret",
+	"UntagResource": "secretsmanager:UntagResource on the secret",
+	"DeleteSecret":  "secretsmanager:DeleteSecret on the secret",
 }
 
 // allPermissions are those of every call: nobody is to grant one, and be refused the next.

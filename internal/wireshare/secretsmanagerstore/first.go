@@ -2,11 +2,8 @@ package secretsmanagerstore
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
-	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -51,11 +48,7 @@ func (p *publication) create(ctx context.Context) (emptied bool, err error) {
 	if p.config.Description != "" {
 		input.Description = &p.config.Description
 	}
-	tags := p.config.tags()
-	for _, key := range slices.Sorted(maps.Keys(tags)) {
-		value := tags[key]
-		input.Tags = append(input.Tags, types.Tag{Key: &key, Value: &value})
-	}
+	input.Tags = tagList(p.config.tags())
 	for _, delay := range append(awscall.Delays(), -1) {
 		_, err = p.client.CreateSecret(ctx, input)
 		if awscall.Code(err) != codeInvalidRequest || delay < 0 {
@@ -71,6 +64,7 @@ func (p *publication) create(ctx context.Context) (emptied bool, err error) {
 	}
 	if err == nil {
 		p.requests.Add("CreateSecret", p.site.Subject, nil)
+		p.created.Store(true)
 		return false, nil
 	}
 	failure := p.site.Fail("CreateSecret", err)

@@ -15,6 +15,10 @@ import (
 // replace is the compare-and-swap: put under the stage of our own, move AWSCURRENT, clean up,
 // read back. Four calls when nothing goes wrong.
 func (p *publication) replace(ctx context.Context) error {
+	if err := p.ensureKey(ctx); err != nil {
+		// An error without a record would count as a write with an unknown outcome.
+		return notPublished(sent.Whole(err, sent.Record{}))
+	}
 	stages, err := p.put(ctx)
 	switch {
 	case err == nil:

@@ -75,6 +75,7 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 		return nil, "", fmt.Errorf("GetSecretValue on %s: the response has no version id",
 			s.site.Subject)
 	}
+	s.lastRead.Store(&SecretVersion{ARN: aws.ToString(output.ARN), ID: *output.VersionId})
 	return []byte(*output.SecretString), *output.VersionId, nil
 }
 

@@ -52,6 +52,12 @@ type API interface {
 		...func(*secretsmanager.Options)) (*secretsmanager.PutSecretValueOutput, error)
 	UpdateSecretVersionStage(context.Context, *secretsmanager.UpdateSecretVersionStageInput,
 		...func(*secretsmanager.Options)) (*secretsmanager.UpdateSecretVersionStageOutput, error)
+	UpdateSecret(context.Context, *secretsmanager.UpdateSecretInput,
+		...func(*secretsmanager.Options)) (*secretsmanager.UpdateSecretOutput, error)
+	TagResource(context.Context, *secretsmanager.TagResourceInput,
+		...func(*secretsmanager.Options)) (*secretsmanager.TagResourceOutput, error)
+	UntagResource(context.Context, *secretsmanager.UntagResourceInput,
+		...func(*secretsmanager.Options)) (*secretsmanager.UntagResourceOutput, error)
 	DeleteSecret(context.Context, *secretsmanager.DeleteSecretInput,
 		...func(*secretsmanager.Options)) (*secretsmanager.DeleteSecretOutput, error)
 }
@@ -67,6 +73,12 @@ type Store struct {
 	described atomic.Pointer[state]
 	// owner is the account that the service has named for a secret that is named without it.
 	owner atomic.Value
+	// lastRead is the version of the last value that was read.
+	lastRead atomic.Pointer[SecretVersion]
+	// mayChangeKey is set by AllowKeyChange.
+	mayChangeKey bool
+	// created and keyChanged record this store's own writes, which DescribeSecret may not show yet.
+	created, keyChanged atomic.Bool
 }
 
 // Account is where the secret was found, "" as long as nothing was.
@@ -89,6 +101,9 @@ type state struct {
 	versions  map[string][]string
 
 	replicaRegions []string
+
+	arn, kmsKeyID, description string
+	tags                       map[string]string
 }
 
 // New returns the store. It makes no call; a fault of config is what every operation answers.

@@ -1,0 +1,20 @@
+package wireshare
+
+import (
+	"context"
+	"fmt"
+)
+
+// Republish writes the published document again, byte for byte, so that a store encrypts the
+// document with its configured key. Any authority but the one with the fingerprint is left alone.
+func Republish(ctx context.Context, store ConditionalStore, deployment, fingerprint string) error {
+	now := readPublished(ctx, store, deployment)
+	if err := now.side.Err(); err != nil {
+		return err
+	}
+	if now.side.State != Whole || now.side.Info.Fingerprint != fingerprint {
+		return fmt.Errorf("%w: expected %s, found %s", ErrChanged, fingerprint, sideText(now.side))
+	}
+	_, err := Publish(ctx, store, now.body, now.version)
+	return err
+}
