@@ -116,7 +116,8 @@ func foreignFree(environment []string) []string {
 	for _, variable := range environment {
 		switch {
 		case strings.HasPrefix(variable, "TF_"), strings.HasPrefix(variable, "KUBE"),
-			strings.HasPrefix(variable, "AWS_"), strings.HasPrefix(variable, "HOME="):
+			strings.HasPrefix(variable, "AWS_"), strings.HasPrefix(variable, "HOME="),
+			strings.HasPrefix(variable, "BILLET_AWS_"):
 		default:
 			kept = append(kept, variable)
 		}

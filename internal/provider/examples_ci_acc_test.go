@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,6 +16,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -114,18 +116,24 @@ func TestAccExample_github_actions_reads_with_the_token_of_its_job(t *testing.T)
 	if err := os.WriteFile(token, []byte(job), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := harness.Example(t, "ci/github-actions", "", []string{
+	variables := []string{
 		"TF_VAR_role=arn:aws:iam::123456789012:role/check", "TF_VAR_token_file=" + token,
 		"TF_VAR_deployment=" + wirecerttest.Deployment, "TF_VAR_secret_name=" + c.Name,
 		"AWS_ENDPOINT_URL=" + c.Proxy.URL,
-	})
+	}
+	s := harness.Example(t, "ci/github-actions", "", variables)
 	if said := s.Run(0, "apply", "-auto-approve"); !strings.Contains(said, print) {
 		t.Errorf("%s is not in: %s", print, said)
 	}
 	if calls := c.Proxy.Calls(); len(calls) == 0 || calls[0] != "AssumeRoleWithWebIdentity" {
 		t.Errorf("asked %v", calls)
 	}
-	harness.Wants(t, s.Run(1, "apply", "-auto-approve", "-var=secret_name=absent"),
-		"No authority is published in absent")
+	harness.Wants(t, acctest.ExampleText(t, "ci/github-actions/workflow.yaml"),
+		`BILLET_AWS_METADATA_ONLY: "true"`, "terraform plan -detailed-exitcode -lock=false")
+	s.Around(slices.Concat(harness.Logged, variables, []string{"BILLET_AWS_METADATA_ONLY=true"})...)
+	c.Proxy.Inject(moto.Deny("GetSecretValue"))
+	s.Plan(harness.Empty, "-lock=false")
+	c.Put("other", "AWSCURRENT")
+	harness.Wants(t, s.Plan(harness.Refused, "-lock=false"), "Secret version changed")
 	s.LeaksNothing([]byte(job))
 }

@@ -111,10 +111,14 @@ func (p *billetProvider) Configure(
 	}
 	kubernetes, aws, diags := settingsOf(ctx, req.Config)
 	resp.Diagnostics.Append(diags...)
+	var model providerModel
+	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &model)...)
+	process := p.process
+	options, faults := connection.AWSOptionsOf(model.AWS, process.Env)
+	resp.Diagnostics.Append(connection.SettingDiagnostics("aws", faults)...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	process := p.process
 	if aws.HTTPProxyUnused(process.Env) {
 		// Not on the attribute: Terraform would quote the line, which may hold a password.
 		resp.Diagnostics.AddWarning("aws.http_proxy is not used for HTTPS",
@@ -126,7 +130,7 @@ func (p *billetProvider) Configure(
 	connections := &connection.Connections{
 		Known:      process.Known,
 		Kubernetes: kubernetes, Clusters: cluster.NewPool(process),
-		AWS: awsaccount.NewLazy(aws, process),
+		AWS: awsaccount.NewLazy(aws, process), AWSOptions: options,
 	}
 	data := resourceData{connections,
 		claims.NewRegistry[memberlist.PriorState](), claims.NewRegistry[authority.PriorState]()}

@@ -35,7 +35,8 @@ func Main(m *testing.M) int {
 	}
 	for _, variable := range os.Environ() {
 		name, _, _ := strings.Cut(variable, "=")
-		if strings.HasPrefix(name, "KUBE") && name != "KUBEBUILDER_ASSETS" || strings.HasPrefix(name, "AWS_") {
+		if strings.HasPrefix(name, "KUBE") && name != "KUBEBUILDER_ASSETS" || strings.HasPrefix(name, "AWS_") ||
+			strings.HasPrefix(name, "BILLET_AWS_") {
 			_ = os.Unsetenv(name)
 		}
 	}

@@ -61,6 +61,9 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	t := op.resolve(ctx, op.plan, op.state)
+	if metadataOnly(op.connections, t.store) {
+		return op.updateWithoutValue(ctx, t)
+	}
 	var reviewed *wireshare.Reviewed
 	if seen := op.private.Observation; seen != nil && !op.plan.Fingerprint.IsUnknown() {
 		decision, err := wireshare.Decide(*seen, t.accepted, t.settings, time.Now())
@@ -73,6 +76,7 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 			if decision.Action == wireshare.ActionHold && !t.newStore &&
 				other.Planned != reviewed.Fingerprint {
 				op.plan.fillUnknown(op.state) // a different host has just published; the next plan says so
+				op.postponeSettings(t)
 				return nil
 			}
 		}
@@ -89,7 +93,10 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	if err := checkPaths(t.dir, t.store); err != nil {
 		return err
 	}
-	store := open(ctx, op.connections, t.store, t.dir)
+	if err := op.checkMetadataOnly(t); err != nil {
+		return err
+	}
+	store, settingsBefore := op.openTarget(ctx, t), op.appliedSettings(t)
 	result, err := wireshare.NewEngine(store, t.dir, t.deployment).Apply(ctx, wireshare.Request{
 		Prior: t.accepted, Settings: t.settings, Reviewed: reviewed,
 	})
@@ -120,7 +127,8 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
 	}
 	op.recordScope(ctx, t.store, store)
-	return nil
+	op.recordVersion(op.plan, store, result.Observation.Published)
+	return op.applySettings(ctx, t, store, settingsBefore, result.Outcome)
 }
 
 // spendOutdatedConsents spends the consents for authorities that a change has left behind. A new

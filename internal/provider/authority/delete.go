@@ -33,6 +33,9 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 		return err
 	}
 
+	if metadataOnly(op.connections, op.state.store()) {
+		return errValueNeeded
+	}
 	// Two hosts that both published the same copy delete that copy once.
 	copyID := claim.IDs[0] + " in account " + resolveStoreID(ctx, op.connections,
 		op.state.store()).account

@@ -152,6 +152,9 @@ func TestGoldenHostAndAWSErrors(t *testing.T) {
 		&secretsmanagerstore.ScheduledError{Subject: secret, SecretID: "billet/ca",
 			Region: "eu-west-1", Date: exampleTime},
 		&secretsmanagerstore.BinaryError{Subject: secret}, replica,
+		exampleKeyError(secretsmanagerstore.DifferentKey), errValueNeeded, errNoVersion,
+		&versionChangedError{accepted: secretsmanagerstore.SecretVersion{ID: "3f1c9a"},
+			current: secretsmanagerstore.SecretVersion{ID: "b07e42"}},
 		&secretsmanagerstore.AbsentError{
 			Subject: `secret "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"`},
 		&awscall.SizeError{Subject: secret, Size: 70000, Limit: 65536,
@@ -167,9 +170,20 @@ func TestGoldenHostAndAWSErrors(t *testing.T) {
 		diags = append(diags, failure(storeOnly, storeOnly, err))
 	}
 	golden.Check(t, "authority_host_and_aws", append(diags,
+		settingsFailed(storeOnly.store(), context.DeadlineExceeded),
 		deleteFailed(deleting, &deleteError{error: replica}),
 		deleteFailed(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
 			secretsmanagerstore.ErrReplicated, secret)})))
+}
+
+func exampleKeyError(comparison secretsmanagerstore.KeyComparison) error {
+	actual := "alias/aws/secretsmanager"
+	if comparison == secretsmanagerstore.IncomparableKey {
+		actual = "1234abcd-12ab-34cd-56ef-1234567890ab"
+	}
+	return &secretsmanagerstore.KeyError{Subject: `secret "billet/ca" in region eu-west-1`,
+		SecretID: "billet/ca", Region: "eu-west-1", Configured: "alias/billet", Actual: actual,
+		Comparison: comparison}
 }
 
 func retiredError(t *testing.T) error {
@@ -218,6 +232,9 @@ func TestGoldenWarnings(t *testing.T) {
 		notRefreshed(host, wireshare.Observation{Local: unreadable, Published: unreadable}),
 		applyWarnings(host, adopted, nil),
 		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),
+		keyWarning(storeOnly.store(), exampleKeyError(secretsmanagerstore.DifferentKey)),
+		keyWarning(storeOnly.store(), exampleKeyError(secretsmanagerstore.IncomparableKey)),
+		keyWarning(storeOnly.store(), context.DeadlineExceeded),
 		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
 		diag.Diagnostics{
 			consentNeedsHost(), destroyWarning(storeOnly),
@@ -225,8 +242,12 @@ func TestGoldenWarnings(t *testing.T) {
 			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),
 			decisionDeferred(storeOnly, []string{"mint_if_absent"},
 				[]choice{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
-			argumentsWithoutEffect(storeOnly.store()),
-			argumentsWithoutEffect(store{kind: ssmParameter, place: "/billet"}),
+			parameterKeepsKey(store{kind: ssmParameter, place: "/billet"}),
+			settingsRetried(storeOnly.store()),
+			defaultTagsChanged(storeOnly.store(), map[string]string{"a": "1"}, map[string]string{"b": "2"}),
+			settingsDenied(storeOnly.store(), &awscall.Error{Kind: awscall.Denied, Call: "UntagResource",
+				Subject: `secret "billet/ca"`, Code: "AccessDeniedException", Message: "not authorized",
+				Needs: "secretsmanager:UntagResource on the secret"}),
 			replacementPossible(host, wireshare.AllowReplacingLocal, oldPrint), deletionPending(deleting),
 			storeChanged(file, secret), adoptsFromResource(storeOnly, newPrint),
 		}))

@@ -62,6 +62,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if e, ok := errors.AsType[*deleteError](err); ok {
 		return report.One(deleteFailed(op.state, e))
 	}
+	if e, ok := errors.AsType[*settingsError](err); ok {
+		return report.One(settingsFailed(op.plan.store(), e))
+	}
 	switch shared := lifecycle.Diagnostic(err); {
 	case err == nil:
 		return nil
@@ -72,6 +75,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	case errors.Is(err, errStoreUnguarded):
 		return report.One(unknownSettingsNeedRefresh(op.assumed, unknownSettings(op.connections,
 			op.state.store())))
+	}
+	if op.assumed.Store.IsNull() { // a read or a delete has no plan
+		op.assumed = op.state
 	}
 	state := op.state
 	if state.Store.IsNull() { // a tainted instance is planned as a create
@@ -135,10 +141,20 @@ func summaryOf(err error) string {
 		replica   *secretsmanagerstore.ReplicaError
 		tooLarge  *awscall.SizeError
 		recorded  *readFailure
+		version   *versionChangedError
+		key       *secretsmanagerstore.KeyError
 	)
 	switch {
 	case errors.As(err, &recorded):
 		return recorded.Summary
+	case errors.Is(err, errValueNeeded):
+		return "aws.metadata_only forbids reading the authority"
+	case errors.Is(err, errNoVersion):
+		return "No secret version is recorded in state"
+	case errors.As(err, &version):
+		return "Secret version changed since the authority was last read"
+	case errors.As(err, &key):
+		return "Refusing to publish under a different KMS key"
 	case errors.As(err, &fault):
 		return "Invalid connection setting"
 	case errors.As(err, &account):

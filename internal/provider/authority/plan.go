@@ -132,6 +132,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		op.plan.Outcome, op.plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
 		op.warnOfStandingConsents(t)
 	}
+	op.planSettings(t)
 	return op.checkLockable()
 }
 
@@ -161,13 +162,18 @@ func (op *operation) checkStore(ctx context.Context, t target) error {
 
 // checkLockable refuses an update of a host that cannot be locked. Every update takes the lock.
 func (op *operation) checkLockable() error {
-	seen, state := op.private.Observation, op.state
-	state.appliedScope = op.plan.appliedScope
-	if seen == nil || seen.Local.Unlockable == "" || reflect.DeepEqual(op.plan, state) {
+	seen := op.private.Observation
+	if seen == nil || seen.Local.Unlockable == "" || op.plansNoChange() {
 		return nil
 	}
 	return &wireshare.Refusal{Err: wirecert.ErrLock, Detail: seen.Local.Unlockable,
 		Local: seen.Local.Info.Fingerprint, Published: seen.Published.Info.Fingerprint}
+}
+
+func (op *operation) plansNoChange() bool {
+	state := op.state
+	state.appliedScope = op.plan.appliedScope
+	return reflect.DeepEqual(op.plan, state)
 }
 
 // deferDecision leaves every check to apply.
@@ -184,7 +190,10 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	if err := checkPaths(t.dir, t.store); err != nil {
 		return err
 	}
-	store := open(ctx, op.connections, t.store, t.dir)
+	if err := op.checkMetadataOnly(t); err != nil {
+		return err
+	}
+	store := op.openTarget(ctx, t)
 	seen, err := t.observe(ctx, store, refreshed)
 	if err != nil {
 		return err
@@ -300,7 +309,8 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 		return &notAcceptedError{op.state}
 	}
 	if op.state.deletesPublished() {
-		if store, ok := op.openApplied(ctx).(replicatedStore); ok {
+		opened := connect(ctx, op.connections, op.appliedStore(), op.state.dir())
+		if store, ok := opened.(replicatedStore); ok {
 			if err := store.CheckReplication(ctx); err != nil {
 				return &deleteError{error: err}
 			}

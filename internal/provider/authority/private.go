@@ -27,6 +27,10 @@ type privateState struct {
 	DeletionScheduled bool
 	Home              awsScope
 	Successor         successor
+	// AcceptedVersion is nil unless a Secrets Manager store was read without state_dir.
+	AcceptedVersion *acceptedVersion
+	// Settings is nil for a file store, and in a state that predates the record.
+	Settings *settingsRecord
 }
 
 // successor passes a create's decision to the delete of the replaced instance. Without a refresh,
@@ -47,6 +51,8 @@ func (p *privateState) entries() lifecycle.Entries {
 		lifecycle.Bind("scheduled", &p.DeletionScheduled),
 		lifecycle.Bind("home", &p.Home),
 		lifecycle.Bind("takes", &p.Successor),
+		lifecycle.Bind("accepted_version", &p.AcceptedVersion),
+		lifecycle.Bind("store_settings", &p.Settings),
 	)
 }
 

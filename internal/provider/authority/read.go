@@ -35,11 +35,15 @@ func (op *operation) read(ctx context.Context) error {
 	return op.steps().Refresh(claim)
 }
 
-// openApplied opens the store that the state names.
-func (op *operation) openApplied(ctx context.Context) wireshare.Withdrawer {
+// appliedStore is the store that the state names.
+func (op *operation) appliedStore() store {
 	applied := op.state.store()
 	applied.owner = op.private.Owner
-	return open(ctx, op.connections, applied, op.state.dir())
+	return applied
+}
+
+func (op *operation) openApplied(ctx context.Context) wireshare.Withdrawer {
+	return open(ctx, op.connections, op.appliedStore(), op.state.dir())
 }
 
 // observe reads the host and the store of the instance in state.
@@ -48,6 +52,10 @@ func (op *operation) observe(
 ) (wireshare.Observation, error) {
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
+	if metadataOnly(op.connections, op.state.store()) && op.state.comparesVersions() &&
+		!op.state.ID.IsNull() {
+		return op.observeVersion(ctx)
+	}
 	return wireshare.Observe(ctx, store, op.state.dir(), op.state.Deployment.ValueString())
 }
 
@@ -86,6 +94,8 @@ func (op *operation) refresh(ctx context.Context) error {
 		seen.Published.Info.Fingerprint == attrs.Fingerprint(state.Fingerprint) {
 		op.recordScope(ctx, state.store(), store)
 	}
+	op.recordVersion(*state, store, seen.Published)
+	op.recordInitialSettings()
 	if private.Observation != nil {
 		seen = seen.Since(*private.Observation, false)
 	}

@@ -163,8 +163,10 @@ func (r *authority) Update(
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
-	op.finish(ctx, op.update(ctx, timeout), resp.Private)
-	if !resp.Diagnostics.HasError() {
+	err := op.update(ctx, timeout)
+	op.finish(ctx, err, resp.Private)
+	if _, onlySettings := errors.AsType[*settingsError](err); onlySettings ||
+		!resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}

@@ -117,10 +117,11 @@ func storeField(description string) attrs.Field {
 				Fields: map[string]attrs.Field{
 					"secret_id": {Required: true, Checks: []validator.String{isSecretID()},
 						Description: "Secret name (created if missing) or full ARN (sets the default region)."},
-					"kms_key_id":  {Description: "KMS key for a new secret. Default `aws/secretsmanager`."},
-					"description": {Description: "Description for a new secret."},
+					"kms_key_id": {Description: "KMS key of the secret. Default `aws/secretsmanager` for a new " +
+						"secret. A change is applied; nothing is published to a secret with a different key."},
+					"description": {Description: "Description of the secret."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
-						Description: "Tags for a new secret, added to `default_tags`."},
+						Description: "Tags of the secret, added to `default_tags`. Other tags are preserved."},
 					"region": region,
 				}},
 			ssmParameter: {Kind: attrs.Object, Description: "The SSM SecureString " +
@@ -128,8 +129,9 @@ func storeField(description string) attrs.Field {
 				Fields: map[string]attrs.Field{
 					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
 						Description: "Path prefix, such as `/billet`."},
-					"kms_key_id": {Description: "KMS key for each publish. Default `aws/ssm`, even if the " +
-						"parameter had another key."},
+					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter. If " +
+						"unset, a publish keeps the parameter's key, given `ssm:DescribeParameters`, and " +
+						"otherwise uses `aws/ssm`."},
 					"region": region,
 				}},
 			inFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600.",

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
@@ -233,32 +232,6 @@ func TestAccWireAuthority_a_replica_is_adopted_from_and_not_published_to(t *test
 	c.Empty()
 	c.Proxy.Inject(moto.Replica("us-east-1")...)
 	c.RefusesIn(p, dir, "", "Refusing to publish to a replica", c.Name, "us-east-1")
-}
-
-// The key, the description and the tags are those of a secret that is created here, and only those.
-func TestAccWireAuthority_describes_a_secret_that_it_creates(t *testing.T) {
-	t.Parallel()
-	const own = `kms_key_id = "alias/billet", description = "the fleet", tags = { team = "net", tier = "own" }`
-	c := harness.NewCloud(t)
-	p, dir := c.Secret(own), c.Host()
-	config := func(p harness.Place) string {
-		return c.Provider(`skip_credentials_validation = true
-    default_tags = { tier = "default", stage = "prod" }`) + c.Authority(p, dir, "")
-	}
-	change := strings.NewReplacer("the fleet", "other", "own", "other", "alias/billet", "alias/x")
-	changed := c.Secret(change.Replace(own))
-	harness.Run(t, resource.TestStep{Config: config(p)},
-		resource.TestStep{PreConfig: c.Proxy.Forget, Config: config(changed)})
-	c.WroteNothing(p)
-	got := c.Described()
-	tags := map[string]string{}
-	for _, tag := range got.Tags {
-		tags[*tag.Key] = *tag.Value
-	}
-	if aws.ToString(got.KmsKeyId) != "alias/billet" || aws.ToString(got.Description) != "the fleet" ||
-		fmt.Sprint(tags) != "map[stage:prod team:net tier:own]" {
-		t.Errorf("key %s, description %q, tags %v", aws.ToString(got.KmsKeyId), aws.ToString(got.Description), tags)
-	}
 }
 
 // W30: what a killed publish left is named by the plan of the next one, which takes it along.

@@ -107,6 +107,29 @@ func unknownSettings(c *connection.Connections, s store) []string {
 func open(
 	ctx context.Context, c *connection.Connections, s store, dir string,
 ) wireshare.Withdrawer {
+	if metadataOnly(c, s) {
+		return unreachable{errValueNeeded}
+	}
+	return connect(ctx, c, s, dir)
+}
+
+// connectSecret returns a Secrets Manager store for calls that do not ask for the value.
+func connectSecret(
+	ctx context.Context, c *connection.Connections, s store,
+) (*secretsmanagerstore.Store, error) {
+	switch opened := connect(ctx, c, s, "").(type) {
+	case *secretsmanagerstore.Store:
+		return opened, nil
+	case unreachable:
+		return nil, opened.err
+	}
+	return nil, errValueNeeded
+}
+
+// connect is open without the guard of aws.metadata_only.
+func connect(
+	ctx context.Context, c *connection.Connections, s store, dir string,
+) wireshare.Withdrawer {
 	if dir != "" {
 		wireshare.RegisterLocalKeys(dir, c.HideDocument)
 	}

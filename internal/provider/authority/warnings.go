@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -37,13 +36,7 @@ func (op *operation) warnOfDecision(
 			op.diags.Append(storeLeftovers(names))
 		}
 	}
-	before, now := op.state.store(), t.store
-	changed := now.kmsKeyID != before.kmsKeyID || now.description != before.description ||
-		!maps.Equal(now.tags, before.tags)
-	takesEffect := mayPublish && (now.kind == ssmParameter || seen.Published.State == wireshare.Absent)
-	if changed && !takesEffect && !t.creates && !t.newStore && choices[0].err == nil {
-		op.diags.Append(argumentsWithoutEffect(now))
-	}
+	op.warnOfKey(ctx, t, store, allowed(choices))
 }
 
 // warnOfUnknown says what an update assumes for its unknown arguments.
@@ -309,19 +302,6 @@ func storeLeftovers(names []string) diag.Diagnostic {
 		"These leftovers may hold private keys and are never adopted: %s. Applying removes temporary "+
 			"files and staging labels. Secrets Manager keeps the last 100 versions readable, even "+
 			"without a label.", strings.Join(names, ", ")))
-}
-
-// argumentsWithoutEffect warns of changed store arguments that this apply does not send.
-func argumentsWithoutEffect(s store) diag.Diagnostic {
-	if s.kind == secretsManager {
-		return diag.NewAttributeWarningDiagnostic(path.Root("store"), "Existing secret is not updated",
-			fmt.Sprintf("kms_key_id, description and tags apply only to a new secret, and %s exists. "+
-				"Change them with aws secretsmanager update-secret or tag-resource.", s))
-	}
-	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
-		"KMS key takes effect at the next publish", fmt.Sprintf("This plan publishes nothing, so %s "+
-			"stays encrypted with the old KMS key. Keep that key enabled. To change keys now, publish to "+
-			"a new store.", s))
 }
 
 // replacementPossible warns of a consent in a plan that could not read the authority.

@@ -35,6 +35,7 @@ type awsModel struct {
 	SkipCredentialsValidation types.Bool   `tfsdk:"skip_credentials_validation"`
 	SkipMetadataAPICheck      types.Bool   `tfsdk:"skip_metadata_api_check"`
 	SkipRequestingAccountID   types.Bool   `tfsdk:"skip_requesting_account_id"`
+	MetadataOnly              types.Bool   `tfsdk:"metadata_only"`
 	DefaultTags               types.Map    `tfsdk:"default_tags"`
 	UserAgent                 types.List   `tfsdk:"user_agent"`
 }
@@ -129,8 +130,11 @@ func AWSField() attrs.Field {
 		"skip_metadata_api_check":     flag("Disable EC2 metadata (`AWS_EC2_METADATA_DISABLED`)."),
 		"skip_requesting_account_id": flag("Do not record the account ID. Does not skip STS " +
 			"validation. Conflicts with `allowed_account_ids` and `forbidden_account_ids`."),
+		"metadata_only": flag("Never ask for the value of an AWS store (`BILLET_AWS_METADATA_ONLY`). " +
+			"A Secrets Manager resource without `state_dir` then detects drift by the secret's version; " +
+			"whatever needs the value fails. Default `false`."),
 		"default_tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
-			Description: "Tags for new secrets. The store's tags take precedence."},
+			Description: "Tags for secrets. The store's tags take precedence."},
 		"user_agent": {Kind: attrs.Texts, Description: "Products to append to the user agent."},
 	}}
 }
@@ -167,7 +171,7 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 		SkipRequestingAccountID:   model.SkipRequestingAccountID.ValueBool(),
 		DefaultTags:               attrs.TextsOf(model.DefaultTags),
 		UserAgent:                 found.Texts("user_agent", model.UserAgent.Elements()),
-		// Tags are used only to create a secret, so an unknown tag must not defer the checks.
+		// No check depends on tags, so an unknown tag must not defer the checks.
 		Unknown: slices.DeleteFunc(attrs.UnknownLeaves("", value), func(name string) bool {
 			return name == "default_tags"
 		}),

@@ -91,4 +91,5 @@ type Connections struct {
 	Kubernetes kubeconfig.Settings
 	Clusters   *cluster.Pool
 	AWS        *awsaccount.Lazy
+	AWSOptions AWSOptions
 }

@@ -1,0 +1,147 @@
+package authority
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+)
+
+// A version of a secret never changes. Under aws.metadata_only, the record of an earlier read
+// therefore stands in for the value for as long as that version is AWSCURRENT.
+
+// acceptedVersion is the version in which the accepted authority was last read, and the public
+// facts of that read.
+type acceptedVersion struct {
+	Version   secretsmanagerstore.SecretVersion `json:"version"`
+	Published wireshare.Side                    `json:"published"`
+}
+
+const withReadingRole = "with a role that may read the value, and without aws.metadata_only or " +
+	"BILLET_AWS_METADATA_ONLY"
+
+var (
+	errValueNeeded = errors.New("aws.metadata_only can only check a Secrets Manager resource that " +
+		"is already in state and has no state_dir. A create, an import, a new store, a deletion, " +
+		"state_dir, Parameter Store, the data source and the ephemeral resource all need the value. " +
+		"Run this " + withReadingRole)
+	errNoVersion = errors.New("aws.metadata_only compares versions of the secret, and the state has " +
+		"no version of the accepted authority yet. To record the version, run this once " +
+		withReadingRole + ":" + paste.Block("terraform apply"))
+)
+
+// versionChangedError says that AWSCURRENT is a version whose content is not known.
+type versionChangedError struct {
+	accepted, current secretsmanagerstore.SecretVersion
+}
+
+func (e *versionChangedError) Error() string {
+	current := e.current.ID
+	if e.current.ARN != e.accepted.ARN {
+		current += " of a recreated secret"
+	}
+	return fmt.Sprintf("the accepted authority was last read in version %s, but AWSCURRENT is version "+
+		"%s. That may be a rotation, a republished copy or a different authority. To find out, plan %s. "+
+		"Applying that plan records the version, even if the plan is empty",
+		e.accepted.ID, current, withReadingRole)
+}
+
+// metadataOnly reports whether the store's value must not be requested.
+func metadataOnly(c *connection.Connections, s store) bool {
+	return c != nil && c.AWSOptions.MetadataOnly && s.kind != inFile
+}
+
+// comparesVersions reports whether the version can stand in for the value. A host's files can only
+// be compared with the value, and billet rewrites a parameter at each start.
+func (m *model) comparesVersions() bool {
+	return m.storeOnly() && m.store().kind == secretsManager
+}
+
+// checkMetadataOnly refuses a plan or an update that needs the value of the store.
+func (op *operation) checkMetadataOnly(t target) error {
+	if metadataOnly(op.connections, t.store) &&
+		(t.creates || t.newStore || t.newMode || !op.assumed.comparesVersions()) {
+		return errValueNeeded
+	}
+	return nil
+}
+
+// recordVersion records the version that was just read, if that version holds the accepted
+// authority. A rotation or a retirement counts only once an apply has accepted it.
+func (op *operation) recordVersion(m model, opened wireshare.Withdrawer, published wireshare.Side) {
+	secret, isSecret := opened.(*secretsmanagerstore.Store)
+	previous := op.private.AppliedPrevious
+	if !isSecret || !m.comparesVersions() || published.State != wireshare.Whole ||
+		published.Info.Fingerprint != attrs.Fingerprint(m.Fingerprint) ||
+		previous == nil || published.Info.PreviousFingerprint != *previous {
+		return
+	}
+	op.private.AcceptedVersion = &acceptedVersion{Version: secret.LastRead(), Published: published}
+}
+
+// observeVersion observes the store in state with one DescribeSecret.
+func (op *operation) observeVersion(ctx context.Context) (wireshare.Observation, error) {
+	seen := wireshare.Observation{
+		Deployment: op.state.Deployment.ValueString(), Local: wireshare.Side{State: wireshare.NoHost},
+	}
+	var current secretsmanagerstore.SecretVersion
+	secret, err := connectSecret(ctx, op.connections, op.appliedStore())
+	if err == nil {
+		current, err = secret.CurrentVersion(ctx)
+	}
+	switch accepted := op.private.AcceptedVersion; {
+	case err != nil && ctx.Err() != nil:
+		return wireshare.Observation{}, err
+	case errors.Is(err, wireshare.ErrNoAuthority):
+		seen.Published.State = wireshare.Absent
+	case err != nil:
+		seen.Published = wireshare.UnreadableSide(err)
+	case accepted == nil:
+		seen.Published = wireshare.UnreadableSide(errNoVersion)
+	case accepted.Version != current:
+		seen.Published = wireshare.UnreadableSide(&versionChangedError{accepted.Version, current})
+	default:
+		seen.Published = accepted.Published
+	}
+	return seen, nil
+}
+
+// updateWithoutValue applies an update that changes only arguments.
+func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
+	if err := op.checkMetadataOnly(t); err != nil {
+		return err
+	}
+	seen, err := op.observeVersion(ctx)
+	if err != nil {
+		return err
+	}
+	op.private.ReadFailure = nil // a failure of the refresh must not explain this observation
+	decision, err := wireshare.Decide(seen, t.accepted, t.settings, time.Now())
+	if err != nil {
+		return err
+	}
+	// The plan may have been made by a reading role, for a version that is no longer current.
+	if planned := op.private.Observation; planned != nil && !op.plan.Fingerprint.IsUnknown() {
+		if err := planned.Still(seen); err != nil {
+			return err
+		}
+	}
+	secret, err := connectSecret(ctx, op.connections, t.store)
+	if err != nil {
+		return err
+	}
+	op.steps().AfterApply(op.decisionClaim(t, seen, decision))
+	actual := op.state
+	actual.observe(seen)
+	op.plan.fillUnknown(actual)
+	op.private.Observation, op.private.Owner = &seen, cmp.Or(op.private.Owner, rand.Text())
+	return op.applySettings(ctx, t, secret, op.appliedSettings(t), wireshare.OutcomeAlreadyHeld)
+}

@@ -1,0 +1,211 @@
+package authority_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+)
+
+const (
+	keyRefused     = "Refusing to publish under a different KMS key"
+	settingsDenied = "No permission to change the store's settings"
+	keyARN         = "arn:aws:kms:eu-west-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab"
+)
+
+func wantSettings(t *testing.T, c *harness.Cloud, key, description, tags string) {
+	t.Helper()
+	secret, found := c.Described(), map[string]string{}
+	for _, tag := range secret.Tags {
+		found[*tag.Key] = *tag.Value
+	}
+	got := [...]string{aws.ToString(secret.KmsKeyId), aws.ToString(secret.Description), fmt.Sprint(found)}
+	if want := [...]string{key, description, tags}; got != want {
+		t.Errorf("the secret has %q, want %q", got, want)
+	}
+}
+
+func tagSecret(t *testing.T, c *harness.Cloud, key, value string) {
+	t.Helper()
+	if _, err := c.Secrets.TagResource(context.Background(), &secretsmanager.TagResourceInput{
+		SecretId: &c.Name, Tags: []types.Tag{{Key: &key, Value: &value}}}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func setSecretKey(t *testing.T, c *harness.Cloud, key string) {
+	t.Helper()
+	if _, err := c.Secrets.UpdateSecret(context.Background(),
+		&secretsmanager.UpdateSecretInput{SecretId: &c.Name, KmsKeyId: &key}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func withSettings(c *harness.Cloud, defaultTags, settings string) string {
+	return c.Provider("skip_credentials_validation = true\ndefault_tags = "+defaultTags) +
+		omitStateDir(c.Authority(c.Secret(settings), "", ""))
+}
+
+func TestAccSettings_changes_are_applied_and_other_tags_preserved(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, `{ tier = "default", stage = "prod" }`,
+		`kms_key_id = "alias/a", description = "one", tags = { tier = "own", team = "net", cost = "1" }`))
+	s.Apply(0)
+	wantSettings(t, c, "alias/a", "one", "map[cost:1 stage:prod team:net tier:own]")
+	tagSecret(t, c, "backup", "daily")
+	tagSecret(t, c, "cost", "theirs")
+	const changed = `kms_key_id = "alias/b", description = "two", tags = { empty = "" }`
+	s.Configure(withSettings(c, `{ tier = "default", stage = "prod" }`, changed))
+	c.Proxy.Forget()
+	s.Plan(harness.Changes)
+	c.Asked("GetSecretValue")
+	harness.WantsNot(t, s.ApplySaved(0), "Warning")
+	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: stage:prod tier:default]")
+
+	s.Configure(withSettings(c, `{ tier = "new" }`, changed))
+	harness.Wants(t, s.Plan(harness.Changes), "Tags of the secret will change", "stage, tier")
+	s.ApplySaved(0)
+	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: tier:new]")
+
+	// An unknown default tag is no change, and is applied with the next update.
+	const unknown = `{ tier = timestamp() == "" ? "a" : "late" }`
+	s.Configure(withSettings(c, unknown, changed))
+	c.Proxy.Forget()
+	s.Plan(harness.Empty)
+	c.Asked("GetSecretValue")
+	s.Configure(withSettings(c, unknown, `description = null`))
+	var requests harness.Overheard
+	c.Proxy.Inject(harness.Overhear(&requests, "UpdateSecret"))
+	s.Apply(0)
+	// moto ignores an empty description, so only the request shows its removal.
+	wantSettings(t, c, "", "two", "map[backup:daily cost:theirs tier:late]")
+	harness.Wants(t, strings.Join(requests.All(), ""), "alias/aws/secretsmanager", `"Description":""`)
+}
+
+func TestAccSettings_a_denial_warns_and_a_failure_is_retried(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, "{}", `tags = { old = "1" }`))
+	s.Apply(0)
+	c.Proxy.Inject(moto.Deny("UpdateSecret"), moto.Deny("UntagResource"))
+	s.Configure(withSettings(c, "{}", `kms_key_id = "alias/a", tags = { new = "1" }`))
+	harness.Wants(t, s.Apply(0), settingsDenied, "secretsmanager:UpdateSecret",
+		"secretsmanager:UntagResource")
+	wantSettings(t, c, "", "", "map[new:1 old:1]")
+	s.Plan(harness.Empty)
+
+	c.Proxy.Heal()
+	c.Proxy.Inject(moto.Fault{Operation: "UpdateSecret", Act: func(*moto.Exchange) moto.Answer {
+		return moto.Refusal(400, "EncryptionFailure", "the key is disabled")
+	}})
+	s.Configure(withSettings(c, "{}", `kms_key_id = "alias/a", tags = { new = "2" }`))
+	harness.Wants(t, s.Apply(1), "Store settings were not applied", "the key is disabled")
+	c.Proxy.Heal()
+	harness.Wants(t, s.Apply(0), "Store settings will be applied again")
+	wantSettings(t, c, "alias/a", "", "map[new:2]")
+	s.Plan(harness.Empty)
+}
+
+func TestAccSettings_nothing_is_published_under_a_different_key(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.Empty()
+	config := func(key string) string {
+		return c.In(c.Secret(fmt.Sprintf("kms_key_id = %q", key)), dir, "publish_rotations = true")
+	}
+	s := harness.NewSession(t, config("alias/a"))
+	harness.Wants(t, s.Plan(harness.Refused), keyRefused, "alias/aws/secretsmanager",
+		"aws secretsmanager update-secret --secret-id "+c.Name+" --kms-key-id alias/a")
+	c.WroteNothing(c.Secret())
+	setSecretKey(t, c, keyARN)
+	c.Proxy.Inject(c.FirstCurrent())
+	harness.Wants(t, s.Apply(0), "KMS key of the secret was not verified", keyARN)
+
+	// The key changes after the last plan, just before the write.
+	c.Rotate(dir)
+	s.Plan(harness.Changes)
+	c.Proxy.Inject(moto.Before("GetSecretValue", func() { setSecretKey(t, c, "alias/b") }))
+	c.Proxy.Forget()
+	harness.Wants(t, s.ApplySaved(1), keyRefused, "Nothing was written")
+	c.Proxy.Heal()
+
+	// A change of kms_key_id comes before the publish, which is refused if the change is denied.
+	s.Configure(config("alias/c"))
+	c.Proxy.Inject(moto.Deny("UpdateSecret"))
+	harness.Wants(t, s.Apply(1), keyRefused, "secretsmanager:UpdateSecret")
+	c.WroteNothing(c.Secret())
+	c.Proxy.Heal()
+	s.Apply(0)
+	if calls := strings.Join(c.Proxy.Calls(), " "); !strings.Contains(calls, "UpdateSecret PutSecretValue") {
+		t.Errorf("asked %s", calls)
+	}
+	wantSettings(t, c, "alias/c", "", "map[]")
+}
+
+func TestAccSettings_an_adoption_warns_of_a_different_key(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.PublishTo(c.Secret(), dir)
+	s := harness.NewSession(t, withSettings(c, `{ stage = "prod" }`, `kms_key_id = "alias/a"`))
+	harness.Wants(t, s.Plan(harness.Changes), "Secret uses a different KMS key", "update-secret")
+	s.ApplySaved(0)
+	wantSettings(t, c, "", "", "map[]")
+}
+
+func TestAccSettings_a_replica_warns_and_keeps_planning_empty(t *testing.T) {
+	t.Parallel()
+	r, c, _ := adoptedSecret(t)
+	c.Proxy.Inject(moto.Replica("us-east-1")...)
+	r.Configure(withSettings(c, `{ stage = "prod" }`, ""))
+	harness.Wants(t, r.Apply(0), settingsDenied, "is a replica", "us-east-1")
+	r.Plan(harness.Empty)
+}
+
+func TestAccSettings_an_existing_secret_gets_them_on_create(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	c.Empty()
+	tagSecret(t, c, "backup", "daily")
+	c.Proxy.Inject(c.FirstCurrent(), moto.Fault{Operation: "TagResource", Times: 1,
+		Act: func(*moto.Exchange) moto.Answer {
+			return moto.Refusal(400, "InvalidParameterException", "too many tags")
+		}})
+	s := harness.NewSession(t, withSettings(c, `{ stage = "prod" }`, `description = "one"`))
+	harness.Wants(t, s.Apply(0), "Warning: Store settings were not applied")
+	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
+	wantSettings(t, c, "", "one", "map[backup:daily stage:prod]")
+}
+
+func TestAccSettings_a_new_key_rewrites_the_parameter(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, storeOnlyIn(c, c.Parameter(), ""))
+	s.Apply(0)
+	c.Proxy.Inject(moto.Deny("PutParameter"))
+	s.Configure(storeOnlyIn(c, c.Parameter(`kms_key_id = "alias/a"`), ""))
+	harness.Wants(t, s.Apply(0), settingsDenied, "ssm:PutParameter")
+	c.Proxy.Heal()
+	var requests harness.Overheard
+	c.Proxy.Inject(harness.Overhear(&requests, "PutParameter"))
+	s.Configure(storeOnlyIn(c, c.Parameter(`kms_key_id = "alias/b"`), ""))
+	s.Apply(0)
+	s.Configure(storeOnlyIn(c, c.Parameter(), ""))
+	harness.Wants(t, s.Apply(0), "Parameter keeps its KMS key")
+	if all := requests.All(); len(all) != 1 || !strings.Contains(all[0], `"KeyId":"alias/b"`) {
+		t.Errorf("%d writes, want one with the new key", len(all))
+	}
+	if history := c.History(); len(history) != 2 ||
+		!strings.HasSuffix(history[0], history[1][strings.IndexByte(history[1], '{'):]) { // moto prefixes the key
+		t.Error("the document was not written again unchanged")
+	}
+}
