@@ -1,5 +1,8 @@
-# Fails a GitHub Actions job if no authority is published. The job needs no stored AWS
-# credentials: it exchanges its OIDC token for a role. See workflow.yaml.
+# A nightly drift check in GitHub Actions that cannot read the authority's private keys. The job
+# needs no stored AWS credentials: it exchanges its OIDC token for a role. See workflow.yaml.
+#
+# Add your state backend, and apply once with a role that may read the secret. The job compares the
+# secret's version with that state, so its own role needs only secretsmanager:DescribeSecret.
 
 terraform {
   required_providers {
@@ -39,20 +42,13 @@ provider "billet" {
   }
 }
 
-data "billet_wire_authority" "published" {
-  deployment = var.deployment
-  source     = "published"
-  store      = { secrets_manager = { secret_id = var.secret_name } }
-
-  lifecycle {
-    postcondition {
-      condition     = self.exists
-      error_message = "No authority is published in ${var.secret_name}."
-    }
-  }
+resource "billet_wire_authority" "published" {
+  deployment     = var.deployment
+  store          = { secrets_manager = { secret_id = var.secret_name } }
+  mint_if_absent = false
 }
 
 output "fingerprint" {
   description = "The authority that new hosts adopt."
-  value       = data.billet_wire_authority.published.fingerprint
+  value       = billet_wire_authority.published.fingerprint
 }
