@@ -48,9 +48,9 @@ func (e *versionChangedError) Error() string {
 	if e.current.ARN != e.accepted.ARN {
 		current += " of a recreated secret"
 	}
-	return fmt.Sprintf("the accepted authority was last read in version %s, but AWSCURRENT is version "+
-		"%s. That may be a rotation, a republished copy or a different authority. To find out, plan %s. "+
-		"Applying that plan records the version, even if the plan is empty",
+	return fmt.Sprintf("the accepted authority was last read in version %s, but AWSCURRENT is "+
+		"version %s. That may be a rotation, a republished copy or a different authority. To find out, "+
+		"plan %s. Applying that plan records the version, even if the plan is empty",
 		e.accepted.ID, current, withReadingRole)
 }
 

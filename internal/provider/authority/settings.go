@@ -244,6 +244,6 @@ func settingsDenied(s store, err error) diag.Diagnostic {
 
 func settingsFailed(s store, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+
-		"key, description or tags of %s failed, possibly in part. The rest of this resource was applied. "+
-		"Fix the cause and apply again.\n\nCause: %s", s, err))
+		"key, description or tags of %s failed, possibly in part. The rest of this resource was "+
+		"applied. Fix the cause and apply again.\n\nCause: %s", s, err))
 }
