@@ -141,8 +141,8 @@ func TestAccWireAuthority_a_refused_deletion_says_what_was_not_deleted(t *testin
 // A secret keeps its name while it waits for its deletion: an earlier version is the way back.
 func TestAccWireAuthority_a_secret_that_holds_something_else_is_restored_from_an_earlier_version(t *testing.T) {
 	t.Parallel()
-	s, c, _ := harness.PublishedSecret(t, "")
-	c.Put("no document", "AWSCURRENT")
+	s, c, dir := harness.PublishedSecret(t, "")
+	c.Put(c.DocumentOf(dir)[:200], "AWSCURRENT")
 	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "update-secret-version-stage")
 }
 

@@ -118,15 +118,17 @@ func TestAccMetadataOnly_records_only_versions_of_the_accepted_authority(t *test
 	other := c.Host()
 	c.Mint(other, wirecerttest.Options{})
 	c.Retire(dir)
+	var version string
 	for _, document := range []string{c.DocumentOf(other), c.DocumentOf(dir)} {
-		version := c.Put(document, "AWSCURRENT")
+		version = c.Put(document, "AWSCURRENT")
 		r.Apply(0, "-refresh-only")
 		r.usePlanRole()
 		harness.Wants(t, r.Plan(harness.Refused), versionChanged, republished, version)
-		c.Move("AWSCURRENT", version, republished)
-		r.Plan(harness.Empty)
 		r.useApplyRole()
 	}
+	c.Move("AWSCURRENT", version, republished) // last, because moto mislabels a put after a move
+	r.usePlanRole()
+	r.Plan(harness.Empty)
 }
 
 func TestAccMetadataOnly_says_how_to_record_a_version(t *testing.T) {
