@@ -24,6 +24,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 // Streams are the standard streams of a command.
@@ -172,6 +173,12 @@ func (o options) transfer(ctx context.Context, store wireshare.ConditionalStore)
 	}
 	if parameter, ok := store.(*parameterstore.Store); ok && r.Changed && parameter.KeyLookupDenied() {
 		r.Warnings = append(r.Warnings, warningDefaultKey)
+	}
+	// A write under a key that is known to differ has been refused, so only a doubt is left.
+	if secret, ok := store.(*secretsmanagerstore.Store); ok && err == nil {
+		if doubt := secret.CheckKey(ctx); doubt != nil {
+			r.Warnings = append(r.Warnings, "--kms-key-id may not be the secret's key: "+errorText(doubt))
+		}
 	}
 	return r, err
 }

@@ -46,6 +46,20 @@ func TestPublish_KeepsTheParametersKMSKey(t *testing.T) {
 	}
 }
 
+func TestPublish_ChecksTheSecretsKMSKey(t *testing.T) {
+	const warning = "may not be the secret's key"
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	h := awsHosts(t, c, harness.InSecretsManager)
+	harness.WantsNot(t, h.run(changed, "publish", dir, "--kms-key-id", "alias/a"), warning)
+	harness.WantsNot(t, h.run(unchanged, "publish", dir, "--kms-key-id", "alias/a"), warning)
+	harness.Wants(t, h.run(unchanged, "publish", dir, "--kms-key-id", "alias/b"), warning, "update-secret")
+	c.Rotate(dir)
+	harness.Wants(t, h.run(failed, "publish", dir, "--kms-key-id", "alias/b"), "alias/a", "update-secret")
+	harness.Wants(t, h.run(changed, "publish", dir, "--kms-key-id", "1234abcd-12ab-34cd-56ef-1234567890ab"),
+		warning, "cannot be compared")
+}
+
 func TestPublish_StopsIfTheKMSKeyLookupFails(t *testing.T) {
 	c := harness.NewCloud(t)
 	dir, _ := c.Publisher()

@@ -24,7 +24,8 @@ Flags:
                       adopt only: consent to move authority FP aside on this host.
   --allow-replacing-published FP
                       publish only: consent to overwrite authority FP in the store.
-  --kms-key-id KEY    publish only: the KMS key of the SSM parameter, or of a new secret.
+  --kms-key-id KEY    publish only: the KMS key of the SSM parameter or the secret. An existing
+                      secret with a different key is refused.
                       Default: the parameter's key if the role has ssm:DescribeParameters,
                       otherwise alias/aws/ssm.
   --wait              adopt only: until the timeout, wait for the network, the credentials,

@@ -132,9 +132,10 @@ func TestAccWireAuthority_30_throttled_publishes_go_through_without_a_second_wri
 		var config strings.Builder
 		config.WriteString(c.Provider("skip_credentials_validation = true"))
 		for i := range hosts {
-			dir := c.Host()
-			c.Mint(dir, wirecerttest.Options{})
-			one := strings.NewReplacer(`"test"`, fmt.Sprintf(`"test%d"`, i),
+			// Resources of one deployment would take turns, and so never be throttled together.
+			dir, deployment := c.Host(), fmt.Sprintf("%032x", i)
+			c.Mint(dir, wirecerttest.Options{Deployment: deployment})
+			one := strings.NewReplacer(`"test"`, fmt.Sprintf(`"test%d"`, i), wirecerttest.Deployment, deployment,
 				c.Name+`"`, fmt.Sprintf(`%s-%d"`, c.Name, i),
 				c.Prefix+`"`, fmt.Sprintf(`%s/%d"`, c.Prefix, i))
 			config.WriteString(one.Replace(c.Authority(p, dir, "")))
