@@ -53,7 +53,7 @@ func (o *opening) firstSet(variables ...string) string {
 // read of a secret.
 func (o *opening) takeRoles(ctx context.Context, cfg *aws.Config) error {
 	if web := o.settings.AssumeRoleWithWebIdentity; web != nil {
-		cfg.Credentials = o.learning(aws.NewCredentialsCache(o.webIdentity(*cfg, web)))
+		cfg.Credentials = o.learning(cacheUntilExpiry(o.webIdentity(*cfg, web)))
 		if err := o.fetch(ctx, cfg, "assume_role_with_web_identity", web.RoleARN); err != nil {
 			return err
 		}
@@ -61,7 +61,7 @@ func (o *opening) takeRoles(ctx context.Context, cfg *aws.Config) error {
 		return err
 	}
 	for i, role := range o.settings.AssumeRole {
-		cfg.Credentials = o.learning(aws.NewCredentialsCache(stscreds.NewAssumeRoleProvider(
+		cfg.Credentials = o.learning(cacheUntilExpiry(stscreds.NewAssumeRoleProvider(
 			o.sts(*cfg), role.RoleARN, role.options)))
 		attribute := fmt.Sprintf("assume_role[%d]", i)
 		if err := o.fetch(ctx, cfg, attribute, role.RoleARN); err != nil {
@@ -69,6 +69,12 @@ func (o *opening) takeRoles(ctx context.Context, cfg *aws.Config) error {
 		}
 	}
 	return nil
+}
+
+// cacheUntilExpiry reports a failed renewal of a configured role. Given the provider itself, the
+// SDK's cache would go on signing with the expired credentials and only log the reason.
+func cacheUntilExpiry(provider aws.CredentialsProvider) aws.CredentialsProvider {
+	return aws.NewCredentialsCache(aws.CredentialsProviderFunc(provider.Retrieve))
 }
 
 func (o *opening) webIdentity(

@@ -13,6 +13,7 @@ import (
 	"github.com/aws/smithy-go"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -113,9 +114,16 @@ func (o *opening) loadError(err error) error {
 		return o.profileFault(err, "cannot load "+broken.Filename,
 			"Check the file's syntax and permissions")
 	}
-	return &CredentialsError{
-		Problem: "cannot load the AWS configuration: " + o.known.Clean(err.Error()), cause: err,
+	// The SDK's text names the profile's key or the variable, such as retry_mode or AWS_MAX_ATTEMPTS.
+	fault := &setting.Error{
+		Problem: "the AWS SDK for Go cannot load the AWS configuration: " + o.known.Clean(err.Error()),
+		Cure:    "Correct or remove that setting in the profile or the environment", Cause: err,
 	}
+	if strings.Contains(fault.Problem, "RetryMode") {
+		fault.Cure = `Unlike the AWS CLI, the SDK has no "legacy" mode. Set retry_mode in the profile, ` +
+			`or AWS_RETRY_MODE, to "standard" or "adaptive", or remove the setting`
+	}
+	return fault
 }
 
 // exportRemedy is for a profile that only the AWS CLI can resolve. The eval keeps the credentials

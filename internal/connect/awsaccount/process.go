@@ -84,7 +84,15 @@ func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
 	if err == nil {
 		return found, nil
 	}
-	return aws.Credentials{}, p.failed(ctx, err, output)
+	failure := p.failed(ctx, err, output)
+	if failure.Problem == "" {
+		printed, _ := output.Printed()
+		if found, err = parseReply(printed); err == nil {
+			return found, nil
+		}
+		failure.Problem = err.Error()
+	}
+	return aws.Credentials{}, failure
 }
 
 // learn makes known what the program was given and what it printed.
@@ -100,8 +108,9 @@ func (p *process) learn(output *program.Output) {
 	setting.LearnOutput(p.o.known, printed)
 }
 
-// failed says what went wrong without the text of the SDK, which quotes the output.
-func (p *process) failed(ctx context.Context, err error, output *program.Output) error {
+// failed says what went wrong without the text of the SDK, which quotes the output. Problem is
+// empty if the program ran to its end.
+func (p *process) failed(ctx context.Context, err error, output *program.Output) *ProcessError {
 	failure := &ProcessError{Profile: p.profile}
 	var exit *exec.ExitError
 	switch _, over := output.Printed(); {
@@ -118,9 +127,6 @@ func (p *process) failed(ctx context.Context, err error, output *program.Output)
 		failure.Problem = exit.ProcessState.String()
 	case errors.Is(err, exec.ErrNotFound):
 		failure.Problem = "the shell that runs the command is not on PATH"
-	default:
-		failure.Problem = "standard output is not a JSON object with Version " +
-			"1, AccessKeyId and SecretAccessKey"
 	}
 	failure.Stderr = output.Said(func(text string) string {
 		setting.LearnTrace(p.o.known, text)
