@@ -111,7 +111,7 @@ demo: ## the provider at work on a real API server, step by step
 	go build -o $(BIN)/demo ./internal/acctest/demo
 	@$(WITH_CLI) $(BIN)/demo
 
-bench: build ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-sizes 200,1000 -runs 5" for more
+bench: build ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-aws -sizes 1,1000 -runs 5" for more
 	go build -o $(BIN)/bench ./internal/acctest/bench
 	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 

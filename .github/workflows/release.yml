@@ -21,6 +21,9 @@ jobs:
       # The newest Go: its library is a part of what is released. No cache that another run could fill.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with: { go-version: "1.26", check-latest: true, cache: false }
+      # GoReleaser and syft come from conda-forge.
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: { micromamba-version: 2.9.0-0, init-shell: none }
       # The key must be RSA or DSA: the Terraform Registry does not accept ECC keys. See SECURITY.md.
       - name: Import the key
         env:

@@ -10,7 +10,6 @@ on:
 permissions:
   contents: read
 jobs:
-  # Ubuntu runners have conda, so the programs that make needs come from conda-forge.
   test:
     strategy:
       fail-fast: false
@@ -24,6 +23,10 @@ jobs:
       - &go
         uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with: { go-version: "1.26", check-latest: true }
+      # make installs its programs from conda-forge, and Ubuntu 26.04 runners have no conda.
+      - &micromamba
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with: { micromamba-version: 2.9.0-0, init-shell: none }
       - uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
         with: { terraform_version: "${{ matrix.terraform }}", terraform_wrapper: false }
       - run: make test
@@ -33,6 +36,7 @@ jobs:
     steps:
       - *checkout
       - *go
+      - *micromamba
       - run: make lint
   compat:
     runs-on: ubuntu-latest
@@ -40,6 +44,7 @@ jobs:
     steps:
       - *checkout
       - *go
+      - *micromamba
       - run: make test-compat
   tofu:
     runs-on: ubuntu-latest
@@ -47,6 +52,7 @@ jobs:
     steps:
       - *checkout
       - *go
+      - *micromamba
       - run: make test-cli CLI=opentofu
   # The race detector everywhere, with new random operations and more of them.
   race:
@@ -55,6 +61,7 @@ jobs:
     steps:
       - *checkout
       - *go
+      - *micromamba
       - run: RAPID_SEED=0 RAPID_CHECKS=100 make test RACED=internal
   # The simulation must find each fault that is planted in a copy of the provider.
   planted-faults:
@@ -63,6 +70,7 @@ jobs:
     steps:
       - *checkout
       - *go
+      - *micromamba
       - run: make simulate PLANTED=1
   # What needs neither Terraform nor a control plane, on the other systems.
   unit:

@@ -1,5 +1,5 @@
-// Command bench compares the provider with hashicorp/kubernetes, under real Terraform and against a
-// real API server. It prints a Markdown table.
+// Command bench compares the provider with hashicorp/kubernetes and hashicorp/aws, under real
+// Terraform and against a real API server and moto. It prints a Markdown table.
 package main
 
 import (
@@ -37,18 +37,35 @@ func run() (err error) {
 	if path := os.Getenv(realEnv); path != "" {
 		return launch(path)
 	}
-	sizes := flag.String("sizes", "200", "numbers of Secrets, separated by commas")
+	sizes := flag.String("sizes", "1,200", "numbers of Secrets, separated by commas")
 	runs := flag.Int("runs", 3, "how often each plan runs")
 	bin := flag.String("bin", ".cache/bin", "directory of the built provider")
+	withAWS := flag.Bool("aws", false, "also compare with hashicorp/aws, which takes 1.3 GB")
 	flag.Parse()
 	if *runs < 1 {
 		return errors.New("-runs must be at least 1")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	groups, err := comparisons(ctx, *sizes, *bin)
+	billet := plugin{"billetdev/billet", filepath.Join(*bin, "terraform-provider-billet")}
+	groups, err := comparisons(ctx, *sizes, billet)
 	if err != nil {
 		return err
+	}
+	if *withAWS {
+		aws, err := startEmulator(ctx)
+		if err != nil {
+			return err
+		}
+		defer aws.close()
+		peer, err := peerPlugin(ctx, "aws")
+		if err != nil {
+			return err
+		}
+		groups = append(groups, []subject{
+			{name: "secret, " + peer.source, plugin: peer, config: peerSecretInAWS, count: 1, aws: aws},
+			{name: "authority in Secrets Manager", plugin: billet, config: authorityInAWS, count: 1, aws: aws},
+		})
 	}
 	cluster, err := acctest.StartCluster()
 	if err != nil {
@@ -66,10 +83,9 @@ func run() (err error) {
 }
 
 // comparisons returns groups of subjects. The first subject of a group is its baseline.
-func comparisons(ctx context.Context, sizes, bin string) (groups [][]subject, err error) {
-	billet := plugin{"billetdev/billet", filepath.Join(bin, "terraform-provider-billet")}
-	peer := plugin{source: "hashicorp/kubernetes"}
-	if peer.binary, err = peerBinary(ctx); err != nil {
+func comparisons(ctx context.Context, sizes string, billet plugin) (groups [][]subject, err error) {
+	peer, err := peerPlugin(ctx, "kubernetes")
+	if err != nil {
 		return nil, err
 	}
 	for size := range strings.SplitSeq(sizes, ",") {
@@ -90,23 +106,24 @@ func comparisons(ctx context.Context, sizes, bin string) (groups [][]subject, er
 	}), nil
 }
 
-func peerBinary(ctx context.Context) (string, error) {
-	if path := os.Getenv("PEER_KUBERNETES"); path != "" {
-		return path, nil
+// peerPlugin returns a hashicorp provider: the executable in PEER_NAME, or the pinned version.
+func peerPlugin(ctx context.Context, name string) (plugin, error) {
+	if path := os.Getenv("PEER_" + strings.ToUpper(name)); path != "" {
+		return plugin{"hashicorp/" + name, path}, nil
 	}
-	mirror, err := programs.Provide(ctx, "terraform-provider-kubernetes", os.Stderr)
+	mirror, err := programs.Provide(ctx, "terraform-provider-"+name, os.Stderr)
 	if err != nil {
-		return "", err
+		return plugin{}, err
 	}
 	// HOST/NAMESPACE/TYPE/VERSION/PLATFORM/EXECUTABLE
 	found, err := fs.Glob(os.DirFS(mirror), "*/*/*/*/*/terraform-provider-*")
 	if err != nil {
-		return "", err
+		return plugin{}, err
 	}
 	if len(found) == 0 {
-		return "", fmt.Errorf("no provider found: delete %s and try again", filepath.Dir(mirror))
+		return plugin{}, fmt.Errorf("no provider found: delete %s and try again", filepath.Dir(mirror))
 	}
-	return filepath.Join(mirror, found[0]), nil
+	return plugin{"hashicorp/" + name, filepath.Join(mirror, found[0])}, nil
 }
 
 // compare alternates between the subjects, so that other load on the machine affects all equally.
@@ -157,7 +174,7 @@ func printRows(command string, group []subject, samples [][]sample) {
 			return fmt.Sprintf(" (%.2f)", value/base)
 		}
 		got := median(samples[i])
-		fmt.Printf("| %s | %d %s | %.2f%s | %.1f%s | %d%s | %d |\n", command, s.count, s.name,
+		fmt.Printf("| %s | %d %s | %.2f%s | %.2f%s | %d%s | %d |\n", command, s.count, s.name,
 			got.CPU, ratio(got.CPU, baseline.CPU), got.wall, ratio(got.wall, baseline.wall),
 			got.RSS/1024, ratio(float64(got.RSS), float64(baseline.RSS)), got.requests)
 	}

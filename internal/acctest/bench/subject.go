@@ -12,6 +12,8 @@ type subject struct {
 	count  int
 	// contexts is the number of contexts in the kubeconfig, which always has at least one.
 	contexts int
+	// aws is the emulator that the configuration talks to, or nil.
+	aws *emulator
 }
 
 const secrets = `
@@ -47,6 +49,24 @@ resource "billet_memberlist_secret" "x" {
   namespace  = local.namespace
   name       = "s${count.index}"
   kubernetes = { config_path = "kubeconfig", config_context = "c${count.index}" }
+}
+`
+
+// Both providers find the emulator in the environment, and ask it who the caller is.
+const authorityInAWS = `
+resource "billet_wire_authority" "x" {
+  deployment = format("%032x", 1)
+  store      = { secrets_manager = { secret_id = local.namespace } }
+}
+`
+
+const peerSecretInAWS = `
+resource "aws_secretsmanager_secret" "x" {
+  name = local.namespace
+}
+resource "aws_secretsmanager_secret_version" "x" {
+  secret_id     = aws_secretsmanager_secret.x.id
+  secret_string = "a"
 }
 `
 

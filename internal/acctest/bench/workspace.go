@@ -96,10 +96,13 @@ func (w workspace) measure(ctx context.Context, arguments []string) (sample, err
 		append(arguments, "-parallelism=10", "-no-color", "-input=false")...)
 	terraform.Cancel = func() error { return terraform.Process.Signal(os.Interrupt) }
 	terraform.Dir = w.dir
-	// KUBE_HOST and its relatives could point a provider at the user's own cluster.
+	// These variables could point a provider at the user's own cluster or account.
 	terraform.Env = slices.DeleteFunc(terraform.Environ(), func(variable string) bool {
-		return strings.HasPrefix(variable, "KUBE")
+		return strings.HasPrefix(variable, "KUBE") || strings.HasPrefix(variable, "AWS_")
 	})
+	if w.aws != nil {
+		terraform.Env = append(terraform.Env, w.aws.environment()...)
+	}
 	terraform.Env = append(terraform.Env, realEnv+"="+binary, usageEnv+"="+usageFile,
 		"TF_CLI_CONFIG_FILE="+filepath.Join(w.dir, "rc"), "CHECKPOINT_DISABLE=1",
 		"BILLET_PROVIDER_HOST_ROOT="+w.dir)
@@ -118,6 +121,9 @@ func (w workspace) measure(ctx context.Context, arguments []string) (sample, err
 		if request.StageTimestamp.After(start) {
 			got.requests++
 		}
+	}
+	if w.aws != nil {
+		got.requests += int(w.aws.requests.Swap(0))
 	}
 	got.usage, err = takeUsage(usageFile)
 	return got, err
