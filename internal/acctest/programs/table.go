@@ -7,8 +7,9 @@ import (
 
 // table pins every program. A new program needs only a row here.
 var table = map[string]program{
-	"terraform": tool("terraform", "1.15.5", conda("terraform"), hashicorpRelease("terraform")),
-	"opentofu":  tool("tofu", "1.11.5", conda("opentofu")),
+	"terraform":  tool("terraform", "1.15.5", conda("terraform"), hashicorpRelease("terraform")),
+	"opentofu":   tool("tofu", "1.11.5", conda("opentofu")),
+	"terragrunt": tool("terragrunt", "1.0.6", conda("terragrunt", "terraform==1.15.5")),
 
 	"golangci-lint": tool("golangci-lint", "2.12.2", conda("golangci-lint"),
 		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),

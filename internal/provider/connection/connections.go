@@ -92,4 +92,7 @@ type Connections struct {
 	Clusters   *cluster.Pool
 	AWS        *awsaccount.Lazy
 	AWSOptions AWSOptions
+
+	// FailedRefreshes are the errors that a refresh left to the plan.
+	FailedRefreshes Failures
 }

@@ -202,8 +202,7 @@ func TestAccKubernetes_where_the_credential_is_can_change_alone(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Configure(config("token = var.token"))
-	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes credential is missing")
-	s.Apply(0, "-refresh=false")
+	harness.Wants(t, s.Apply(0), "last applied connection failed")
 	s.Plan(harness.Empty)
 }
 

@@ -52,7 +52,8 @@ func TestAccMemberlistSecret_teardown_without_the_cluster(t *testing.T) {
 			s := harness.NewSession(t, e.TestResource(arguments+ownContext(e)))
 			s.Apply(0)
 			shutDown(e.Gate)
-			output := s.Plan(harness.Refused, "-refresh-only") // a drift check must fail
+			s.Plan(harness.Changes, "-refresh-only") // a drift check must not pass
+			output := s.Plan(harness.Refused)
 			if verb != "destroy" {
 				s.Configure("")
 			}

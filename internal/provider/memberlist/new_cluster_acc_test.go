@@ -195,8 +195,8 @@ func TestAccMemberlistSecret_in_a_rebuilt_cluster(t *testing.T) {
 		func(t *testing.T, c *twoClusters) {
 			c.replaceCluster(t)
 			c.next.Put(harness.Line("b"))
-			harness.Wants(t, c.Plan(harness.Refused), "new connection", "terraform apply -refresh=false")
-			harness.Wants(t, c.Apply(0, "-refresh=false"), "New cluster detected", harness.Print("b"))
+			harness.Wants(t, c.Plan(harness.Changes), "last applied connection failed")
+			harness.Wants(t, c.Apply(0), "New cluster detected", harness.Print("b"))
 			c.wantSettled(t, "adopted")
 		})
 	run("restored from a backup", rebuild{arguments: allowNew, sameAddress: true},

@@ -101,6 +101,7 @@ func (op *operation) decide(ctx context.Context, live keys.Seen, terms keys.Term
 // saved plan applies as it was reviewed.
 func (op *operation) planUpdate(ctx context.Context) error {
 	op.private.PlannedLocation = op.plan.location()
+	op.private.FailedRefresh = "" // the update stores a connection that works
 	op.private.PlannedKeys = !op.config.KeysWO.IsNull()
 	op.private.PlannedCredentials = op.config.hasWriteOnlyCredentials()
 	claim := op.stateClaim(claims.Keep)
@@ -283,7 +284,7 @@ func (op *operation) planDestroy() error {
 	case !deletes(op.state):
 	case op.private.WriteOnlyCredentials:
 		return errNoCredentialsToDelete
-	case op.connections.LeadsNowhere(op.state.Kubernetes):
+	case op.connections.LeadsNowhere(op.state.Kubernetes), op.private.FailedRefresh != "":
 		return errNoConnectionToDelete
 	case op.state.livePrimary() != claim.Accepted:
 		return errKeyNotAccepted

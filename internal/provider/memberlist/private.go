@@ -31,6 +31,8 @@ type privateState struct {
 	WriteOnlyCredentials bool
 	// ReadDeferred means that the refresh could not read the Secret, so the plan must read it.
 	ReadDeferred bool
+	// FailedRefresh identifies the error with which the connection in state failed the last refresh.
+	FailedRefresh string
 	// Imported means that nothing was applied since an import or a move. Neither receives the
 	// configuration, so neither knows the resource's own connection.
 	Imported bool
@@ -49,6 +51,7 @@ func (p *privateState) entries() lifecycle.Entries {
 		lifecycle.Bind("place", &p.IDs),
 		lifecycle.Bind("credentials_write_only", &p.WriteOnlyCredentials),
 		lifecycle.Bind("unasked", &p.ReadDeferred),
+		lifecycle.Bind("failed_refresh", &p.FailedRefresh),
 		lifecycle.Bind("imported", &p.Imported),
 		lifecycle.Bind("planned_keys", &p.PlannedKeys),
 		lifecycle.Bind("planned_credentials", &p.PlannedCredentials),

@@ -77,7 +77,7 @@ func (op *operation) refresh(live keys.Live) error {
 		op.warnIfDeleteWillFail(live)
 	}
 	op.record(live)
-	private.Unread, private.ReadDeferred = false, false
+	private.Unread, private.ReadDeferred, private.FailedRefresh = false, false, ""
 	private.AcceptedUID = cmp.Or(private.AcceptedUID, before.UID.ValueString())
 	if live.Primary() != "" && live.Primary() == attrs.Fingerprint(op.state.PrimaryKeyFingerprint) {
 		private.AcceptedUID = string(live.UID)
@@ -135,14 +135,12 @@ func (op *operation) deferRead(err error) error {
 	unusable := !op.private.Imported && connection.IsUnasked(err) && (ownConnection || unconfigured)
 	end, ends := op.steps().PlannedEnd(op.stateClaim(claims.Refresh))
 	switch {
-	case unconfigured && (op.private.Imported || op.state.moved()):
+	case unconfigured && (op.private.Imported || op.state.moved() && op.private.FailedRefresh == ""):
 	case unusable && !ends, end.Intent == claims.Forget:
 		op.diags.Append(refreshSkipped(err))
+	case ownConnection && !ends && !op.private.Imported && isConnectionFailure(err):
+		op.recordFailedRefresh(err)
 	default:
-		// A warning would let plan -refresh-only pass, and Read cannot tell that run from a removal.
-		if ownConnection && !errors.Is(err, keys.ErrInvalidSecret) {
-			op.diags.Append(refreshUsesState())
-		}
 		return err
 	}
 	op.state.ID = op.state.id()

@@ -97,8 +97,9 @@ func (r *secret) ModifyPlan(
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
 	proposed := op.plan
-	var err error
+	err := op.uncorrectedFailure(!req.Plan.Raw.IsNull())
 	switch {
+	case err != nil:
 	case req.Plan.Raw.IsNull():
 		err = op.planDestroy()
 	case req.State.Raw.IsNull():

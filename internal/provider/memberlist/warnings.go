@@ -7,7 +7,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -209,12 +208,6 @@ func refreshDeferred(unknown []string) diag.Diagnostic {
 	return warningf("Secret was not refreshed: unknown connection",
 		"Not known before apply: %s. The state is unchanged. Checks are deferred until apply.",
 		connection.SettingNames("kubernetes", unknown))
-}
-
-func refreshUsesState() diag.Diagnostic {
-	return warningf("Refresh uses the last applied connection",
-		"If the configuration has a new connection, run:%s",
-		paste.Block("terraform apply -refresh=false"))
 }
 
 func refreshSkipped(err error) diag.Diagnostic {
