@@ -2,22 +2,54 @@ package attrs
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
 	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	rschema "github.com/hashicorp/terraform-plugin-framework/resource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/resource/schema/objectdefault"
+	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 )
 
 // DefaultTimeout limits an operation for which timeouts sets no limit.
 const DefaultTimeout = 5 * time.Minute
 
+// Timeout returns one operation's limit, given a method of timeouts.Value such as Create. A limit
+// that is not positive would fail the operation before it starts, so the default applies instead.
+func Timeout(
+	ctx context.Context, configured func(context.Context, time.Duration) (time.Duration, diag.Diagnostics),
+) (time.Duration, diag.Diagnostics) {
+	timeout, diags := configured(ctx, DefaultTimeout)
+	if timeout <= 0 {
+		timeout = DefaultTimeout
+	}
+	return timeout, diags
+}
+
 // WithReadTimeout limits a refresh or a plan to timeouts.read, which is already validated.
 func WithReadTimeout(ctx context.Context, of timeouts.Value) (context.Context, context.CancelFunc) {
-	timeout, _ := of.Read(ctx, DefaultTimeout)
+	timeout, _ := Timeout(ctx, of.Read)
 	return context.WithTimeout(ctx, timeout)
+}
+
+// positiveTimeout warns of a limit that Timeout replaces. An error would break configurations that
+// plan successfully because they never reach the operation.
+type positiveTimeout struct{}
+
+func (positiveTimeout) Description(context.Context) string               { return "a positive duration" }
+func (v positiveTimeout) MarkdownDescription(ctx context.Context) string { return v.Description(ctx) }
+
+func (positiveTimeout) ValidateString(
+	_ context.Context, req validator.StringRequest, resp *validator.StringResponse,
+) {
+	if timeout, err := time.ParseDuration(req.ConfigValue.ValueString()); err == nil && timeout <= 0 {
+		resp.Diagnostics.AddAttributeWarning(req.Path, "Timeout is not positive", fmt.Sprintf(
+			"%s is zero or negative, so the default of %g minutes is used instead. Set a positive "+
+				"duration such as 10m, or remove the argument.", req.Path, DefaultTimeout.Minutes()))
+	}
 }
 
 // Timeouts is the attribute of a resource that plans for itself what the state keeps of it.
@@ -27,8 +59,14 @@ func Timeouts(ctx context.Context) rschema.SingleNestedAttribute {
 		CreateDescription: "Time limit for create.", ReadDescription: "Time limit for refresh and plan.",
 		UpdateDescription: "Time limit for update.", DeleteDescription: "Time limit for destroy.",
 	}).(rschema.SingleNestedAttribute)
+	for name, nested := range attribute.Attributes {
+		limit := nested.(rschema.StringAttribute)
+		limit.Validators = append(limit.Validators, positiveTimeout{})
+		attribute.Attributes[name] = limit
+	}
 	attribute.Computed = true
-	attribute.MarkdownDescription = "Time limits, such as `30s`. Default `5m` each."
+	attribute.MarkdownDescription = "Time limits, such as `30s`. Default `5m` each, which also " +
+		"replaces a zero or negative value."
 	return attribute
 }
 

@@ -119,7 +119,7 @@ func (r *authority) Create(
 ) {
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
-	timeout, diags := op.plan.Timeouts.Create(ctx, attrs.DefaultTimeout)
+	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Create)
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
@@ -159,7 +159,7 @@ func (r *authority) Update(
 ) {
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
-	timeout, diags := op.plan.Timeouts.Update(ctx, attrs.DefaultTimeout)
+	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Update)
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
@@ -178,7 +178,7 @@ func (r *authority) Delete(
 	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
 ) {
 	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
-	timeout, diags := op.state.Timeouts.Delete(ctx, attrs.DefaultTimeout)
+	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
