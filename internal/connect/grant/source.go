@@ -17,6 +17,10 @@ func New(
 	c *kubeconfig.Credential, e *kubeconfig.Endpoint, known *mask.Mask, execTimeout time.Duration,
 	now func() time.Time,
 ) Source {
+	var certificateExpiry time.Time
+	if c.Pair != nil && c.Pair.Leaf != nil {
+		certificateExpiry = c.Pair.Leaf.NotAfter
+	}
 	switch {
 	case c.Exec != nil:
 		return newExecSource(command{c.Exec, known}, e, execTimeout, now)
@@ -32,9 +36,7 @@ func New(
 		both := c.Username + ":" + c.Password.Reveal()
 		encoded := base64.StdEncoding.EncodeToString([]byte(both))
 		known.Add(c.Password.Reveal(), encoded)
-		return fixed{Grant{Authorization: setting.NewSecret("Basic " + encoded)}}
-	case c.Pair != nil && c.Pair.Leaf != nil:
-		return fixed{Grant{Expires: c.Pair.Leaf.NotAfter}}
+		return fixed{Grant{Authorization: setting.NewSecret("Basic " + encoded), Expires: certificateExpiry}}
 	}
-	return fixed{}
+	return fixed{Grant{Expires: certificateExpiry}}
 }

@@ -38,7 +38,7 @@ func TestContentWhereAPathBelongsIsRefusedAndNotShown(t *testing.T) {
 		"a long base64":     {env: connecttest.Variables{"KUBECONFIG": strings.Repeat(secret, 300)}},
 		"tokenFile":         {settings: entry("tokenFile: "+quoted, "")},
 		"tokenFile, a JWT":  {settings: entry("tokenFile: eyJ"+secret, "")},
-		"client-key":        {settings: entry("client-key: "+quoted, "")},
+		"client-key":        {settings: entry("client-certificate-data: YWJj, client-key: "+quoted, "")},
 		"authority":         {settings: entry("token: t", ", certificate-authority: "+quoted)},
 		"exec":              {settings: entry("exec: {apiVersion: client.authentication.k8s.io/v1, command: "+quoted+"}", "")},
 		"exec.command": {settings: Settings{Host: "x.test", Exec: &Exec{

@@ -19,7 +19,10 @@ type selection struct {
 	userName    string
 	origin      string // the file that the context stands in
 	cluster     *clientcmdapi.Cluster
-	user        *clientcmdapi.AuthInfo // nil: the context names no user
+	user        *clientcmdapi.AuthInfo // nil: the context names no user, or a missing one
+	// missingUser is an error only if no other source has the credential. A shared kubeconfig
+	// often leaves out the users.
+	missingUser *setting.Error
 }
 
 // choose finds the context, the cluster and the user. Nothing that is missing is made up: client-go
@@ -80,9 +83,12 @@ func (s *selection) entries(config *clientcmdapi.Config, cluster, user value) *s
 		return nil
 	}
 	if s.user = config.AuthInfos[s.userName]; s.user == nil {
-		return user.at.err(setting.Wrong(
+		s.missingUser = user.at.err(setting.Wrong(
 			fmt.Sprintf("there is no user %q in %s", s.userName, s.files.list()),
 			known("The users are", config.AuthInfos)))
+	}
+	if user.at.attribute == attrAuthInfo { // client-go too requires a user that was chosen by name
+		return s.missingUser
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"fmt"
+	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
@@ -41,8 +42,10 @@ type user struct {
 	cert, key value
 }
 
+// hasCredential ignores a password without a username and a key without a certificate, as
+// client-go does.
 func (u user) hasCredential() bool {
-	return cmp.Or(u.Token, u.Username, u.Password, u.cert.text, u.key.text) != "" ||
+	return cmp.Or(u.Token, u.Username, u.cert.text) != "" ||
 		u.Exec != nil || u.AuthProvider != nil
 }
 
@@ -72,6 +75,9 @@ func (u user) credential() (*Credential, *setting.Error) {
 	if wrong := CheckToken(c.Token.Reveal()); c.Token.IsSet() && wrong.Found() {
 		return nil, u.at.err(setting.Wrong("the token "+wrong.Problem, wrong.Cure))
 	}
+	if strings.HasPrefix(c.Token.Reveal(), "Bearer ") {
+		c.Remedy = "Remove the Bearer prefix from the token"
+	}
 	switch {
 	case config.HasCertAuth():
 		var ofCert, ofKey setting.Fault
@@ -81,6 +87,9 @@ func (u user) credential() (*Credential, *setting.Error) {
 			return nil, u.key.at.err(ofKey)
 		}
 	case config.HasCertCallback(): // installed only if client-go would run the plugin
+		if wrong := setting.CheckPath(u.Exec.Command); wrong.Found() {
+			return nil, u.at.field("exec.command").err(wrong)
+		}
 		if c.Exec = u.Exec; c.Exec.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
 			return nil, u.at.err(setting.Wrong("exec has interactiveMode Always, but plugins get no "+
 				"terminal", "Use a login method that does not prompt"))
@@ -89,22 +98,14 @@ func (u user) credential() (*Credential, *setting.Error) {
 	return c, nil
 }
 
-// check refuses half a credential, which would make requests anonymous, and names the remedy for
-// plugins that client-go no longer supports.
+// check names the remedy for plugins that client-go no longer supports.
 func (u user) check() *setting.Error {
 	switch {
-	case (u.Username == "") != (u.Password == ""):
-		return u.at.err(setting.Wrong("only one of username and password is set", "Set both"))
-	case u.cert.text == "" && u.key.text != "":
-		return u.at.err(setting.Wrong("client-key is set without client-certificate", "Set both"))
 	case u.AuthProvider != nil && u.AuthProvider.Name != "oidc":
 		return u.at.err(setting.Wrong("Kubernetes has removed every auth-provider except oidc",
 			"Regenerate the kubeconfig with a tool that writes an exec entry"))
 	case u.Exec == nil:
 		return nil
-	}
-	if wrong := setting.CheckPath(u.Exec.Command); wrong.Found() {
-		return u.at.field("exec.command").err(wrong)
 	}
 	if wrong := CheckExecVersion(u.Exec.APIVersion); wrong.Found() {
 		return u.at.field("exec.apiVersion").err(wrong)

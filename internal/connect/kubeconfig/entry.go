@@ -2,6 +2,8 @@ package kubeconfig
 
 import (
 	"cmp"
+	"errors"
+	"strings"
 
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"k8s.io/client-go/transport"
@@ -15,38 +17,65 @@ func (s *selection) layer() (layer, *setting.Error) {
 	if s.cluster.Server == "" {
 		return layer{}, at.err(setting.Wrong("it has no server", "Correct the kubeconfig"))
 	}
-	ca, err := dataOrFile(at.field("certificate-authority"), s.cluster.CertificateAuthorityData,
+	ca, caErr := dataOrFile(at.field("certificate-authority"), s.cluster.CertificateAuthorityData,
 		s.cluster.CertificateAuthority)
 	l := layer{
 		server:        value{s.cluster.Server, at},
 		serverName:    value{s.cluster.TLSServerName, at},
 		proxy:         value{s.cluster.ProxyURL, at},
 		ca:            ca,
+		caErr:         caErr,
 		noCompression: s.cluster.DisableCompression,
 		user:          s.readUser,
 	}
 	if s.cluster.InsecureSkipTLSVerify {
 		l.insecure = value{"true", at}
 	}
-	return l, err
+	return l, nil
 }
 
+// readUser reads only the files that client-go would use.
 func (s *selection) readUser() (user, *setting.Error) {
 	if s.user == nil {
-		return user{}, nil
+		return user{}, s.missingUser
 	}
 	at := s.userEntry()
 	u := user{AuthInfo: *s.user.DeepCopy(), describe: at.entry, at: at}
-	cert, certErr := dataOrFile(at.field("client-certificate"), u.ClientCertificateData,
+	var certErr, keyErr *setting.Error
+	u.cert, certErr = dataOrFile(at.field("client-certificate"), u.ClientCertificateData,
 		u.ClientCertificate)
-	key, keyErr := dataOrFile(at.field("client-key"), u.ClientKeyData, u.ClientKey)
-	token, tokenErr := dataOrFile(at.field("tokenFile"), nil, u.TokenFile)
-	cert.text = setting.WithoutKeys(cert.text) // the kubelet has both in one file
-	u.cert, u.key, u.Token = cert, key, cmp.Or(token.text, u.Token)
+	if u.cert.text != "" {
+		u.key, keyErr = dataOrFile(at.field("client-key"), u.ClientKeyData, u.ClientKey)
+	}
 	if u.Exec != nil {
 		u.Exec.Config = s.cluster.Extensions[execGroup+"exec"]
 	}
-	return u, cmp.Or(certErr, keyErr, tokenErr)
+	if u.Token == "" && u.TokenFile != "" && u.Username == "" {
+		u.Password = "" // clientcmd ignores it beside a tokenFile, but not beside the content set below
+	}
+	token, tokenErr := dataOrFile(at.field("tokenFile"), nil, u.TokenFile)
+	var tooLarge *setting.TooLargeError // client-go would use such a file, and not the token
+	if u.Token != "" && strings.TrimSpace(token.text) == "" &&
+		(tokenErr == nil || !errors.As(tokenErr.Cause, &tooLarge)) {
+		u.TokenFile, tokenErr = "", nil // client-go falls back to the token
+	} else {
+		u.Token = token.text
+	}
+	return u, cmp.Or(certErr, keyErr, tokenErr, u.checkNotAnonymous())
+}
+
+// checkNotAnonymous refuses an entry whose only content is half a credential. client-go would
+// ignore the half and send anonymous requests.
+func (u user) checkNotAnonymous() *setting.Error {
+	switch {
+	case u.hasCredential():
+		return nil
+	case u.Password != "":
+		return u.at.err(setting.Wrong("password is set without username", "Set both or neither"))
+	case u.ClientKey != "" || len(u.ClientKeyData) > 0:
+		return u.at.err(setting.Wrong("client-key is set without client-certificate", "Set both or neither"))
+	}
+	return nil
 }
 
 // impersonation ignores the user's credential, which may be overridden and unusable.

@@ -11,7 +11,8 @@ import (
 // kubeconfig, the pod. Layers are asked in order, and a value that an earlier one has counts.
 type layer struct {
 	server, serverName, proxy value
-	insecure, ca              value // the first layer that has either of them decides on both
+	insecure, ca              value          // the first layer that has either of them decides on both
+	caErr                     *setting.Error // an unreadable CA file matters only if this layer decides
 	noCompression             bool
 	// A credential is taken whole. clientcmd's overrides would send one layer's token beside
 	// another layer's certificate, and the API server would ignore the configured token.
@@ -40,10 +41,11 @@ func resolve(layers []layer) (resolved, *setting.Error) {
 
 // resolveCredential takes the first credential of the layers. As with kubectl --token, the
 // kubeconfig's impersonation applies to any credential. chosen is nil without a kubeconfig.
-func resolveCredential(layers []layer, chosen *selection) (*Credential, *setting.Error) {
+func (m Machine) resolveCredential(layers []layer, chosen *selection) (*Credential, *setting.Error) {
 	u := user{describe: Anonymous}
 	for _, l := range layers {
 		found, err := l.user()
+		m.learnPrivateKeys(found.cert.text)
 		if err != nil {
 			return nil, err
 		}
@@ -74,6 +76,8 @@ func (s *resolved) resolveTrust(layers []layer) *setting.Error {
 			checked = !off
 		}
 		switch {
+		case l.caErr != nil:
+			return l.caErr
 		case off && l.ca.text != "":
 			return l.insecure.at.err(insecureWithCA)
 		case off:

@@ -101,8 +101,8 @@ func TestEntriesThatContradictThemselvesAreErrors(t *testing.T) {
 			"users: [{name: u, user: {auth-provider: {name: gcp}}}]",
 		"token and username": "clusters: [{name: k, cluster: {server: 'https://k'}}]\n" +
 			"users: [{name: u, user: {token: t, username: a, password: b}}]",
-		"username only": "clusters: [{name: k, cluster: {server: 'https://k'}}]\n" +
-			"users: [{name: u, user: {username: a}}]",
+		"password only": "clusters: [{name: k, cluster: {server: 'https://k'}}]\n" +
+			"users: [{name: u, user: {password: a}}]",
 		"missing CA file": "clusters: [{name: k, cluster: {server: 'https://k', certificate-authority: nope.crt}}]\n" +
 			"users: [{name: u, user: {token: t}}]",
 		"CA that is no PEM": "clusters: [{name: k, cluster: {server: 'https://k', certificate-authority-data: YWJj}}]\n" +

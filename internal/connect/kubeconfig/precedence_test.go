@@ -179,7 +179,7 @@ func TestFaultsOfTheEnvironmentNameTheVariable(t *testing.T) {
 			"KUBE_CLIENT_KEY_DATA"},
 		"two": {connecttest.Variables{"KUBE_TOKEN": "t", "KUBE_USER": "u", "KUBE_PASSWORD": "p"},
 			attrUsername, "KUBE_USER"},
-		"token": {connecttest.Variables{"KUBE_TOKEN": "a b"}, attrToken, "KUBE_TOKEN"},
+		"token": {connecttest.Variables{"KUBE_TOKEN": "a\nb"}, attrToken, "KUBE_TOKEN"},
 		"proxy": {connecttest.Variables{"KUBE_PROXY_URL": "p:1"}, attrProxy, "KUBE_PROXY_URL"},
 		"host":  {connecttest.Variables{"KUBE_HOST": "tcp://x"}, attrHost, "KUBE_HOST"},
 	} {

@@ -58,7 +58,8 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	credential, err := resolveCredential(layers, chosen)
+	m.learnPrivateKeys(s.ca.text)
+	credential, err := m.resolveCredential(layers, chosen)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -161,7 +162,7 @@ func (s resolved) endpoint(env setting.Environment) (*Endpoint, *setting.Error) 
 		}
 		e.Via = e.Proxy
 	}
-	if s.ca.text != "" {
+	if s.ca.text != "" && server.Scheme == "https" {
 		if wrong := setting.CheckBundle(s.ca.text); wrong.Found() {
 			return nil, s.ca.at.err(wrong)
 		}
@@ -178,6 +179,8 @@ func (m Machine) learnSettings(k Settings) {
 	setting.LearnToken(m.Known, m.Env.Get("KUBE_TOKEN"))
 	setting.LearnPEM(m.Known, k.ClientKey.Reveal())
 	setting.LearnPEM(m.Known, m.Env.Get("KUBE_CLIENT_KEY_DATA"))
+	m.learnPrivateKeys(k.ClientCertificate, k.ClusterCACertificate,
+		m.Env.Get("KUBE_CLIENT_CERT_DATA"), m.Env.Get("KUBE_CLUSTER_CA_CERT_DATA"))
 	setting.LearnProxy(m.Known, k.ProxyURL)
 	setting.LearnProxy(m.Known, m.Env.Get("KUBE_PROXY_URL"))
 	if k.Exec != nil {
@@ -200,6 +203,16 @@ func (m Machine) learnKey(user *clientcmdapi.AuthInfo) {
 	setting.LearnPEM(m.Known, string(user.ClientKeyData))
 	if data, err := setting.ReadLimited(user.ClientKey, setting.MaxFileSize); err == nil {
 		setting.LearnPEM(m.Known, string(data))
+	}
+	m.learnPrivateKeys(string(user.ClientCertificateData))
+}
+
+// learnPrivateKeys registers for redaction the keys that stand among certificates.
+func (m Machine) learnPrivateKeys(texts ...string) {
+	for _, text := range texts {
+		for _, key := range setting.PrivateKeys(text) {
+			setting.LearnPEM(m.Known, key)
+		}
 	}
 }
 

@@ -31,15 +31,16 @@ func (k Settings) own() layer {
 		insecure:   at(attrInsecure, insecure),
 		ca:         at(attrCA, k.ClusterCACertificate),
 		user: func() (user, *setting.Error) {
-			if k.Exec != nil {
-				return user{
-					AuthInfo: clientcmdapi.AuthInfo{Exec: k.Exec.config()}, at: place{attribute: attrExec},
-					describe: "the credential from plugin " + k.Exec.Command,
-				}, nil
-			}
-			return staticUser(at(attrToken, k.Token.Reveal()),
+			u := staticUser(at(attrToken, k.Token.Reveal()),
 				at(attrUsername, k.Username), at(attrPassword, k.Password.Reveal()),
 				at(attrCert, k.ClientCertificate), at(attrKey, k.ClientKey.Reveal()))
+			if k.Exec != nil {
+				u.Exec = k.Exec.config()
+				if u.describe == "" { // client-go prefers any other credential to a plugin
+					u.describe, u.at = "the credential from plugin "+k.Exec.Command, place{attribute: attrExec}
+				}
+			}
+			return u, nil
 		},
 	}
 }
@@ -60,46 +61,55 @@ func envLayer(e setting.Environment) layer {
 		proxy:      envValue(e, attrProxy, "KUBE_PROXY_URL"),
 		insecure:   envValue(e, attrInsecure, "KUBE_INSECURE"),
 		ca:         envValue(e, attrCA, "KUBE_CLUSTER_CA_CERT_DATA"),
-		user: func() (user, *setting.Error) {
-			return staticUser(envValue(e, attrToken, "KUBE_TOKEN"),
-				envValue(e, attrUsername, "KUBE_USER"), envValue(e, attrPassword, "KUBE_PASSWORD"),
-				envValue(e, attrCert, "KUBE_CLIENT_CERT_DATA"), envValue(e, attrKey, "KUBE_CLIENT_KEY_DATA"))
-		},
+		user:       func() (user, *setting.Error) { return envUser(e) },
 	}
 }
 
-// staticUser accepts at most one complete credential from arguments or environment variables.
-func staticUser(token, name, password, cert, key value) (user, *setting.Error) {
+// envUser applies to the environment the rules that Validate applies to the arguments.
+func envUser(e setting.Environment) (user, *setting.Error) {
+	token := envValue(e, attrToken, "KUBE_TOKEN")
+	name, password := envValue(e, attrUsername, "KUBE_USER"), envValue(e, attrPassword, "KUBE_PASSWORD")
+	cert, key := envValue(e, attrCert, "KUBE_CLIENT_CERT_DATA"), envValue(e, attrKey, "KUBE_CLIENT_KEY_DATA")
+	err := cmp.Or(exclude(token, name), exclude(token, password), need(cert, key))
+	if token.text == "" && cert.text == "" && (name.text == "" || password.text == "") {
+		err = cmp.Or(need(name, password), need(password, name), need(key, cert))
+	}
+	return staticUser(token, name, password, cert, key), err
+}
+
+// staticUser is the user entry for arguments or environment variables. A certificate is sent
+// together with a token or a username, so the description names both.
+func staticUser(token, name, password, cert, key value) user {
 	u := user{cert: cert, key: key}
 	u.Token, u.Username, u.Password = token.text, name.text, password.text
-	switch {
-	case token.text != "":
-		u.describe, u.at = token.at.describe("token"), token.at
-	case name.text != "":
-		u.describe, u.at = name.at.describe("user"), name.at
-	case cert.text != "":
-		u.describe, u.at = cert.at.describe("client certificate"), cert.at
+	var sent []string
+	add := func(kind string, v value) {
+		if v.text != "" {
+			sent, u.at = append(sent, v.at.describe(kind)), v.at
+		}
 	}
-	return u, cmp.Or(onlyOne(token, name, cert), whole(name, password), whole(cert, key))
+	add("client certificate", cert)
+	add("user", name)
+	add("token", token)
+	u.describe = strings.Join(sent, " with ")
+	return u
 }
 
-func onlyOne(kinds ...value) *setting.Error {
-	set := slices.DeleteFunc(kinds, func(kind value) bool { return kind.text == "" })
-	if len(set) < 2 {
+// oneAuthorization is the remedy for two credentials that both need the Authorization header.
+const oneAuthorization = "Keep either the token, or the username and password"
+
+func exclude(token, other value) *setting.Error {
+	if token.text == "" || other.text == "" {
 		return nil
 	}
-	return set[1].at.err(setting.Wrong("conflicts with "+set[0].at.name(),
-		"Unset one of the two"))
+	return other.at.err(setting.Wrong("cannot be set together with "+token.at.name(), oneAuthorization))
 }
 
-func whole(first, second value) *setting.Error {
-	switch {
-	case first.text != "" && second.text == "":
-		return first.at.err(setting.Wrong("is set without "+second.at.name(), "Set both"))
-	case first.text == "" && second.text != "":
-		return second.at.err(setting.Wrong("is set without "+first.at.name(), "Set both"))
+func need(half, other value) *setting.Error {
+	if half.text == "" || other.text != "" {
+		return nil
 	}
-	return nil
+	return half.at.err(setting.Wrong("is set without "+other.at.name(), "Set both or neither"))
 }
 
 // proxyFor is the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY, in either case, give for the

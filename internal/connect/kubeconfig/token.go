@@ -3,6 +3,8 @@ package kubeconfig
 import (
 	"strings"
 
+	"golang.org/x/net/http/httpguts"
+
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
@@ -13,9 +15,8 @@ func CheckToken(token string) setting.Fault {
 	if token == "" {
 		return setting.Wrong("contains only white space", "Set the token, or remove the argument")
 	}
-	if strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r >= 0x7f }) {
-		return setting.Wrong("has a character that is invalid in a bearer token", "Remove any "+
-			"Bearer prefix, spaces and line breaks")
+	if !httpguts.ValidHeaderFieldValue(token) {
+		return setting.Wrong("has a line break or another control character", "Put the token on one line")
 	}
 	return setting.Fault{}
 }

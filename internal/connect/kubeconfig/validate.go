@@ -61,16 +61,8 @@ func (v *validation) sources() {
 			"in_cluster takes the address and the credential from the pod")
 	}
 	if v.k.Host != "" {
-		server, found := setting.ParseServer(v.k.Host)
+		_, found := setting.ParseServer(v.k.Host)
 		v.Add(attrHost, found)
-		if server != nil && server.Scheme == "http" {
-			for _, attribute := range []string{attrCert, attrCA} {
-				if v.State(attribute) == setting.Set {
-					v.Add(attribute, setting.Wrong("has no effect: host is a plain http address",
-						"Use an https address"))
-				}
-			}
-		}
 	}
 	if v.k.ProxyURL != "" {
 		_, found := setting.ParseProxy(v.k.ProxyURL)
@@ -78,29 +70,19 @@ func (v *validation) sources() {
 	}
 }
 
-// credentials: at most one kind, and whole. The environment does not complete half a pair.
+// credentials refuses the combinations that client-go refuses, and half a credential that stands
+// alone. The environment does not complete the half, so requests would be anonymous.
 func (v *validation) credentials() {
-	kinds := []struct {
-		name string
-		set  bool
-	}{
-		{attrToken, v.k.Token.IsSet()},
-		{attrUsername, v.k.Username != "" || v.k.Password.IsSet()},
-		{attrCert, v.k.ClientCertificate != "" || v.k.ClientKey.IsSet()},
-		{attrExec, v.k.Exec != nil},
+	for _, attribute := range []string{attrUsername, attrPassword} {
+		v.Exclude(attrToken, attribute, oneAuthorization)
 	}
-	first := ""
-	for _, kind := range kinds {
-		switch {
-		case kind.set && first == "":
-			first = kind.name
-		case kind.set:
-			v.Add(kind.name, setting.Wrong("conflicts with "+first,
-				"Keep one of token, username with password, client_certificate with client_key, exec"))
-		}
+	v.Need(attrCert, attrKey)
+	given := func(attribute string) bool { return v.State(attribute) != setting.Unset }
+	if !given(attrToken) && !given(attrCert) && !given(attrExec) &&
+		(!given(attrUsername) || !given(attrPassword)) {
+		v.Pair(attrUsername, attrPassword)
+		v.Need(attrKey, attrCert)
 	}
-	v.Pair(attrUsername, attrPassword)
-	v.Pair(attrCert, attrKey)
 	if token := v.k.Token.Reveal(); token != "" {
 		v.Add(attrToken, CheckToken(token))
 	}
@@ -110,16 +92,22 @@ func (v *validation) credentials() {
 func (v *validation) clientCertificate() {
 	cert, key := v.k.ClientCertificate, v.k.ClientKey.Reveal()
 	switch {
+	case len(setting.PrivateKeys(cert)) > 0:
+		v.Add(attrCert, keyInPublicArgument)
 	case cert != "" && key != "":
 		_, ofCert, ofKey := setting.ClientPair(cert, key)
 		v.Add(attrCert, ofCert)
 		v.Add(attrKey, ofKey)
 	case cert != "":
-		_, found := setting.ParseCertificates(cert)
-		v.Add(attrCert, found)
-	case key != "":
-		v.Add(attrKey, setting.CheckPrivateKey(key))
+		v.Add(attrCert, setting.CheckCertificate(cert))
 	}
+}
+
+// keyInPublicArgument is refused although client-go would skip the key, because the certificate
+// arguments of a resource appear in plans and in state.
+var keyInPublicArgument = setting.Fault{
+	Problem: "holds a private key, but the argument is not sensitive",
+	Cure:    "Remove the PRIVATE KEY block. A client's key belongs in client_key", Content: true,
 }
 
 func (v *validation) exec() {
@@ -136,8 +124,10 @@ func (v *validation) exec() {
 }
 
 func (v *validation) trust() {
-	if v.k.ClusterCACertificate != "" {
-		v.Add(attrCA, setting.CheckBundle(v.k.ClusterCACertificate))
+	if ca := v.k.ClusterCACertificate; len(setting.PrivateKeys(ca)) > 0 {
+		v.Add(attrCA, keyInPublicArgument)
+	} else if ca != "" {
+		v.Add(attrCA, setting.CheckBundle(ca))
 	}
 	if v.k.Insecure != nil && *v.k.Insecure && v.State(attrCA) == setting.Set {
 		v.Add(attrInsecure, insecureWithCA)

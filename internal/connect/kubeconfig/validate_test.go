@@ -52,11 +52,11 @@ func TestValidateReportsEachFaultOnItsAttribute(t *testing.T) {
 		"token with a line end":    {Settings{Token: secret("t\n")}, ""},
 		"in_cluster and proxy":     {Settings{InCluster: true, ProxyURL: "http://p:1"}, ""},
 		"proxy with user":          {Settings{ProxyURL: "socks5://u:p@h:1"}, ""},
-		"token and exec":           {Settings{Token: secret("t"), Exec: exec}, "exec"},
+		"token and exec":           {Settings{Token: secret("t"), Exec: exec}, ""},
 		"token and certificate": {Settings{Token: secret("t"), ClientCertificate: cert,
-			ClientKey: secret(key)}, "client_certificate"},
+			ClientKey: secret(key)}, ""},
 		"token and user": {Settings{Token: secret("t"), Username: "u", Password: secret("p")},
-			"username"},
+			"username password"},
 		"config_path and host": {Settings{Host: "https://h", ConfigPath: "f"}, "config_path"},
 		"config_paths and host": {Settings{Host: "https://h", ConfigPaths: []string{"f"}},
 			"config_paths"},
@@ -82,35 +82,38 @@ func TestValidateReportsEachFaultOnItsAttribute(t *testing.T) {
 			`\n`)}, "cluster_ca_certificate"},
 		"CA as a path": {Settings{ClusterCACertificate: "/etc/ca.crt"},
 			"cluster_ca_certificate"},
-		"CA cut short": {Settings{ClusterCACertificate: ca.PEM + ca.PEM[:90]},
-			"cluster_ca_certificate"},
+		"CA cut short": {Settings{ClusterCACertificate: ca.PEM + ca.PEM[:90]}, ""},
 		"CA with a broken first": {Settings{ClusterCACertificate: strings.Replace(ca.PEM, "M", "*",
-			1) + ca.PEM}, "cluster_ca_certificate"},
+			1) + ca.PEM}, ""},
 		"CA that is a key":  {Settings{ClusterCACertificate: key}, "cluster_ca_certificate"},
 		"CA of white space": {Settings{ClusterCACertificate: " \n"}, "cluster_ca_certificate"},
 		"insecure and CA":   {Settings{Insecure: &yes, ClusterCACertificate: ca.PEM}, "insecure"},
 		"certificate over http": {Settings{Host: "http://h", ClientCertificate: cert,
-			ClientKey: secret(key)}, "client_certificate"},
+			ClientKey: secret(key)}, ""},
+		"CA with a key": {Settings{ClusterCACertificate: ca.PEM + key}, "cluster_ca_certificate"},
+		"certificate with its key": {Settings{ClientCertificate: cert + key, ClientKey: secret(key)},
+			"client_certificate"},
 		"exec v1alpha1": {Settings{Exec: &Exec{APIVersion: execGroup + "v1alpha1",
 			Command: "c"}}, "exec.api_version"},
 		"exec bare v1": {Settings{Exec: &Exec{APIVersion: "v1", Command: "c"}},
 			"exec.api_version"},
-		"exec without version":    {Settings{Exec: &Exec{Command: "c"}}, "exec.api_version"},
-		"exec without command":    {Settings{Exec: &Exec{APIVersion: v1}}, "exec.command"},
-		"host with credentials":   {Settings{Host: "https://u:p@h"}, "host"},
-		"host of another scheme":  {Settings{Host: "tcp://h"}, "host"},
-		"host without a name":     {Settings{Host: "https://"}, "host"},
-		"host with a bad port":    {Settings{Host: "https://h:99999"}, "host"},
-		"host with a query":       {Settings{Host: "https://h/?a=b"}, "host"},
-		"proxy without scheme":    {Settings{ProxyURL: "proxy:3128"}, "proxy_url"},
-		"token with a line break": {Settings{Token: secret("a\nb")}, "token"},
-		"token of white space":    {Settings{Token: secret(" ")}, "token"},
-		"in_cluster and host":     {Settings{InCluster: true, Host: "https://h"}, "host"},
-		"in_cluster and path":     {Settings{InCluster: true, ConfigPath: "f"}, "config_path"},
-		"in_cluster and token":    {Settings{InCluster: true, Token: secret("t")}, "token"},
-		"negative timeout":        {Settings{RequestTimeout: -1}, "request_timeout"},
-		"no allowed UID":          {Settings{AllowedClusterUIDs: []string{}}, "allowed_cluster_uids"},
-		"an empty UID":            {Settings{AllowedClusterUIDs: []string{""}}, "allowed_cluster_uids"},
+		"exec without version":      {Settings{Exec: &Exec{Command: "c"}}, "exec.api_version"},
+		"exec without command":      {Settings{Exec: &Exec{APIVersion: v1}}, "exec.command"},
+		"host with credentials":     {Settings{Host: "https://u:p@h"}, "host"},
+		"host of another scheme":    {Settings{Host: "tcp://h"}, "host"},
+		"host without a name":       {Settings{Host: "https://"}, "host"},
+		"host with a bad port":      {Settings{Host: "https://h:99999"}, "host"},
+		"host with a query":         {Settings{Host: "https://h/?a=b"}, ""},
+		"host with # in a password": {Settings{Host: "https://u:1#p@h"}, "host"},
+		"proxy without scheme":      {Settings{ProxyURL: "proxy:3128"}, "proxy_url"},
+		"token with a line break":   {Settings{Token: secret("a\nb")}, "token"},
+		"token of white space":      {Settings{Token: secret(" ")}, "token"},
+		"in_cluster and host":       {Settings{InCluster: true, Host: "https://h"}, "host"},
+		"in_cluster and path":       {Settings{InCluster: true, ConfigPath: "f"}, "config_path"},
+		"in_cluster and token":      {Settings{InCluster: true, Token: secret("t")}, "token"},
+		"negative timeout":          {Settings{RequestTimeout: -1}, "request_timeout"},
+		"no allowed UID":            {Settings{AllowedClusterUIDs: []string{}}, "allowed_cluster_uids"},
+		"an empty UID":              {Settings{AllowedClusterUIDs: []string{""}}, "allowed_cluster_uids"},
 		"several at once": {Settings{Host: "tcp://h", Username: "u", RequestTimeout: -1},
 			"host username request_timeout"},
 	} {
@@ -182,9 +185,9 @@ func TestValidateJudgesNoUnknownAttribute(t *testing.T) {
 			t.Errorf("%s: Open went on without a value that is not known", name)
 		}
 	}
-	k := Settings{ClientCertificate: cert, Token: setting.NewSecret("t"), Unknown: []string{attrKey}}
-	if got := attributes(k.Validate()); !slices.Equal(got, []string{attrCert}) {
-		t.Errorf("a token beside a certificate: faults on %v", got)
+	k := Settings{Username: "u", Token: setting.NewSecret("t"), Unknown: []string{attrPassword}}
+	if got := attributes(k.Validate()); !slices.Equal(got, []string{attrUsername}) {
+		t.Errorf("a token beside a username: faults on %v", got)
 	}
 }
 
@@ -193,7 +196,7 @@ func TestFaultsQuoteNoValue(t *testing.T) {
 	const canary = "canary7canary7"
 	k := Settings{
 		Host: "https://u:" + canary + "@h:x", ProxyURL: "http://u:" + canary + "/@h:1",
-		Token:     setting.NewSecret("a " + canary),
+		Token:     setting.NewSecret("a\n" + canary),
 		ClientKey: setting.NewSecret("-----BEGIN PRIVATE KEY-----\n" + canary), ClientCertificate: canary,
 		ClusterCACertificate: connecttest.Base64("-----BEGIN " + canary),
 	}

@@ -32,62 +32,45 @@ func unreadablePEM(text string) Fault {
 	return Wrong("is not PEM", `Use a value that starts with "-----BEGIN ...-----"`)
 }
 
-// ParseCertificates checks that text is one or more PEM certificates. CR LF line ends are fine.
-func ParseCertificates(text string) ([]*x509.Certificate, Fault) {
-	found, unparsed, wrong := certificates(text)
-	if !wrong.Found() && unparsed > 0 {
-		return nil, notCertificate
-	}
-	return found, wrong
-}
-
-var notCertificate = Wrong("has a PEM block that is not a valid X.509 certificate", "")
-
-// CheckBundle checks that text is a bundle of authorities to trust. A certificate in it that Go cannot
-// parse is left out, as kubectl does: old bundles have some, and the others are no worse for it. One
-// has to be left.
+// CheckBundle checks that client-go would find a certificate to trust. Like client-go, it skips
+// blocks of other types and blocks that cannot be parsed.
 func CheckBundle(text string) Fault {
-	found, unparsed, wrong := certificates(text)
-	if !wrong.Found() && unparsed > 0 && len(found) == 0 {
-		return notCertificate
+	if x509.NewCertPool().AppendCertsFromPEM([]byte(text)) {
+		return Fault{}
 	}
-	return wrong
+	if wrong := CheckCertificate(text); wrong.Found() {
+		return wrong
+	}
+	return notCertificate
 }
 
-// certificates are those of a PEM text, and how many of its certificates cannot be parsed.
-func certificates(text string) (found []*x509.Certificate, unparsed int, wrong Fault) {
-	rest := []byte(text)
-	for {
-		var block *pem.Block
-		block, rest = pem.Decode(rest)
-		if block == nil {
-			break
-		}
+var notCertificate = Wrong("has a CERTIFICATE block that is not a valid X.509 certificate",
+	"Export the certificate again as PEM")
+
+// CheckCertificate checks the first CERTIFICATE block, which is the only one that crypto/tls parses.
+func CheckCertificate(text string) Fault {
+	block, rest := pem.Decode([]byte(text))
+	if block == nil {
+		return unreadablePEM(text)
+	}
+	for ; block != nil; block, rest = pem.Decode(rest) {
 		if block.Type != "CERTIFICATE" {
-			return nil, 0, Wrong("has a PEM block that is not a CERTIFICATE",
-				"Remove keys and other blocks")
-		}
-		certificate, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			unparsed++
 			continue
 		}
-		found = append(found, certificate)
+		if _, err := x509.ParseCertificate(block.Bytes); err != nil {
+			return notCertificate
+		}
+		return Fault{}
 	}
-	// A block that does not decode is skipped by encoding/pem, or ends the search.
-	blocks := len(found) + unparsed
-	if blocks == 0 || bytes.Contains(rest, []byte(pemBegin)) || strings.Count(text, pemBegin) != blocks {
-		return nil, 0, unreadablePEM(text)
-	}
-	return found, unparsed, Fault{}
+	return Wrong("has no CERTIFICATE block", "Use a PEM certificate")
 }
 
-// keyBlock is a private key in PEM.
+// keyBlock is a private key in PEM, which may be cut short.
 var keyBlock = regexp.MustCompile(
-	`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----\s*`)
+	`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*PRIVATE KEY-----|$)`)
 
-// WithoutKeys is a PEM text without its private keys.
-func WithoutKeys(text string) string { return keyBlock.ReplaceAllString(text, "") }
+// PrivateKeys returns the private key blocks of a PEM text.
+func PrivateKeys(text string) []string { return keyBlock.FindAllString(text, -1) }
 
 // CheckPrivateKey checks that text is a PEM private key that this program can use.
 func CheckPrivateKey(text string) Fault {
@@ -112,19 +95,18 @@ func CheckPrivateKey(text string) Fault {
 	return Wrong("has no PRIVATE KEY block", "Use a PEM private key")
 }
 
-// ClientPair checks a client certificate and its key. The first fault is of the certificate, the
-// second of the key.
+// ClientPair accepts what crypto/tls accepts. That package's errors name neither the faulty input
+// nor a remedy, so a failure is explained as a fault of the certificate or of the key.
 func ClientPair(cert, key string) (pair *tls.Certificate, ofCert, ofKey Fault) {
-	if _, wrong := ParseCertificates(cert); wrong.Found() {
+	if parsed, err := tls.X509KeyPair([]byte(cert), []byte(key)); err == nil {
+		return &parsed, Fault{}, Fault{}
+	}
+	if wrong := CheckCertificate(cert); wrong.Found() {
 		return nil, wrong, Fault{}
 	}
 	if wrong := CheckPrivateKey(key); wrong.Found() {
 		return nil, Fault{}, wrong
 	}
-	parsed, err := tls.X509KeyPair([]byte(cert), []byte(key))
-	if err != nil {
-		return nil, Fault{}, Wrong("is not the private key of the client certificate, "+
-			"or has an unsupported type", "Use a matching certificate and key")
-	}
-	return &parsed, Fault{}, Fault{}
+	return nil, Fault{}, Wrong("is not the private key of the client certificate, "+
+		"or has an unsupported type", "Use a matching certificate and key")
 }

@@ -16,10 +16,7 @@ func FuzzCertificateTexts(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		found, wrong := ParseCertificates(text)
-		if wrong.Found() == (len(found) > 0) {
-			t.Fatalf("%d certificates and the fault %q", len(found), wrong.Problem)
-		}
+		wrong := CheckBundle(text)
 		if block, _ := pem.Decode([]byte(text)); block == nil && !wrong.Found() {
 			t.Fatal("a text without a block was accepted")
 		}

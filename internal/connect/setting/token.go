@@ -13,4 +13,12 @@ func LearnToken(known *mask.Mask, token string) {
 		token = secret
 	}
 	known.Add(token)
+	// The API server reads a token only up to a space, so it may quote one word.
+	if words := strings.Fields(token); len(words) > 1 {
+		for _, word := range words {
+			if len(word) >= shortestWord && !strings.EqualFold(word, "Bearer") {
+				known.Add(word)
+			}
+		}
+	}
 }

@@ -14,6 +14,10 @@ func ParseServer(text string) (*url.URL, Fault) {
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
 	}
+	// client-go ignores a query and a fragment. Before an @, the mark may be part of a password.
+	if i := strings.IndexAny(text, "?#"); i >= 0 && !strings.Contains(text[i:], "@") {
+		text = text[:i]
+	}
 	return ParseAddress(text)
 }
 

@@ -58,7 +58,10 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	for _, k := range []settings{
 		{}, {ConfigContext: "prod"}, {ConfigPath: path + "-new"}, {ConfigPath: path, ConfigContext: "dev"},
 		{ConfigPath: connecttest.WriteFile(t, dir, "broken", "a: [")}, {Host: host, ConfigPath: path},
-		{InCluster: true}, {Host: host, Token: input.NewSecret("Bearer x7Qk")},
+		{InCluster: true}, {Host: host, Token: input.NewSecret("x7Qk\nz9Lm")},
+		{Host: host, ClusterCACertificate: connecttest.PEM("PRIVATE KEY", []byte("my-pasted-key-7Qx"))},
+		{Host: host, ClusterCACertificate: connecttest.PEM("X509 CRL", []byte("list"))},
+		{Host: host, ClusterCACertificate: connecttest.PEM("CERTIFICATE", []byte("junk"))},
 		{Host: host, Token: token, Username: "ci"}, {Unknown: []string{"host"}},
 		{Host: host, AllowedClusterUIDs: []string{}}, {Host: host, AllowedClusterUIDs: []string{"UID\n"}},
 		{Host: host, Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion + "alpha1"}},
@@ -93,6 +96,8 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 		harness.Body(404, "text/html", "<p>")} {
 		diags.AddError(fragment, get(settings{Host: host, Token: token}, server).Error())
 	}
+	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("Bearer x7Qk")},
+		status(401, "Unauthorized")).Error())
 	for c := cause.Unreachable; c <= cause.Cancelled; c++ {
 		diags.AddError(fragment, strings.TrimSpace(cause.Why(failedBy(c), "the API server")))
 	}

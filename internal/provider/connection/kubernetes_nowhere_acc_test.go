@@ -89,9 +89,8 @@ func TestAccKubernetes_no_broken_configuration_leads_anywhere(t *testing.T) {
 			fmt.Sprintf("host = \"https://h\", config_path = %q", good),
 			"", "config_path", "together with host",
 		},
-		"token and exec": {
-			`host = "https://h", token = "t", ` + fmt.Sprintf(exec, "client.authentication.k8s.io/v1"),
-			"", "exec", "conflicts with",
+		"token and username": {
+			`host = "https://h", token = "t", username = "u"`, "", "username", "together with token",
 		},
 		"username only": {`host = "https://h", username = "u"`, "", "username", "without password"},
 		"exec v1alpha1": {
