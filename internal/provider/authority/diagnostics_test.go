@@ -221,14 +221,18 @@ func TestGoldenWarnings(t *testing.T) {
 	for i := range list {
 		list[i].Fingerprint, list[i].Time = newPrint, exampleTime
 	}
+	mint := []choice{{decision: wireshare.Decision{Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
+	inAccount := secret
+	inAccount.account = "123456789012"
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
 	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Fingerprint: newPrint,
 		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
 	op.warnOfUnknown(target{}, []string{"store"})
 	golden.Check(t, "authority_warnings", slices.Concat(
-		warnings(host, file, list),
-		warnings(storeOnly, secret, []wireshare.Warning{{Kind: wireshare.WarnMint}}),
+		choiceWarnings(host, file, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
+		choiceWarnings(storeOnly, secret, mint, nil),
+		choiceWarnings(storeOnly, inAccount, mint, []string{"mint_if_absent"}),
 		notRefreshed(host, wireshare.Observation{Local: unreadable, Published: unreadable}),
 		applyWarnings(host, adopted, nil),
 		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),

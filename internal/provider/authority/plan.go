@@ -6,8 +6,8 @@ import (
 	"errors"
 	"reflect"
 	"slices"
-	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
@@ -213,7 +213,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 		op.diags.Append(adoptsFromResource(op.assumed, source.Planned))
 		return nil
 	}
-	op.warnOfDecision(ctx, t, store, seen, choices)
+	op.warnOfDecision(ctx, t, store, seen, choices, undecided)
 	if len(decisions) == 0 {
 		return choices[0].err
 	}
@@ -278,26 +278,29 @@ func (op *operation) planReplacement(ctx context.Context) error {
 		return err
 	}
 	// Terraform drops the warnings of the create's plan, and that plan cannot assume the deployment.
-	switch decision, at := op.previewCreate(ctx); {
+	switch decision, warnings := op.previewCreate(ctx); {
 	case !op.plan.Deployment.IsUnknown():
-		op.diags.Append(warnings(op.assumed, at, decision.Warnings)...)
+		op.diags.Append(warnings...)
 	case decision.Action == wireshare.ActionMint && claim.Accepted != "":
 		return lifecycle.MissingKey(claim)
 	}
 	return nil
 }
 
-// previewCreate returns the decision of a replacement's create. The create reports its own errors.
-func (op *operation) previewCreate(ctx context.Context) (decision wireshare.Decision, at storeID) {
+// previewCreate returns the decision and the warnings of a replacement's create. The create reports
+// its own errors.
+func (op *operation) previewCreate(ctx context.Context) (wireshare.Decision, diag.Diagnostics) {
 	t := op.resolve(ctx, op.assumed, model{})
 	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
-		return decision, t.storeID
+		return wireshare.Decision{}, nil
 	}
 	t.settings.Used = op.prior().Consents
-	if seen, err := t.observe(ctx, open(ctx, op.connections, t.store, t.dir), nil); err == nil {
-		decision, _ = wireshare.Decide(seen, "", t.settings, time.Now())
+	seen, err := t.observe(ctx, open(ctx, op.connections, t.store, t.dir), nil)
+	if err != nil {
+		return wireshare.Decision{}, nil
 	}
-	return decision, t.storeID
+	choices, undecided := t.choose(&op.plan, seen, func(wireshare.Decision) error { return nil })
+	return choices[0].decision, choiceWarnings(op.assumed, t.storeID, choices, undecided)
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -94,7 +95,7 @@ func (op *operation) planSettings(t target) {
 	}
 	switch {
 	case record.Retry:
-		op.diags.Append(settingsRetried(t.store))
+		op.diags.Append(lifecycle.Conditional(settingsRetried(t.store), op.assumedArguments()...))
 	case t.store.kind != secretsManager:
 		return
 	case op.connections.AWSOptions.DefaultTagsUnknown:
@@ -105,7 +106,8 @@ func (op *operation) planSettings(t target) {
 	case maps.Equal(record.DefaultTags, op.defaultTags(t.store)):
 		return
 	default:
-		op.diags.Append(defaultTagsChanged(t.store, record.DefaultTags, op.defaultTags(t.store)))
+		warning := defaultTagsChanged(t.store, record.DefaultTags, op.defaultTags(t.store))
+		op.diags.Append(lifecycle.Conditional(warning, op.assumedArguments()...))
 	}
 	op.plan.PublishedAt = types.StringUnknown()
 }

@@ -24,16 +24,17 @@ import (
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
 func (op *operation) warnOfDecision(
 	ctx context.Context, t target, store wireshare.Withdrawer, seen wireshare.Observation,
-	choices []choice,
+	choices []choice, undecided []string,
 ) {
-	op.diags.Append(warnings(op.assumed, t.storeID, choices[0].decision.Warnings)...)
+	unknown := slices.Concat(op.assumedArguments(), undecided)
+	op.diags.Append(choiceWarnings(op.assumed, t.storeID, choices, unknown)...)
 	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
 		op.diags.Append(consentNeedsHost())
 	}
 	mayPublish := slices.ContainsFunc(allowed(choices), publishes)
 	if reporter, ok := store.(wireshare.LeftoverReporter); ok && mayPublish {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
-			op.diags.Append(storeLeftovers(names))
+			op.diags.Append(lifecycle.Conditional(storeLeftovers(names), unknown...))
 		}
 	}
 	op.warnOfKey(ctx, t, store, allowed(choices))
@@ -62,13 +63,6 @@ func (op *operation) warnOfStandingConsents(t target) {
 	}
 }
 
-func warnings(m model, at storeID, list []wireshare.Warning) (diags diag.Diagnostics) {
-	for _, warning := range list {
-		diags.AddWarning(warningText(m, at, warning))
-	}
-	return diags
-}
-
 func warningText(m model, at storeID, w wireshare.Warning) (summary, detail string) {
 	dir, deployment := m.dir(), m.Deployment.ValueString()
 	switch w.Kind {
@@ -89,7 +83,7 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 		return "A new authority will be minted", detail + fmt.Sprintf("Nothing is published at %s. If "+
 			"deployment %s already has an authority, do not apply: its nodes would not trust the new "+
 			"authority. First run terraform-provider-billet publish on a controller that has the "+
-			"authority.%s", at, deployment, mountHint(m))
+			"authority.%s", at, deployment, mountHint(m)+accountHint(at))
 	case wireshare.WarnCopyGone:
 		return "The published copy is missing", fmt.Sprintf(
 			"Nothing is published at %s. Applying publishes %s there.%s", m.store(), w.Fingerprint,
@@ -149,6 +143,14 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			"The file holds private keys. Run:" + w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
+}
+
+// accountHint says why a mint in AWS names no account.
+func accountHint(at storeID) string {
+	if at.kind == inFile || at.account != "" {
+		return ""
+	}
+	return " The AWS account is not known, because the credentials were not validated."
 }
 
 // mountHint is for a missing store file, which may be on an unmounted share.

@@ -25,6 +25,9 @@ type Private struct {
 	// Unread means that the refresh was skipped because provider settings were unknown. The second
 	// plan, during apply, then leaves the same values unknown as the first plan.
 	Unread bool
+	// FirstRefresh means that the last refresh was the first after an import, so that the plan
+	// which follows that refresh is the plan of the import.
+	FirstRefresh bool
 	// PlannedLocation passes from the first plan of a replacement to the plan of its create.
 	PlannedLocation string
 	Replacement     Replacement
@@ -35,6 +38,7 @@ func (p *Private) Entries() Entries {
 	return Entries{
 		Bind("consents", &p.Consents.Ledger), Bind("unread", &p.Unread),
 		Bind("planned_place", &p.PlannedLocation), Bind("replacement", &p.Replacement),
+		Bind("first_refresh", &p.FirstRefresh),
 	}
 }
 

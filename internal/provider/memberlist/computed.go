@@ -9,6 +9,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // setLive sets the attributes that only ever report what was read.
@@ -71,13 +72,16 @@ func (op *operation) setPlannedValues(c change) {
 
 // markUndecidedUnknown marks what an unknown argument may still change, and warns of that change.
 func (op *operation) markUndecidedUnknown(ifRotated change) {
+	if op.config.PromoteKey.IsUnknown() {
+		op.diags.Append(mayPromoteKey(op.subject, op.state))
+	}
 	switch mayRotate := compareTriggers(op.plan, op.state) == triggerUnknown; {
 	case mayRotate && ifRotated.action == keys.Append:
-		op.diags.Append(secondaryKeysWarning(op.subject, ifRotated))
+		op.diags.Append(
+			lifecycle.Conditional(secondaryKeysWarning(op.subject, ifRotated), rotateAttribute))
 	case mayRotate:
-		op.diags.Append(rotationWarning(op.subject, op.state, ifRotated.supply, triggerUnknown))
+		op.diags.Append(op.possibleRotation(rotateAttribute))
 	case op.config.PromoteKey.IsUnknown():
-		op.diags.Append(mayPromoteKey(op.subject, op.state))
 	case op.plan.KeepPreviousKey.IsUnknown():
 		op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 		return
@@ -119,12 +123,12 @@ func (op *operation) setUnreadValues() {
 		op.diags.Append(op.rebuildWarning())
 	}
 	if rotates || mayRotate {
-		op.diags.Append(rotationWarning(op.subject, op.state, supply{}, trigger))
+		op.diags.Append(op.possibleRotation("the cluster's current key"))
 	}
 	if promotes {
 		op.diags.Append(mayPromoteKey(op.subject, op.state))
 	}
-	if consented {
+	if consented || op.config.AllowReplacingKey.IsUnknown() && op.subject.accepted != "" {
 		op.diags.Append(mayReplaceKey(op.state))
 	}
 	if len(op.private.KeptKeys) > 0 && !op.plan.KeepPreviousKey.ValueBool() {

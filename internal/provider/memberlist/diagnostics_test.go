@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
@@ -104,6 +105,10 @@ func TestGoldenWarnings(t *testing.T) {
 	op.private.Consents.Ledger = op.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
 	a.consents = op.private.Consents
+	supplied := *op
+	supplied.config.KeysWO = types.ListUnknown(types.StringType)
+	supplied.state.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "1"})
+	supplied.plan.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "2"})
 	expired, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	golden.Check(t, "memberlist_warnings", slices.Concat(diag.Diagnostics{
@@ -112,8 +117,9 @@ func TestGoldenWarnings(t *testing.T) {
 		changedOutside(a, rotated, keys.Terms{Accepted: oldKey, Rotate: true}),
 		changedOutside(a, rotated, keys.Terms{Accepted: oldKey, Promote: newKey}),
 		standingConsent(state), mayReplaceKey(state), newKeyWarning(a, oldKey),
-		rotationWarning(a, state, supply{}, triggerChanged), rotationWarning(a, state, supply{}, triggerUnknown),
-		rotationWarning(a, state, supply{fingerprints: both.Fingerprints}, triggerChanged),
+		op.rotationWarning(supply{}), op.possibleRotation(rotateAttribute), supplied.possibleRotation("keys_wo"),
+		op.rotationWarning(supply{fingerprints: both.Fingerprints}), targetWarning(a.String(), a.target),
+		lifecycle.Conditional(newKeyWarning(a, oldKey), consentAttribute),
 		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
 		promotionWarning(a, change{live: both, terms: keys.Terms{Promote: newKey}}), mayPromoteKey(a, state),
 		spentPromotion(a, promotes, newKey, both.Fingerprints), rotationNotStaged(a, promotes, op.private, newKey),

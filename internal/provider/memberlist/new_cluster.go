@@ -7,6 +7,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // mayChangeCluster reports whether a different cluster would be recognised and allowed.
@@ -66,8 +67,11 @@ func (op *operation) planNewCluster(ctx context.Context) error {
 	op.plan.ID = op.state.id()
 	op.plan.markLiveUnknown()
 	op.connections.Show(op.private.ClusterUID)
-	op.diags.Append(
-		newClusterWarning(op.subject, op.private.ClusterUID, op.clusterUID, live.Primary()))
+	warning := newClusterWarning(op.subject, op.private.ClusterUID, op.clusterUID, live.Primary())
+	if op.plan.AllowNewCluster.IsUnknown() {
+		warning = lifecycle.Conditional(warning, "allow_new_cluster")
+	}
+	op.diags.Append(warning)
 	return nil
 }
 

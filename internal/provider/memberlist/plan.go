@@ -25,6 +25,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	register := func(claim claims.Claim) error {
 		return op.steps().PlanCreate(claim, op.plan.location(), op.plan.DeletionPolicy)
 	}
+	op.warnOfTarget()
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
@@ -228,7 +229,7 @@ func (op *operation) planFromState(ctx context.Context) error {
 		}
 		var refusal error
 		if ifRotated, refusal = op.decide(ctx, c.live, terms); err == nil || refusal == nil {
-			op.diags.Append(asWarnings(op.explain(cmp.Or(err, refusal)))...)
+			op.warnOfPossibleRefusal(cmp.Or(err, refusal))
 			err = nil
 		}
 	}
@@ -236,6 +237,9 @@ func (op *operation) planFromState(ctx context.Context) error {
 		return err
 	}
 	op.setPlannedValues(c)
+	if op.createsOrAdopts(c) {
+		op.warnOfTarget()
+	}
 	op.warnOfChange(c)
 	if c.action != keys.Accept && c.action != keys.Adopt || op.config.PromoteKey.IsUnknown() {
 		op.markUndecidedUnknown(ifRotated)
@@ -270,6 +274,7 @@ func (op *operation) planReplacement() error {
 	if err == nil {
 		err = op.planDestroy()
 		op.diags.Append(keyNotCopied(op.plan, op.state))
+		op.warnOfTarget() // Terraform drops the warnings of the create's plan
 	}
 	return err
 }

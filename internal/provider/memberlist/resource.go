@@ -145,6 +145,7 @@ func (r *secret) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 	defer cancel()
 	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
 	stored := op.state
+	op.private.FirstRefresh = stored.ID.IsNull() && stored.Origin.ValueString() == originImported
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)

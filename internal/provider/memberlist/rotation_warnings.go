@@ -12,34 +12,64 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
-func rotationWarning(a subject, state model, offered supply, trigger triggerState) diag.Diagnostic {
-	live, primary := attrs.KnownTexts(state.LiveKeyFingerprints.Elements()), state.livePrimary()
-	removed := missing(live, keys.Arrange(keys.Rotate, live, offered.fingerprints,
-		keys.Terms{KeepPrevious: a.keeps}))
-	effect := "The old key stays as a secondary key, for promote_key."
-	if slices.Contains(removed, primary) {
-		removed = removed[1:]
-		effect = "The old key is discarded unless you set keep_previous_key = true."
-	}
-	removal := ""
-	if len(removed) > 0 {
-		removal = " Secondary keys removed permanently: " + strings.Join(removed, ", ") + "."
-		effect += removal + " To return to a kept key, set promote_key instead of rotating."
-	}
-	if len(offered.fingerprints) > 0 && offered.fingerprints[0] == primary {
+// rotationWarning announces a rotation whose resulting primary key no unknown argument can change.
+func (op *operation) rotationWarning(offered supply) diag.Diagnostic {
+	a, primary := op.subject, op.state.livePrimary()
+	if first(offered.fingerprints) == primary {
 		return warningAt(rotateAttribute, "Secondary keys will change",
 			"Apply writes keys_wo (key count: %d) to %s. The primary key stays %s, so agents are not "+
-				"disrupted.%s",
-			len(offered.fingerprints), a, primary, removal)
+				"disrupted.%s", len(offered.fingerprints), a, primary, op.secondaryRemoval(offered))
 	}
-	summary, reason := "Key will be rotated", "changed, so"
-	if trigger == triggerUnknown {
-		summary, reason = "Key may be rotated", "is not known before apply. If it changes,"
+	return warningAt(rotateAttribute, "Key will be rotated",
+		"rotate_when_changed changed, so apply replaces %s", op.rotationEffect(offered))
+}
+
+// possibleRotation announces a rotation that depends on unknown inputs. It assumes the worst of
+// keys_wo, because nothing holds apply to the write-only value that the plan received.
+func (op *operation) possibleRotation(unknown ...string) diag.Diagnostic {
+	reason := "rotate_when_changed is not known before apply. If it changes, apply replaces"
+	if compareTriggers(op.plan, op.state) == triggerChanged {
+		reason = fmt.Sprintf("rotate_when_changed changed. Not known before apply: %s. Apply may replace",
+			strings.Join(unknown, ", "))
 	}
-	return warningAt(rotateAttribute, summary,
-		"rotate_when_changed %s apply replaces the primary key %s of %s. Reverting the value does "+
-			"not undo a rotation: it rotates again. %s\n\n%s",
-		reason, primary, a, effect, partitionRisk)
+	supplied := ""
+	if !op.config.KeysWO.IsNull() {
+		supplied = "\n\nA rotation uses the value that keys_wo has during apply, which may differ from " +
+			"its value now. If that value has no new key, apply stops."
+	}
+	return warningAt(rotateAttribute, "Key may be rotated", "%s %s%s",
+		reason, op.rotationEffect(supply{}), supplied)
+}
+
+// rotationEffect completes the sentence "apply replaces ...".
+func (op *operation) rotationEffect(offered supply) string {
+	primary, effect := op.state.livePrimary(), "The old key stays as a secondary key, for promote_key."
+	if slices.Contains(op.removedByRotation(offered), primary) {
+		effect = "The old key is discarded unless you set keep_previous_key = true."
+	}
+	if removal := op.secondaryRemoval(offered); removal != "" {
+		effect += removal + " To return to a kept key, set promote_key instead of rotating."
+	}
+	return fmt.Sprintf("the primary key %s of %s. Reverting the value does not undo a rotation: it "+
+		"rotates again. %s\n\n%s", primary, op.subject, effect, partitionRisk)
+}
+
+func (op *operation) removedByRotation(offered supply) []string {
+	live := attrs.KnownTexts(op.state.LiveKeyFingerprints.Elements())
+	return missing(live, keys.Arrange(keys.Rotate, live, offered.fingerprints,
+		keys.Terms{KeepPrevious: op.subject.keeps}))
+}
+
+// secondaryRemoval is a sentence on the secondary keys that a rotation removes, or "".
+func (op *operation) secondaryRemoval(offered supply) string {
+	removed := missing(op.removedByRotation(offered), []string{op.state.livePrimary()})
+	if len(removed) == 0 {
+		return ""
+	}
+	if op.plan.KeepPreviousKey.IsUnknown() {
+		return " Secondary keys that may be removed permanently: " + strings.Join(removed, ", ") + "."
+	}
+	return " Secondary keys removed permanently: " + strings.Join(removed, ", ") + "."
 }
 
 const howToRotateLater = "To rotate, change rotate_when_changed once more after this apply."
@@ -59,7 +89,8 @@ func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
 
 func firstTrigger(primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "First rotate_when_changed value does not rotate",
-		"A first value is only recorded, so the primary key stays %s. %s", primary, howToRotateLater)
+		"A first value is only recorded, and does not replace the primary key %s. %s",
+		primary, howToRotateLater)
 }
 
 func promotionWarning(a subject, c change) diag.Diagnostic {
@@ -115,7 +146,7 @@ func spentPromotion(a subject, config model, promoted string, live []string) dia
 			a.consents.HowToConsent(promoteAttribute, config.PromoteKey.ValueString(), promoted)
 	}
 	return warningAt(promoteAttribute, "promote_key is already spent",
-		"%s keeps its primary key. Remove promote_key. %s", a, remedy)
+		"promote_key has no effect on %s. Remove it. %s", a, remedy)
 }
 
 func secondaryKeysWarning(a subject, c change) diag.Diagnostic {
@@ -156,6 +187,6 @@ func keysNotUsed(a subject, live, offered []string) diag.Diagnostic {
 		remedy = "To add the missing keys, change rotate_when_changed and set:" + a.howToStage(live[0])
 	}
 	return warningAt("keys_wo_version", "keys_wo does not match the Secret",
-		"%s %s. The live keys are unchanged.\n\n%sIf rotate_when_changed is unset, apply a first "+
-			"value before you change it.", a, found, remedy)
+		"%s %s. keys_wo replaces live keys only in a rotation.\n\n%sIf rotate_when_changed is "+
+			"unset, apply a first value before you change it.", a, found, remedy)
 }

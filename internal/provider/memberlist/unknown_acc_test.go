@@ -26,7 +26,7 @@ func TestAccMemberlistSecret_an_unknown_consent_is_decided_at_apply(t *testing.T
 			w.Remove()
 			s.Configure(w.Config("allow_replacing_key = "+harness.Unknown) +
 				harness.UnknownUntilApply(test.consent))
-			harness.Wants(t, s.Plan(harness.Changes), "A new key will be written")
+			harness.Wants(t, s.Plan(harness.Changes), "A new key may be written")
 			s.ApplySaved(test.exitCode)
 			if made := w.Secrets() != ""; made != (test.exitCode == 0) {
 				t.Errorf("a key was made: %t", made)

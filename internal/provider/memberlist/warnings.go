@@ -10,30 +10,41 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 // warnOfChange says what an update does to the keys, and which arguments have no effect.
 func (op *operation) warnOfChange(c change) {
 	a, config, state, warn := op.subject, op.config, op.state, op.diags.Append
+	unknown := op.unknownInputs(c)
+	predict := func(outcome diag.Diagnostic) { warn(lifecycle.Conditional(outcome, unknown...)) }
 	switch c.action {
 	case keys.Replace:
-		warn(newKeyWarning(a, c.terms.Accepted))
+		predict(newKeyWarning(a, c.terms.Accepted))
 	case keys.Rotate:
 		if c.terms.KeepPrevious && c.supply.primary() != c.terms.Accepted {
-			warn(rotationNotStaged(a, config, op.private, c.terms.Accepted))
+			predict(rotationNotStaged(a, config, op.private, c.terms.Accepted))
 		}
-		warn(rotationWarning(a, state, c.supply, triggerChanged))
+		if len(unknown) > 0 {
+			warn(op.possibleRotation(unknown...))
+		} else {
+			warn(op.rotationWarning(c.supply))
+		}
 	case keys.Promote:
-		warn(promotionWarning(a, c))
+		predict(promotionWarning(a, c))
 	case keys.Append, keys.Drop:
-		warn(secondaryKeysWarning(a, c))
+		if c.action == keys.Drop && len(unknown) > 0 { // the primary key may change as well
+			warn(mayDrop(a, missing(c.live.Fingerprints, c.after())))
+		} else {
+			warn(secondaryKeysWarning(a, c))
+		}
 	case keys.Provide, keys.Restore:
 		if c.terms.Rotate {
-			warn(rotationSkippedByRestore(a, c.terms.Accepted))
+			predict(rotationSkippedByRestore(a, c.terms.Accepted))
 		}
 	case keys.Accept:
-		warn(changedOutside(a, c.live, c.terms))
+		predict(changedOutside(a, c.live, c.terms))
 		warn(notPromoted(a, config, op.private, c.live)...)
 	case keys.Keep:
 		if allowsReplacing(config, c.terms.Accepted, op.private) {

@@ -123,7 +123,7 @@ func TestAReplacementByKeysThatAreNotKnownYetIsWarnedOf(t *testing.T) {
 	r.Values = map[string]any{"allow_replacing_key": consent, "keys_wo": []any{
 		terraform.Unknown{Value: "MDEyMzQ1Njc4OWFiY2RlZg=="}}}
 	_, said = w.core.Plan(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state, terraform.Options{})
-	if said.HasErrors() || !strings.Contains(said.String(), "A new key will be written") {
+	if said.HasErrors() || !strings.Contains(said.String(), "A new key may be written") {
 		t.Error(said)
 	}
 }

@@ -252,8 +252,8 @@ func TestAnUnknownTriggerIsPlannedByEitherOutcome(t *testing.T) {
 	}
 	state, _ := w.ran(w.byFile(path, map[string]any{"keys_wo": wantKeys("a"), "rotate_when_changed": at("1")}), terraform.State{})
 	_, said := w.core.Plan(t.Context(), config("a", "2", nil), state, terraform.Options{})
-	if !strings.Contains(said.String(), "Rotation has no new key") {
-		t.Errorf("the apply will refuse, and the plan says: %s", said)
+	if !strings.Contains(said.String(), "If that value has no new key, apply stops") {
+		t.Errorf("the apply may refuse, and the plan says: %s", said)
 	}
 	state, _ = w.ran(config("b", "2", harness.Print("b")), state)
 	w.holds("b")

@@ -1,0 +1,64 @@
+package authority_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+func TestAccConditionalWarnings_an_unknown_consent_may_replace(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir, other := f.Host(), f.Host()
+	f.Mint(dir, wirecerttest.Options{})
+	published := f.Mint(other, wirecerttest.Options{})
+	f.Publish(other)
+	resource, use := later("allow_replacing_published", fmt.Sprintf("%q", published))
+	said := harness.NewSession(t, resource+f.Config(dir, use)).Plan(harness.Changes)
+	harness.Wants(t, said, "Authority may be replaced", published)
+	harness.WantsNot(t, said, "Authority will be replaced")
+}
+
+func TestAccConditionalWarnings_an_unknown_store_may_not_need_publishing(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir := f.Host()
+	s := harness.NewSession(t, f.Config(dir, ""))
+	s.Apply(0)
+	removeTree(t, f.Store)
+	path := fmt.Sprintf("%q", f.Store)
+	s.Configure(strings.Replace(f.Config(dir, ""), path, harness.Unknown, 1) + harness.UnknownUntilApply(path))
+	harness.Wants(t, s.Plan(harness.Changes), "The published copy is missing", "Not known before apply: store",
+		"one possible outcome")
+}
+
+func TestAccTargetWarning_a_mint_names_the_account_and_region(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		const where = "in region " + harness.TestRegion + " of account 123456789012"
+		provider := c.Provider("") + "\n"
+		s := harness.NewSession(t, provider+c.Authority(p, c.Host(), ""))
+		harness.Wants(t, s.Plan(harness.Changes), "A new authority will be minted", where)
+		resource, use := later("mint_if_absent", "true")
+		s.Configure(resource + provider + c.Authority(p, c.Host(), use))
+		harness.Wants(t, s.Plan(harness.Changes), "A new authority may be minted", where)
+		s.Configure(c.In(p, c.Host(), "")) // skips credentials validation
+		harness.Wants(t, s.Plan(harness.Changes), harness.TestRegion, "The AWS account is not known")
+	})
+}
+
+// The safety guide tests a guard by giving it a value that cannot match.
+func TestAccGuardCheck_only_a_correctly_spelt_account_guard_fails_the_plan(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	authority := "\n" + c.Authority(c.Secret(), c.Host(), "")
+	s := harness.NewSession(t, c.Provider(`allowed_account_ids = ["000000000000"]`)+authority)
+	harness.Wants(t, s.Plan(harness.Refused), "allowed_account_ids")
+	s.Configure(c.Provider(`allowed_account_id = ["000000000000"]`) + authority)
+	s.Apply(0)
+	s.Configure(c.Provider(`allowed_account_ids = ["000000000000"]`) + authority)
+	harness.Wants(t, s.Plan(harness.Refused), "allowed_account_ids")
+}

@@ -1,0 +1,81 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+func promisesNothing(t *testing.T, said string) {
+	t.Helper()
+	harness.WantsNot(t, said, "primary key stays")
+	harness.WantsNot(t, said, "not disrupted")
+}
+
+func TestAccConditionalWarnings_a_copy_of_a_rotated_key_may_be_rotated(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	config := func(generation string) string {
+		return w.Config(rotateAt(generation)) + fmt.Sprintf(`
+ephemeral "billet_memberlist_keys" "main" {
+  namespace = billet_memberlist_secret.test.namespace
+}
+resource "billet_memberlist_secret" "copy" {
+  namespace           = %q
+  name                = "copy"
+  keys_wo             = ephemeral.billet_memberlist_keys.main.keys
+  rotate_when_changed = { key = billet_memberlist_secret.test.primary_key_fingerprint }
+}`, w.Namespace)
+	}
+	w.Put(harness.Line("a"))
+	s := harness.NewSession(t, config("1"))
+	s.Apply(0)
+	s.Configure(config("2"))
+	said := s.Plan(harness.Changes)
+	harness.Wants(t, said, "Key may be rotated")
+	harness.WantsNot(t, said, "Rotation has no new key")
+	promisesNothing(t, said)
+	s.ApplySaved(0)
+	copied := string(w.SecretNamed("copy").Data["keys"])
+	if copied == harness.Line("a") || copied != string(w.Secret().Data["keys"]) {
+		t.Error("the copy does not hold the rotated key")
+	}
+}
+
+// In each case keys_wo begins with key a during plan, and the apply makes key b primary.
+func TestAccConditionalWarnings_no_plan_says_that_a_changing_key_stays(t *testing.T) {
+	t.Parallel()
+	const supplied = "keys_wo = var.keys\n"
+	keyB := fmt.Sprintf("%q", harness.Print("b"))
+	for name, test := range map[string]struct{ before, after, unknown, warning string }{
+		"unknown trigger and changing keys_wo": {rotateAt("1"),
+			supplied + "keys_wo_version = 2\nrotate_when_changed = { at = " + harness.Unknown + " }",
+			`"2"`, "Key may be rotated"},
+		"unknown pin and keep_previous_key, and changing keys_wo": {rotateAt("1"),
+			supplied + "rotate_when_changed = { at = 2 }\nprimary_key_fingerprint = " + harness.Unknown +
+				"\nkeep_previous_key = " + harness.Unknown + ` != ""`,
+			keyB, "Key may be rotated"},
+		"unknown promote_key and a first trigger": {"",
+			rotateAt("1") + "\npromote_key = " + harness.Unknown, keyB, "Key may be promoted"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := harness.NewWorld(t)
+			w.Put(harness.Line("a") + harness.Line("b"))
+			s := harness.NewSession(t, w.Config(test.before))
+			s.Apply(0)
+			s.Configure(w.Config(test.after) + harness.UnknownUntilApply(test.unknown) + `
+variable "keys" {
+  type      = list(string)
+  ephemeral = true
+}`)
+			said := s.Plan(harness.Changes, fmt.Sprintf("-var=keys=[%q]", harness.Line("a")))
+			harness.Wants(t, said, test.warning)
+			promisesNothing(t, said)
+			s.ApplySaved(0, fmt.Sprintf("-var=keys=[%q, %q]", harness.Line("b"), harness.Line("a")))
+			if err := w.HoldsKeys("ba")(nil); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}

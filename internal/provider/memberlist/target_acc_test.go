@@ -1,0 +1,100 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+const checkTarget = "Check the target cluster"
+
+// currentContext returns a provider block with more arguments, whose current context is "prod".
+func currentContext(t *testing.T, e *harness.Endpoint, more string) string {
+	t.Helper()
+	path := e.Context("prod")
+	config, err := clientcmd.LoadFromFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config.CurrentContext = "prod"
+	if err := clientcmd.WriteToFile(*config, path); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("provider \"billet\" {\n  kubernetes = {\n config_path = %q\n %s\n}\n}\n", path, more)
+}
+
+func TestAccTargetWarning_shows_the_effect_of_a_misspelt_context(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	provider := currentContext(t, e, `context = "staging"`)
+	s := harness.NewSession(t, "")
+	plan := func(resources string, flags ...string) {
+		t.Helper()
+		s.Configure(provider + resources)
+		harness.Wants(t, s.Plan(harness.Changes, flags...), checkTarget, `context "prod"`, e.Gate.URL)
+	}
+	plan(e.TestResource(""))
+	plan(e.TestResource("name = "+harness.Unknown) + harness.UnknownUntilApply(`"later"`))
+	e.Put(harness.Line("a"))
+	plan(e.TestResource(""))
+
+	plan(e.TestResource("") + fmt.Sprintf("import {\n to = %s\n id = %q\n}\n", harness.SecretAddress, e.Namespace))
+	s.ApplySaved(0)
+	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+	harness.WantsNot(t, s.Plan(harness.Empty, "-refresh=false"), "Warning")
+
+	plan(e.TestResource(`name = "replacement"`))
+	e.Remove()
+	plan(e.TestResource(wo("a")))
+}
+
+func TestAccTargetWarning_names_the_own_cluster_of_an_import(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.Put(harness.Line("a"))
+	own := fmt.Sprintf("kubernetes = { config_path = %q, config_context = \"own\" }", e.Context("own"))
+	s := harness.NewSession(t, e.Config(own)+"\n"+
+		fmt.Sprintf("import {\n to = %s\n id = %q\n}\n", harness.SecretAddress, e.Namespace))
+	harness.Wants(t, s.Plan(harness.Changes), checkTarget, `context "own"`, e.Gate.URL)
+	s.ApplySaved(0)
+	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+}
+
+func TestAccTargetWarning_is_folded_for_a_fleet(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	s := harness.NewSession(t, w.Config("count = 5\nname = \"keys-${count.index}\""))
+	said := s.Plan(harness.Changes)
+	if strings.Count(said, "Warning:") != 1 {
+		t.Errorf("want one warning:\n%s", said)
+	}
+	if !acctest.UnderOpenTofu() {
+		harness.Wants(t, said, checkTarget, "and 4 more similar warnings")
+	}
+	if all := s.Plan(harness.Changes, "-json"); strings.Count(all, "This plan creates or adopts") != 5 {
+		t.Errorf("want five warnings:\n%s", all)
+	}
+}
+
+// The safety guide tests a guard by giving it a value that cannot match.
+func TestAccGuardCheck_only_a_correctly_spelt_cluster_guard_fails_the_plan(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	config := func(guard string) string {
+		return fmt.Sprintf("provider \"billet\" {\n kubernetes = {\n config_path = %q\n %s\n}\n}\n",
+			w.Kubeconfig, guard) + w.TestResource("")
+	}
+	const wrong = ` = ["00000000-0000-0000-0000-000000000000"]`
+	s := harness.NewSession(t, config("allowed_cluster_uids"+wrong))
+	harness.Wants(t, s.Plan(harness.Refused), "allowed_cluster_uids")
+	s.Configure(config("allowed_cluster_uid" + wrong))
+	harness.Wants(t, s.Apply(0), checkTarget)
+	s.Plan(harness.Empty)
+	s.Configure(config("allowed_cluster_uids" + wrong))
+	harness.Wants(t, s.Plan(harness.Refused), "allowed_cluster_uids")
+}
