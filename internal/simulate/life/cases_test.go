@@ -2,6 +2,51 @@ package life_test
 
 // scripts are the cases that were found by hand, each as a life of a few steps.
 var scripts = map[string]string{
+	"unknown trigger: keys_wo changes after the plan": `
+		a add secret
+		a set secret keys_wo 1
+		a set secret rotate_when_changed 1
+		a apply
+		a set secret keys_wo 1>2
+		a set secret rotate_when_changed ?2
+		a apply`,
+	"unknown trigger: keys_wo differs from the Secret": `
+		a add secret
+		a set secret keys_wo 1
+		a set secret rotate_when_changed 1
+		a apply
+		a set secret keys_wo 2
+		a set secret rotate_when_changed ?2
+		a apply`,
+	"unknown trigger: kept keys are dropped": `
+		a add secret
+		a set secret keep_previous_key true
+		a set secret rotate_when_changed 1
+		a apply
+		a set secret rotate_when_changed 2
+		a apply
+		a set secret keep_previous_key false
+		a set secret rotate_when_changed ?3
+		a apply`,
+	"unknown promote_key: kept keys are dropped": `
+		a add secret
+		a set secret keep_previous_key true
+		a set secret rotate_when_changed 1
+		a apply
+		a set secret rotate_when_changed 2
+		a apply
+		a set secret keep_previous_key false
+		a set secret promote_key ?@second
+		a apply`,
+	"unknown store: the published authority was rotated": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		store-file adopt-a
+		billet-a rotate
+		store-file a
+		a set authority store ?file-other
+		a apply`,
 	"allow_new_cluster: a key lost in the new cluster is not regenerated": `
 		a add secret
 		a set secret allow_new_cluster true

@@ -134,7 +134,8 @@ func (r *run) blind() bool {
 // warned says whether the plan of this run warned of anything about a type of object.
 func (r *run) warned(kind string) bool {
 	for _, one := range r.from.diags {
-		if one.Severity == tfprotov6.DiagnosticSeverityWarning && strings.HasPrefix(one.Address, kind) {
+		if one.Severity == tfprotov6.DiagnosticSeverityWarning && strings.HasPrefix(one.Address, kind) &&
+			one.Summary != targetSummary {
 			return true
 		}
 	}

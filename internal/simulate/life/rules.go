@@ -38,6 +38,7 @@ const (
 	RuleEnd           = "a destroy comes to its end"
 	RuleLeft          = "a provider leaves nothing running"
 	RuleStoreOnly     = "without state_dir no host changes and nothing is overwritten"
+	RuleStays         = "an apply never changes a key that its plan said would stay"
 	RuleGoing         = "nothing is written into a Secret that is being deleted"
 )
 

@@ -128,7 +128,7 @@ func renamed(address string) string {
 }
 
 // set changes an argument. A value that begins with ? is known only at apply, one with @ is a
-// fingerprint of the world.
+// fingerprint of the world. keys_wo 1>2 is key 1 in the plan and key 2 in the apply.
 func (p *person) set(b *block, words []string) error {
 	if len(words) == 1 {
 		delete(b.values, words[0])
@@ -158,15 +158,23 @@ func (p *person) set(b *block, words []string) error {
 	case "publish_rotations", "mint_if_absent", "keep_previous_key", "allow_new_cluster":
 		value = text == "true"
 	case "keys_wo":
-		key := sha256.Sum256([]byte(p.world.salt + text))
-		p.world.memory.secret(string(key[:]))
-		value = []any{base64.StdEncoding.EncodeToString(key[:])}
+		atPlan, atApply, changes := strings.Cut(text, ">")
+		if value = []any{p.suppliedKey(atPlan)}; changes {
+			value = terraform.Changing{AtPlan: value, AtApply: []any{p.suppliedKey(atApply)}}
+		}
 	}
 	if unknown {
 		value = terraform.Unknown{Value: value}
 	}
 	b.values[words[0]] = value
 	return nil
+}
+
+// suppliedKey derives a key for keys_wo from its name, and registers it as a secret.
+func (p *person) suppliedKey(name string) string {
+	key := sha256.Sum256([]byte(p.world.salt + name))
+	p.world.memory.secret(string(key[:]))
+	return base64.StdEncoding.EncodeToString(key[:])
 }
 
 // fingerprint is what a person reads off the world: of the authority on the host, of the published

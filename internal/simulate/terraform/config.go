@@ -44,6 +44,9 @@ type Removal struct {
 // Unknown is a value that only the apply walk knows.
 type Unknown struct{ Value any }
 
+// Changing is an ephemeral value that the plan and the apply both know, and that differs between them.
+type Changing struct{ AtPlan, AtApply any }
+
 // Input is a value that every walk but validate knows: a root variable.
 type Input struct{ Value any }
 

@@ -57,6 +57,11 @@ func build(t tftypes.Type, value any, p phase) tftypes.Value {
 			return unknown(t)
 		}
 		return again(t, v.Value)
+	case Changing:
+		if p == applying {
+			return again(t, v.AtApply)
+		}
+		return again(t, Input{v.AtPlan})
 	case Input:
 		if p == validating {
 			return unknown(t)

@@ -1,0 +1,55 @@
+package life
+
+import (
+	"regexp"
+	"strings"
+)
+
+// keyStays and authorityStays are the words in which a plan promises to leave a key alone.
+var (
+	keyStays = regexp.MustCompile(`primary key stays|keeps its primary key|live keys are unchanged|` +
+		`writes no key|not disrupted`)
+	authorityStays = regexp.MustCompile(`writes nothing`)
+)
+
+const (
+	// conditional marks a warning that promises nothing.
+	conditional = "one possible outcome"
+	// targetSummary is on every plan that creates, so it does not count as warning of a change.
+	targetSummary = "Check the target cluster"
+)
+
+// promised returns the summary of a plan warning that has the words without a condition, or "".
+func (r *run) promised(kind string, words *regexp.Regexp) string {
+	for _, one := range r.from.diags {
+		if strings.HasPrefix(one.Address, kind) && words.MatchString(one.Detail) &&
+			!strings.Contains(one.Detail, conditional) {
+			return one.Summary
+		}
+	}
+	return ""
+}
+
+// checkStays finds an apply that changes a key which its plan said would stay.
+func (w *world) checkStays(r *run) *Failure {
+	if !r.applies {
+		return nil
+	}
+	if summary := r.promised(secretType, keyStays); summary != "" {
+		for _, one := range r.secrets {
+			before, after := first(listOf(one.Before)), first(listOf(one.After))
+			if before != "" && after != "" && before != after {
+				return broken(RuleStays, "the plan warned %q, and %s became %s", summary, before, after)
+			}
+		}
+	}
+	if summary := r.promised(authorityType, authorityStays); summary != "" && r.intruded == nil {
+		for place, left := range r.left.published {
+			if left.fingerprint != "" && left.fingerprint != r.seen.published[place].fingerprint {
+				return broken(RuleStays, "the plan warned %q, and %s was published at %s", summary,
+					left.fingerprint, place)
+			}
+		}
+	}
+	return nil
+}
