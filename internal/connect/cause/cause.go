@@ -50,6 +50,11 @@ const (
 	Cancelled
 )
 
+// SameApplyGrant is the remedy for a denial that depends_on does not prevent, because a plan reads
+// before anything is applied.
+const SameApplyGrant = "If the same apply grants this access, apply the grant first with -target, " +
+	"or see the provider's Recipes guide."
+
 // messages has each cause's short name, a predicate whose subject is the service, and a remedy.
 var messages = [...]struct{ name, finding, remedy string }{
 	Other:       {name: "failed"},
@@ -63,7 +68,7 @@ var messages = [...]struct{ name, finding, remedy string }{
 	Unauthenticated: {"not authenticated", "does not accept the credential",
 		"Renew or replace the credential."},
 	Unauthorised: {"not authorised", "denied access",
-		"Grant the missing permission, or use another credential."},
+		"Grant the missing permission, or use another credential. " + SameApplyGrant},
 	Refused: {"rejected by a rule", "rejected the request under a policy, quota or validation rule",
 		"Retrying will not help: change the configuration or the rule."},
 	Changed: {"changed by another writer", "reported a conflict with another writer",

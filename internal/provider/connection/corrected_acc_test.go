@@ -142,6 +142,9 @@ func TestAccStoredConnection_GuardsHoldOnTheCorrectedConnection(t *testing.T) {
 	harness.Wants(t, c.Plan(harness.Changes), "Key was rotated since the last apply")
 	c.Remove()
 	harness.Wants(t, c.Apply(harness.Refused), "Memberlist Secret is missing")
+	c.Apply(harness.Refused, "-replace="+harness.SecretAddress)
+	c.Run(0, "taint", harness.SecretAddress)
+	c.Apply(harness.Refused)
 	if harness.Wrote(c.Gate) != 0 {
 		t.Errorf("wrote: %v", c.Gate.Seen())
 	}

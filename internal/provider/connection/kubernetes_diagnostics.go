@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -101,7 +102,8 @@ func Denied(request *cluster.RequestError, outcome, role string) diag.Diagnostic
 				`Grant the impersonate verb, or remove the "as" fields from the kubeconfig user.`)
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
-		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role)
+		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+
+			cause.SameApplyGrant)
 }
 
 func capitalize(message string) string {

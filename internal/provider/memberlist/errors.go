@@ -76,8 +76,8 @@ func isUnreadable(err error) bool {
 func identityDenied(a subject, request *cluster.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
-			"argument, or grant this role:%sCause: %s",
-		a, sent.Unwritten, request.Role(), request)
+			"argument, or grant this role:%s%s\n\nCause: %s",
+		a, sent.Unwritten, request.Role(), cause.SameApplyGrant, request)
 }
 
 // subject is the context that diagnostics about one Secret need.

@@ -132,7 +132,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
 				MarkdownDescription: "Length of the primary key as last read, in bits: 128, 192 or 256; null " +
-					"when there is none.",
+					"when there is none, or after a failed refresh.",
 			},
 		},
 	}
