@@ -20,7 +20,8 @@ const DefaultTimeout = 5 * time.Minute
 // Timeout returns one operation's limit, given a method of timeouts.Value such as Create. A limit
 // that is not positive would fail the operation before it starts, so the default applies instead.
 func Timeout(
-	ctx context.Context, configured func(context.Context, time.Duration) (time.Duration, diag.Diagnostics),
+	ctx context.Context,
+	configured func(context.Context, time.Duration) (time.Duration, diag.Diagnostics),
 ) (time.Duration, diag.Diagnostics) {
 	timeout, diags := configured(ctx, DefaultTimeout)
 	if timeout <= 0 {
@@ -39,8 +40,11 @@ func WithReadTimeout(ctx context.Context, of timeouts.Value) (context.Context, c
 // plan successfully because they never reach the operation.
 type positiveTimeout struct{}
 
-func (positiveTimeout) Description(context.Context) string               { return "a positive duration" }
-func (v positiveTimeout) MarkdownDescription(ctx context.Context) string { return v.Description(ctx) }
+func (positiveTimeout) Description(context.Context) string { return "a positive duration" }
+
+func (v positiveTimeout) MarkdownDescription(ctx context.Context) string {
+	return v.Description(ctx)
+}
 
 func (positiveTimeout) ValidateString(
 	_ context.Context, req validator.StringRequest, resp *validator.StringResponse,
