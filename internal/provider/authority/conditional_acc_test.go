@@ -62,3 +62,15 @@ func TestAccGuardCheck_only_a_correctly_spelt_account_guard_fails_the_plan(t *te
 	s.Configure(c.Provider(`allowed_account_ids = ["000000000000"]`) + authority)
 	harness.Wants(t, s.Plan(harness.Refused), "allowed_account_ids")
 }
+
+// Terraform drops the warnings of a replacement's create, so the destroy half must give them.
+func TestAccConditionalWarnings_a_replacement_may_mint(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	s := harness.NewSession(t, f.Config(f.Host(), ""))
+	s.Apply(0)
+	resource, use := later("mint_if_absent", "true")
+	s.Configure(resource + strings.NewReplacer(f.Store, f.Store+".other", wirecerttest.Deployment,
+		strings.Repeat("f", 32)).Replace(f.Config(f.Host(), use)))
+	harness.Wants(t, s.Plan(harness.Changes), "must be replaced", "A new authority may be minted")
+}

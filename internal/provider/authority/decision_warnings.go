@@ -20,7 +20,9 @@ func statesOutcome(kind wireshare.WarningKind) bool {
 
 // choiceWarnings returns the findings of the first choice, and the outcomes of every choice that
 // is allowed. An outcome is conditional if any argument in unknown can change it.
-func choiceWarnings(m model, at storeID, choices []choice, unknown []string) (diags diag.Diagnostics) {
+func choiceWarnings(
+	m model, at storeID, choices []choice, unknown []string,
+) (diags diag.Diagnostics) {
 	for i, candidate := range choices {
 		for _, warning := range candidate.decision.Warnings {
 			text := diag.NewWarningDiagnostic(warningText(m, at, warning))

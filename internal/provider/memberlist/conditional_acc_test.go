@@ -79,3 +79,18 @@ variable "keys" {
 		})
 	}
 }
+
+func TestAccConditionalWarnings_unknown_keys_may_leave_the_primary_key(t *testing.T) {
+	t.Parallel()
+	w := harness.NewWorld(t)
+	w.Put(harness.Line("a"))
+	s := harness.NewSession(t, w.Config(rotateAt("1")))
+	s.Apply(0)
+	s.Configure(w.Config(rotateAt("2")+"\nkeys_wo = "+harness.Unknown) +
+		harness.UnknownUntilApply(fmt.Sprintf("[%q, %q]", harness.Line("a"), harness.Line("b"))))
+	harness.Wants(t, s.Plan(harness.Changes), "Key may be rotated", "Not known before apply: keys_wo")
+	s.ApplySaved(0)
+	if err := w.HoldsKeys("ab")(nil); err != nil {
+		t.Error(err)
+	}
+}

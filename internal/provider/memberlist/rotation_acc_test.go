@@ -188,7 +188,7 @@ provider "billet" {
 	s := harness.NewSession(t, config("1", "1"))
 	s.Apply(0)
 	s.Configure(config("2", "2"))
-	harness.Wants(t, s.Plan(harness.Changes), "Key will be rotated", harness.Print("a"))
+	harness.Wants(t, s.Plan(harness.Changes), "Key may be rotated", harness.Print("a"))
 	w.Unchanged(before)
 	s.ApplySaved(0)
 	if w.HoldsKeys("a")(nil) == nil {

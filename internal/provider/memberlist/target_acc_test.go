@@ -49,6 +49,9 @@ func TestAccTargetWarning_shows_the_effect_of_a_misspelt_context(t *testing.T) {
 	harness.WantsNot(t, s.Plan(harness.Empty, "-refresh=false"), "Warning")
 
 	plan(e.TestResource(`name = "replacement"`))
+	s.Run(0, "taint", harness.SecretAddress)
+	plan(e.TestResource(""))
+	s.Run(0, "untaint", harness.SecretAddress)
 	e.Remove()
 	plan(e.TestResource(wo("a")))
 }

@@ -146,7 +146,7 @@ func (g *generator) host(who string) {
 func (g *generator) edit(who, name string) {
 	if name == "secret" {
 		g.add("%s set secret %s", who, g.pick("rotate_when_changed 1", "rotate_when_changed 2",
-			"rotate_when_changed 3", "deletion_policy delete", "deletion_policy retain",
+			"rotate_when_changed ?3", "deletion_policy delete", "deletion_policy retain",
 			"namespace ?kube-system", "namespace antrea", "namespace ?antrea", "namespace kube-system",
 			"labels x", "labels", "primary_key_fingerprint @key", "primary_key_fingerprint",
 			"keep_previous_key true", "keep_previous_key false", "promote_key @second", "promote_key",
