@@ -28,13 +28,18 @@ linters:
               desc: only internal/provider knows Terraform
             - pkg: github.com/billetdev/terraform-provider-billet/internal/provider
               desc: imports run from the provider to the domain
+        mechanisms:
+          files: ["**/internal/{failure,redact,wait}/**", "!$test"]
+          list-mode: strict
+          # Every layer uses these packages, so they know no layer, no service and no other library.
+          allow: [$gostd, github.com/aws/smithy-go$]
         keys:
           files: ["**/internal/keys/**", "!$test"]
           deny:
             - pkg: github.com/billetdev/terraform-provider-billet/internal/connect
-              desc: keys knows client-go and no package of the project but the leaf sent
+              desc: keys knows client-go and no package of the project but failure and wait
             - pkg: github.com/billetdev/terraform-provider-billet/internal/wire
-              desc: keys knows client-go and no package of the project but the leaf sent
+              desc: keys knows client-go and no package of the project but failure and wait
             - pkg: k8s.io/client-go/kubernetes
               desc: the clientset registers every API group
             - pkg: github.com/aws
@@ -124,13 +129,9 @@ linters:
             - pkg: sigs.k8s.io
               desc: setting belongs to no connection
         connect-aws:
-          files: ["**/internal/connect/awsaccount/**", "!$test"]
+          files: ["**/internal/connect/awsclient/**", "!$test"]
           deny:
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig
-              desc: AWS knows no Kubernetes
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/grant
-              desc: AWS knows no Kubernetes
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/cluster
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/kube
               desc: AWS knows no Kubernetes
             - pkg: k8s.io
               desc: AWS knows no Kubernetes
@@ -139,34 +140,22 @@ linters:
         connect-kubernetes:
           files:
             - "**/internal/connect/kubeconfig/**"
-            - "**/internal/connect/grant/**"
-            - "**/internal/connect/cluster/**"
+            - "**/internal/connect/kube/**"
             - "!$test"
           deny:
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/awsclient
               desc: Kubernetes knows no AWS
             - pkg: github.com/aws
               desc: Kubernetes knows no AWS
         connect-kubeconfig:
           files: ["**/internal/connect/kubeconfig/**", "!$test"]
           deny:
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/grant
-              desc: kubeconfig finds a cluster and does not go there
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/cluster
+            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/kube$
               desc: kubeconfig finds a cluster and does not go there
             - pkg: net/http
               desc: kubeconfig finds a cluster and does not go there
             - pkg: k8s.io/client-go/rest$
               desc: kubeconfig finds a cluster and does not go there
-        connect-grant:
-          files: ["**/internal/connect/grant/**", "!$test"]
-          deny:
-            - pkg: github.com/billetdev/terraform-provider-billet/internal/connect/cluster
-              desc: grant knows no client
-            - pkg: net/http
-              desc: grant knows no client
-            - pkg: k8s.io/client-go/rest$
-              desc: grant knows no client
         acctest:
           files: ["**/internal/acctest/**", "!**/internal/acctest/harness/**", "!$test"]
           deny:

@@ -20,7 +20,7 @@ PLUGIN := billetdev/billet/$(VERSION)/$(shell go env GOOS)_$(shell go env GOARCH
 RACE = $(if $(filter 1,$(shell go env CGO_ENABLED)),-race)
 # -race compiles every dependency again, so it is for the packages with locks of their own, except
 # keys, whose tests import all of client-go. The workflow sets RACED=internal to race everything.
-RACED := internal/(connect/(awsaccount|cluster|flight|grant)|mask|provider/(claims|perconn)|startup|wirecert/safefile|wireshare/secretsmanagerstore)$$
+RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn)|startup|wirecert/safefile|wireshare/secretsmanagerstore)$$
 # The results hang on Terraform and moto as well, whose versions Go does not look at: none is taken from
 # its cache. The linters vet. Most of the programs would spend an eighth of their short lives on
 # collecting garbage.

@@ -30,7 +30,7 @@ func TestAConsentIsAFingerprintAndANumber(t *testing.T) {
 	}
 }
 
-// W5: the same consent does nothing a second time.
+// The same consent does nothing a second time.
 func TestAConsentIsSpentByTheStepItAuthorised(t *testing.T) {
 	for used, text := range []string{fingerprint, fingerprint + "#2", fingerprint + "#3"} {
 		if next := consent.Next(fingerprint, used); next != text {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -102,8 +102,8 @@ func (o *options) set(name, raw string) error {
 	case "kms-key-id":
 		o.store.KMSKeyID = value
 	case "region":
-		if !awsaccount.IsRegion(value) {
-			return errors.New("not a region. " + awsaccount.RegionCure)
+		if !awsclient.IsRegion(value) {
+			return errors.New("not a region. " + awsclient.RegionCure)
 		}
 		o.store.Region = value
 	case "timeout":

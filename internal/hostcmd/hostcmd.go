@@ -15,11 +15,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -50,10 +49,10 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 	context.AfterFunc(ctx, stop) // a second signal ends the process
 
 	var r report
-	redactor := mask.New()
+	redactor := redact.New()
 	o, err := parse(args)
 	c := &invocation{options: o, streams: streams, process: setting.Process{
-		Env: os.LookupEnv, Known: redactor, UserAgent: setting.Product + "/" + version,
+		Env: os.LookupEnv, Redactor: redactor, UserAgent: setting.Product + "/" + version,
 	}}
 	if o.store.Kind != stores.File {
 		c.region = o.store.OwnRegion()
@@ -108,7 +107,7 @@ func (c *invocation) run(ctx context.Context) (report, error) {
 		return c.attempt(ctx)
 	}
 	return retry(ctx, func() (report, error) { return c.attempt(ctx) }, func(progress string) {
-		fmt.Fprintf(c.streams.Err, "%s\n\n", paste.Tidy(c.process.Known.CleanMessage(progress)))
+		fmt.Fprintf(c.streams.Err, "%s\n\n", paste.Tidy(c.process.Redactor.CleanMessage(progress)))
 	})
 }
 
@@ -126,14 +125,14 @@ func (c *invocation) attempt(ctx context.Context) (report, error) {
 
 // register passes a document or a key file to the redactor.
 func (c *invocation) register(content []byte) {
-	awsaccount.LearnValue(c.process.Known, string(content))
+	c.process.Redactor.AddStoreValue(string(content))
 }
 
 func (o options) readsStdin() bool {
 	return o.store.Kind == stores.File && o.store.Place == stdinPlace
 }
 
-func (c *invocation) openStore(ctx context.Context) (wireshare.ConditionalStore, error) {
+func (c *invocation) openStore(ctx context.Context) (wireshare.Store, error) {
 	if c.readsStdin() {
 		return readStdin(ctx, c.streams.In, c.deployment, c.register)
 	}
@@ -141,8 +140,8 @@ func (c *invocation) openStore(ctx context.Context) (wireshare.ConditionalStore,
 		return c.store.Open(nil, c.register), nil
 	}
 	// A controller in a private subnet may reach its store but not STS.
-	settings := awsaccount.Settings{Region: c.store.OwnRegion(), SkipCredentialsValidation: true}
-	account, err := awsaccount.NewLazy(settings, c.process).OpenFor(ctx, settings.Region)
+	settings := awsclient.Settings{Region: c.store.OwnRegion(), SkipCredentialsValidation: true}
+	account, err := awsclient.NewLazy(settings, c.process).OpenFor(ctx, settings.Region)
 	if account != nil { // the region is known even if the credentials are missing
 		c.region = c.store.RegionIn(account)
 	}
@@ -153,13 +152,13 @@ func (c *invocation) openStore(ctx context.Context) (wireshare.ConditionalStore,
 }
 
 // transfer runs adopt or publish.
-func (o options) transfer(ctx context.Context, store wireshare.ConditionalStore) (report, error) {
+func (o options) transfer(ctx context.Context, store wireshare.Store) (report, error) {
 	result, err := wireshare.NewEngine(store, o.stateDir, o.deployment).Run(ctx, wireshare.Command{
 		Action: wireshare.Action(o.command), Expected: o.fingerprint, Consent: o.consent,
 	})
 	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
-	r.Changed = result.Sent.State() > sent.Refused
+	r.Changed = result.Sent.MayHaveWritten()
 	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
 	switch {
@@ -184,7 +183,7 @@ func (o options) transfer(ctx context.Context, store wireshare.ConditionalStore)
 }
 
 // compare runs status.
-func (o options) compare(ctx context.Context, store wireshare.ConditionalStore) (report, error) {
+func (o options) compare(ctx context.Context, store wireshare.Store) (report, error) {
 	seen, err := wireshare.Observe(ctx, store, o.stateDir, o.deployment)
 	if err != nil {
 		return report{}, err

@@ -13,7 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -79,7 +79,7 @@ func TestSecretsQuotedByTheStoreAreRedacted(t *testing.T) {
 	for _, secret := range []string{string(harness.KeyOf(t, dir)[1]), harness.TestSecretKey} {
 		h := faultyStore(t, harness.Body(400, "application/json",
 			fmt.Sprintf(`{"__type":"AccessDeniedException","message":%q}`, secret)))
-		harness.Wants(t, h.run(failed, "status", dir), mask.Withheld)
+		harness.Wants(t, h.run(failed, "status", dir), redact.Placeholder)
 		harness.WantsNot(t, h.printed.String(), secret)
 	}
 }

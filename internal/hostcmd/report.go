@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -82,7 +82,7 @@ func (o options) newReport(seen wireshare.Observation, warnings []wireshare.Warn
 }
 
 // redact cleans and tidies the fields that can quote a service, a program or a file.
-func (r *report) redact(redactor *mask.Mask) {
+func (r *report) redact(redactor *redact.Redactor) {
 	r.Error = paste.Tidy(redactor.CleanMessage(r.Error))
 	r.Message = paste.Tidy(redactor.CleanMessage(r.Message))
 	r.Store = redactor.CleanMessage(r.Store)

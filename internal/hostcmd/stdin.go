@@ -72,15 +72,12 @@ func readStdin(
 	return &stdinStore{document}, nil
 }
 
-// GetAuthority implements wireshare.Store.
-func (s *stdinStore) GetAuthority(context.Context) ([]byte, error) { return s.document, nil }
-
-// ReadAuthority implements wireshare.ConditionalStore. The document never changes.
+// ReadAuthority implements wireshare.Store. The document never changes.
 func (s *stdinStore) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
 	return s.document, "stdin", nil
 }
 
-// SwapAuthority implements wireshare.ConditionalStore, and always fails.
+// SwapAuthority implements wireshare.Store, and always fails.
 func (s *stdinStore) SwapAuthority(context.Context, []byte, wireshare.Version) error {
 	return errStdinReadOnly
 }

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -25,7 +25,7 @@ type prerequisite string
 
 // missingPrerequisite returns what err says is not there yet, or "" if waiting would not help.
 func missingPrerequisite(err error) prerequisite {
-	_, noCredentials := errors.AsType[*awsaccount.CredentialsError](err)
+	_, noCredentials := errors.AsType[*awsclient.CredentialsError](err)
 	switch {
 	case err == nil, errors.Is(err, wireshare.ErrLocalUnreadable):
 		return ""
@@ -38,12 +38,12 @@ func missingPrerequisite(err error) prerequisite {
 	case noCredentials:
 		return "AWS credentials"
 	}
-	switch cause.Of(err) {
-	case cause.Unreachable, cause.Intercepted, cause.Slow:
+	switch failure.CauseOf(err) {
+	case failure.Unreachable, failure.Intercepted, failure.Slow:
 		return "the network"
-	case cause.Busy, cause.Failing:
+	case failure.Busy, failure.Failing:
 		return "the service to recover"
-	case cause.Unauthenticated, cause.Unauthorised: // IAM takes a while to apply a new role or policy
+	case failure.Unauthenticated, failure.Unauthorised: // IAM takes a while to apply a new role or policy
 		return "permission to read the store"
 	default:
 		return ""
@@ -84,7 +84,7 @@ func retry(
 			}
 			waiting = &waitError{missing: missing, last: err}
 		}
-		if pause.For(ctx, delay) != nil {
+		if wait.Sleep(ctx, delay) != nil {
 			waiting.ended = ctx.Err()
 			return r, waiting
 		}

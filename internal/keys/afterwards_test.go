@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// W7: the caller's time is over, or it was interrupted, with the answer not there yet.
+// The caller's time is over, or it was interrupted, with the answer not there yet.
 func TestApply_looks_for_its_write_after_the_end_of_its_time(t *testing.T) {
 	for name, test := range map[string]struct {
 		end     func(context.Context) (context.Context, context.CancelFunc)
@@ -74,7 +74,7 @@ func (s slowly) Get(ctx context.Context, name string, opts metav1.GetOptions) (*
 	return s.SecretClient.Get(ctx, name, opts)
 }
 
-// W31: the same for a deletion.
+// The same for a deletion.
 func TestDeleteAccepted_looks_for_its_deletion_after_the_end_of_its_time(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)

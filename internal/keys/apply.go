@@ -9,7 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 const (
@@ -29,7 +29,7 @@ const (
 // there is success, and where the look fails too the error is an *InDoubtError. The errors of Decide
 // come back as they are, those of a request as a *RequestError; for a namespace that cannot hold the
 // Secret it wraps ErrNamespaceMissing or ErrNamespaceTerminating. Every error carries what was sent,
-// for sent.Of.
+// for failure.WritesOf.
 func (p *Provisioner) EnsureSecret(ctx context.Context, terms Terms) (Result, error) {
 	return p.apply(ctx, &call{terms: terms})
 }
@@ -43,7 +43,7 @@ func (p *Provisioner) apply(ctx context.Context, c *call) (Result, error) {
 		err = c.refusal
 	}
 	if err != nil {
-		return Result{}, sent.Wrap(err, c.record)
+		return Result{}, failure.AppendWrites(err, c.record)
 	}
 	result.Sent, result.Overruled = c.record, c.overruled
 	result.Identity = identity(result.Live.Seen, c.terms)
@@ -82,7 +82,7 @@ func (c *call) run(ctx context.Context) (Result, error) {
 func (c *call) look(ctx context.Context, attempt int) (*corev1.Secret, [][]byte, error) {
 	if c.doubted() {
 		var cancel context.CancelFunc
-		ctx, cancel = afterwards(ctx)
+		ctx, cancel = verificationContext(ctx)
 		defer cancel()
 	}
 	err := rest(ctx, attempt, c.lost)

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // DeleteClient reads and deletes Secrets of one namespace, with client-go's signatures.
@@ -55,7 +55,7 @@ type Deleted struct {
 	// Successor is the UID of a Secret with the same name that somebody has made since; "" for none.
 	Successor types.UID
 	// Sent are the requests of the call that write, and what became of each.
-	Sent sent.Record
+	Sent failure.Writes
 }
 
 // NotAcceptedError refuses to delete a Secret that is not the accepted one, or that holds another key.
@@ -93,14 +93,14 @@ func (e *NotAcceptedError) Error() string {
 // one is a *NotAcceptedError. A conflict is decided on anew, at most six times: then the error wraps
 // ErrRace. After a lost answer it looks again, also when ctx has ended meanwhile: a Secret that is gone,
 // or that is being deleted, is success; where the look fails too, the error is an *InDoubtError with the
-// UID. Every error carries what was sent, for sent.Of.
+// UID. Every error carries what was sent, for failure.WritesOf.
 func DeleteAccepted(
 	ctx context.Context, client DeleteClient, namespace, name string, deletion Deletion,
 ) (Deleted, error) {
 	d := &removal{client: client, namespace: namespace, name: name, Deletion: deletion}
 	deleted, err := d.run(ctx)
 	deleted.Keys, deleted.Sent = d.keys, d.record
-	return deleted, sent.Wrap(err, d.record)
+	return deleted, failure.AppendWrites(err, d.record)
 }
 
 // removal is one call of DeleteAccepted.
@@ -142,7 +142,7 @@ func (d *removal) run(ctx context.Context) (Deleted, error) {
 func (d *removal) look(ctx context.Context, attempt int) (*corev1.Secret, error) {
 	if d.doubted() {
 		var cancel context.CancelFunc
-		ctx, cancel = afterwards(ctx)
+		ctx, cancel = verificationContext(ctx)
 		defer cancel()
 	}
 	err := rest(ctx, attempt, d.lost)
@@ -231,7 +231,7 @@ func (d *removal) send(ctx context.Context, secret *corev1.Secret) (Deleted, err
 
 // waits tells what a Secret waits for that had finalizers when it was deleted.
 func (d *removal) waits(ctx context.Context, finalizers []string) Deleted {
-	looking, cancel := afterwards(ctx)
+	looking, cancel := verificationContext(ctx)
 	defer cancel()
 	secret, _, err := get(looking, d.client, d.namespace, d.name)
 	switch {

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kubetesting "k8s.io/client-go/testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 func accepted() *corev1.Secret {
@@ -34,7 +34,7 @@ func TestDeleteAccepted_deletes_what_was_just_read_and_hands_back_its_keys(t *te
 	f := newFixture(Options{}, accepted())
 	deleted, err := f.delete(t)
 	if err != nil || deleted.End != Gone || deleted.Keys.Primary() != Fingerprint(keyW) ||
-		deleted.Sent.State() != sent.Written || !slices.Equal(f.verbs(), []string{"get", "delete"}) {
+		deleted.Sent.Outcome() != failure.Written || !slices.Equal(f.verbs(), []string{"get", "delete"}) {
 		t.Errorf("%+v, %v after %v", deleted, err, f.verbs())
 	}
 	options := f.Actions()[1].(kubetesting.DeleteAction).GetDeleteOptions()
@@ -48,12 +48,11 @@ func TestDeleteAccepted_deletes_what_was_just_read_and_hands_back_its_keys(t *te
 		}
 	}
 	deleted, err = f.delete(t)
-	if err != nil || deleted.End != WasGone || !deleted.Keys.Empty() || deleted.Sent.State() != sent.Nothing {
+	if err != nil || deleted.End != WasGone || !deleted.Keys.Empty() || deleted.Sent.Outcome() != failure.NotSent {
 		t.Errorf("once more: %+v, %v", deleted, err)
 	}
 }
 
-// W32
 func TestDeleteAccepted_refuses_what_was_not_accepted(t *testing.T) {
 	rotated, other, empty, garbage := accepted(), accepted(), accepted(), accepted()
 	rotated.Data["keys"] = []byte(line(keyV) + line(keyW))
@@ -93,7 +92,7 @@ func TestDeleteAccepted_refuses_what_was_not_accepted(t *testing.T) {
 	}
 }
 
-// W32: also when it changes between the look and the request.
+// Also when it changes between the look and the request.
 func TestDeleteAccepted_decides_on_a_conflict_anew(t *testing.T) {
 	conflict := apierrors.NewConflict(resource, DefaultName, errors.New("resourceVersion"))
 	change := func(f *fixture, edit func(*corev1.Secret)) {
@@ -112,7 +111,7 @@ func TestDeleteAccepted_decides_on_a_conflict_anew(t *testing.T) {
 		f = newFixture(Options{}, accepted())
 		change(f, func(s *corev1.Secret) { s.Data["keys"] = []byte(line(keyV)) })
 		var refusal *NotAcceptedError
-		if _, err := f.delete(t); !errors.As(err, &refusal) || sent.Of(err).State() != sent.Refused ||
+		if _, err := f.delete(t); !errors.As(err, &refusal) || failure.WritesOf(err).Outcome() != failure.Refused ||
 			string(f.stored(t).Data["keys"]) != line(keyV) {
 			t.Errorf("the key: %v", err)
 		}
@@ -124,7 +123,6 @@ func TestDeleteAccepted_decides_on_a_conflict_anew(t *testing.T) {
 	})
 }
 
-// W31
 func TestDeleteAccepted_whose_answer_is_lost_finds_what_it_did(t *testing.T) {
 	ending := func(finalizers ...string) *corev1.Secret {
 		secret, now := accepted(), metav1.Now()
@@ -141,11 +139,11 @@ func TestDeleteAccepted_whose_answer_is_lost_finds_what_it_did(t *testing.T) {
 		"waiting":           {ending("example.com/hold"), Deleted{End: Deleting, Finalizers: []string{"example.com/hold"}}},
 		"put back by other": {successor, Deleted{End: Gone, Successor: "recreated"}},
 	} {
-		for how, failure := range lost() {
+		for how, failed := range lost() {
 			t.Run(name+" "+how, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					f := newFixture(Options{}, accepted())
-					f.lose("delete", failure, func() {
+					f.lose("delete", failed, func() {
 						if test.then != nil {
 							if err := f.Tracker().Add(test.then); err != nil {
 								t.Error(err)
@@ -155,7 +153,7 @@ func TestDeleteAccepted_whose_answer_is_lost_finds_what_it_did(t *testing.T) {
 					deleted, err := f.delete(t)
 					if err != nil || deleted.End != test.want.End || deleted.Successor != test.want.Successor ||
 						!slices.Equal(deleted.Finalizers, test.want.Finalizers) ||
-						deleted.Sent.State() != sent.Written || deleted.Keys.Primary() != Fingerprint(keyW) {
+						deleted.Sent.Outcome() != failure.Written || deleted.Keys.Primary() != Fingerprint(keyW) {
 						t.Errorf("%+v, %v", deleted, err)
 					}
 					if !slices.Equal(f.verbs(), []string{"get", "delete", "get"}) {
@@ -171,7 +169,7 @@ func TestDeleteAccepted_that_did_not_arrive_is_sent_again_and_one_in_doubt_names
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{}, accepted())
 		f.once("delete", func() (bool, runtime.Object, error) { return true, nil, io.ErrUnexpectedEOF })
-		if deleted, err := f.delete(t); err != nil || deleted.End != Gone || deleted.Sent.State() != sent.Written ||
+		if deleted, err := f.delete(t); err != nil || deleted.End != Gone || deleted.Sent.Outcome() != failure.Written ||
 			!slices.Equal(f.verbs(), []string{"get", "delete", "get", "delete"}) {
 			t.Errorf("%+v, %v after %v", deleted, err, f.verbs())
 		}
@@ -179,24 +177,24 @@ func TestDeleteAccepted_that_did_not_arrive_is_sent_again_and_one_in_doubt_names
 		f.lose("delete", io.ErrUnexpectedEOF, func() { f.fail("get", apierrors.NewUnauthorized("expired")) })
 		deleted, err := f.delete(t)
 		var doubt *InDoubtError
-		if !errors.As(err, &doubt) || doubt.UID != "uid" || sent.Of(err).State() != sent.Unknown ||
+		if !errors.As(err, &doubt) || doubt.UID != "uid" || failure.WritesOf(err).Outcome() != failure.Unknown ||
 			!apierrors.IsUnauthorized(doubt.Reread) || deleted.Keys.Primary() != Fingerprint(keyW) {
 			t.Errorf("%+v, %v", deleted, err)
 		}
 		f = newFixture(Options{}, accepted())
 		f.fail("get", io.ErrUnexpectedEOF)
-		if _, err := f.delete(t); err == nil || errors.As(err, &doubt) && doubt.UID != "uid" || sent.Of(err) != nil {
+		if _, err := f.delete(t); err == nil || errors.As(err, &doubt) && doubt.UID != "uid" || failure.WritesOf(err) != nil {
 			t.Errorf("a failed look: %v", err)
 		}
 		f = newFixture(Options{}, accepted())
 		f.fail("delete", apierrors.NewForbidden(resource, DefaultName, errors.New("RBAC")))
-		if _, err := f.delete(t); !apierrors.IsForbidden(err) || sent.Of(err).State() != sent.Refused {
+		if _, err := f.delete(t); !apierrors.IsForbidden(err) || failure.WritesOf(err).Outcome() != failure.Refused {
 			t.Errorf("denied: %v", err)
 		}
 	})
 }
 
-// W10, W31: one that waits already needs no other request, whoever made the first one.
+// One that waits already needs no other request, whoever made the first one.
 func TestDeleteAccepted_of_a_Secret_in_deletion_says_what_it_waits_for(t *testing.T) {
 	secret, since := accepted(), metav1.NewTime(time.Unix(1700000000, 0))
 	secret.DeletionTimestamp, secret.Finalizers = &since, []string{"example.com/hold"}

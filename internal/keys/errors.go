@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // ErrInvalidSecret says that the Secret holds something which only a person can put right. It was
@@ -71,18 +71,18 @@ func explainNamespace(err error) error {
 
 // outcomeOf is what a failed request that writes came to. An answer of the API server itself below 500
 // says that it did not carry it out, also from a client whose errors do not tell.
-func outcomeOf(err error) sent.State {
-	var teller sent.Teller
+func outcomeOf(err error) failure.Outcome {
+	var teller failure.OutcomeReporter
 	var status apierrors.APIStatus
 	if errors.As(err, &teller) || !errors.As(err, &status) {
-		return sent.StateOf(err)
+		return failure.OutcomeOf(err)
 	}
 	code := status.Status().Code
 	foreign := apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
 	if code >= 400 && code < 500 && !foreign {
-		return sent.Refused
+		return failure.Refused
 	}
-	return sent.StateOf(err)
+	return failure.OutcomeOf(err)
 }
 
 // isLostRace says whether a write was refused because somebody else was faster. What is in the Secret

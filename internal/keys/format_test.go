@@ -71,12 +71,11 @@ func TestParseKeys_names_the_index_and_the_decoded_length(t *testing.T) {
 		data string
 		want KeyError
 	}{
-		// G3
 		"double base64":  {base64.StdEncoding.EncodeToString([]byte(once)), KeyError{0, 44}},
 		"hex":            {hex.EncodeToString(raw), KeyError{0, 48}},
 		"raw bytes":      {string(raw), KeyError{0, -1}},
-		"24 letters":     {strings.Repeat("a", 24), KeyError{0, 18}}, // G11
-		"16 letters":     {"AAAAAAAAAAAAAAAA", KeyError{0, 12}},      // G11
+		"24 letters":     {strings.Repeat("a", 24), KeyError{0, 18}},
+		"16 letters":     {"AAAAAAAAAAAAAAAA", KeyError{0, 12}},
 		"blanks ignored": {"\n\n" + good + "\n \n" + "AAAA", KeyError{1, 3}},
 		"UTF-8 marked":   {"\xef\xbb\xbf" + good, KeyError{0, -2}},
 		"UTF-16":         {"\xff\xfeA\x00A\x00", KeyError{0, -2}},
@@ -90,7 +89,7 @@ func TestParseKeys_names_the_index_and_the_decoded_length(t *testing.T) {
 			}
 		})
 	}
-	// G11: 32 letters decode to 24 bytes, which is a key exactly as Antrea sees it.
+	// 32 letters decode to 24 bytes, which is a key exactly as Antrea sees it.
 	if keys, err := ParseKeys([]byte(strings.Repeat("a", 32))); err != nil || len(keys[0]) != 24 {
 		t.Errorf("32 letters: %v, want one key of 24 bytes", err)
 	}

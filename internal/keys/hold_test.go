@@ -67,7 +67,6 @@ func (l *late) restored(t *testing.T) []string {
 	return keys
 }
 
-// W24
 func TestRun_puts_back_the_keys_that_were_there_last(t *testing.T) {
 	for name, loss := range map[string]*corev1.Secret{"deleted": nil, "emptied": version(nil, "10")} {
 		t.Run(name, func(t *testing.T) {
@@ -176,7 +175,7 @@ func managed(manager, fields string, at int64) metav1.ManagedFieldsEntry {
 	}
 }
 
-// W24: this provider's entry is dated anew when it loses the keys to another one.
+// This provider's entry is dated anew when it loses the keys to another one.
 func TestRun_does_not_blame_itself_for_a_loss(t *testing.T) {
 	const keys, both, label = `{"f:data":{".":{},"f:keys":{}}}`,
 		`{"f:data":{".":{},"f:keys":{}},"f:metadata":{"f:labels":{"f:app":{}}}}`,

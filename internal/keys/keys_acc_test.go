@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
@@ -109,13 +109,13 @@ func TestRun_says_who_emptied_the_Secret(t *testing.T) {
 	}
 }
 
-// W10, W31, W32: with the API server's own preconditions and finalizers.
+// With the API server's own preconditions and finalizers.
 func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
 	client := cluster.Admin.CoreV1().Secrets(namespace)
 	made, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{})
-	if err != nil || made.Sent.State() != sent.Written {
+	if err != nil || made.Sent.Outcome() != failure.Written {
 		t.Fatalf("%+v, %v", made, err)
 	}
 	deletion := keys.Deletion{UID: made.Live.UID, Accepted: made.Live.Primary()}
@@ -188,7 +188,7 @@ func (e *editing) Delete(ctx context.Context, name string, options metav1.Delete
 	return e.DeleteClient.Delete(ctx, name, options)
 }
 
-// W24: the watch of a real API server, and its managedFields.
+// The watch of a real API server, and its managedFields.
 func TestRun_puts_back_a_key_that_was_rotated_and_deleted_at_once(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Options are what a Provisioner may be told beside the namespace. The zero value is Antrea's own
@@ -106,7 +106,7 @@ type Result struct {
 	// Identity tells whether the Secret with these keys is the one whose key was accepted.
 	Identity
 	// Sent are the requests of the call that write, and what became of each.
-	Sent sent.Record
+	Sent failure.Writes
 	// By is the field manager that changed the Secret last before this call wrote to it, since it was
 	// last in order; "" when managedFields do not tell.
 	By string

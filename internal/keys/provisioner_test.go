@@ -100,12 +100,11 @@ func TestEnsureSecret_creates_an_Opaque_Secret_that_nobody_owns(t *testing.T) {
 		t.Errorf("%d keys, %d entries (%v), want one key of 32 bytes", len(keys), len(got.Data), err)
 	}
 	if got.Type != corev1.SecretTypeOpaque || len(got.OwnerReferences) != 0 ||
-		!maps.Equal(got.Labels, map[string]string{"app": "antrea", "team": "net"}) { // G9
+		!maps.Equal(got.Labels, map[string]string{"app": "antrea", "team": "net"}) {
 		t.Errorf("type %q, owners %v, labels %v", got.Type, got.OwnerReferences, got.Labels)
 	}
 }
 
-// G1
 func TestApply_losing_the_create_race_reports_the_winners_key(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
@@ -126,7 +125,6 @@ func TestApply_losing_the_create_race_reports_the_winners_key(t *testing.T) {
 	})
 }
 
-// G1, variants
 func TestApply_after_a_lost_race_decides_on_what_is_there(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
@@ -171,7 +169,6 @@ func TestApply_whose_answer_is_lost_reports_its_own_key_as_created(t *testing.T)
 	})
 }
 
-// R3
 func TestApply_filling_a_Secret_that_somebody_else_edits(t *testing.T) {
 	conflict := apierrors.NewConflict(resource, DefaultName, errors.New("changed"))
 	edits := map[string]struct {
@@ -213,7 +210,6 @@ func TestApply_filling_a_Secret_that_somebody_else_edits(t *testing.T) {
 	}
 }
 
-// G9
 func TestApply_fills_that_one_entry_and_nothing_else(t *testing.T) {
 	before := secretWith("")
 	before.Type = "example.com/own"
@@ -257,7 +253,7 @@ func TestApply_writes_nothing_over_what_a_person_has_to_fix(t *testing.T) {
 	}
 }
 
-// K1: only the API server's own "no such Secret" means absent.
+// Only the API server's own "no such Secret" means absent.
 func TestEnsureSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	html := apierrors.NewGenericServerResponse(http.StatusNotFound, "get", resource, DefaultName, "<html>", 0, true)
 	for name, failure := range map[string]error{
@@ -292,7 +288,6 @@ func TestEnsureSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	}
 }
 
-// K11
 func TestApply_says_what_the_namespace_is(t *testing.T) {
 	terminating := apierrors.NewForbidden(resource, DefaultName, errors.New("being terminated"))
 	terminating.ErrStatus.Details.Causes = []metav1.StatusCause{{Type: corev1.NamespaceTerminatingCause}}

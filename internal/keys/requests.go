@@ -11,8 +11,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
 
 const (
@@ -25,7 +25,7 @@ const (
 
 // requests are what one call has sent that writes.
 type requests struct {
-	record sent.Record
+	record failure.Writes
 	doubts []doubt
 	// lost is the failure of the last request, and again says that what it left is to be decided on.
 	lost  error
@@ -48,21 +48,21 @@ type doubt struct {
 }
 
 // note records a request with what became of it, and says what to do after a failure.
-func (r *requests) note(what string, d doubt, failure error, name string) {
-	state := outcomeOf(failure)
-	if state == sent.Nothing {
+func (r *requests) note(what string, d doubt, failed error, name string) {
+	state := outcomeOf(failed)
+	if state == failure.NotSent {
 		return // it never left, as after a guard said no
 	}
 	d.request = len(r.record)
-	r.record = append(r.record, sent.Request{What: what, State: state})
+	r.record = append(r.record, failure.Write{What: what, Outcome: state})
 	switch state {
-	case sent.Written:
+	case failure.Written:
 		r.supersede()
-	case sent.Unknown:
+	case failure.Unknown:
 		r.doubts = append(r.doubts, d)
 		r.again = true
 	default:
-		r.again, r.refused = isLostRace(failure, name), d
+		r.again, r.refused = isLostRace(failed, name), d
 	}
 }
 
@@ -70,8 +70,8 @@ func (r *requests) note(what string, d doubt, failure error, name string) {
 // out after it, for it would meet another resourceVersion.
 func (r *requests) supersede() {
 	for _, d := range r.doubts {
-		if r.record[d.request].State == sent.Unknown {
-			r.record[d.request].State = sent.Refused
+		if r.record[d.request].Outcome == failure.Unknown {
+			r.record[d.request].Outcome = failure.Refused
 		}
 	}
 	r.doubts = nil
@@ -85,13 +85,13 @@ func (r *requests) settle(secret *corev1.Secret, shown func(doubt) bool) (doubt,
 	for i := len(r.doubts) - 1; i >= 0; i-- {
 		d := r.doubts[i]
 		if shown(d) {
-			r.record[d.request].State = sent.Written
+			r.record[d.request].Outcome = failure.Written
 			r.supersede()
 			return d, true
 		}
 		if secret != nil && d.answer != nil && d.answer.UID != "" && d.answer.UID == secret.UID &&
 			d.answer.ResourceVersion == secret.ResourceVersion {
-			r.record[d.request].State = sent.Written
+			r.record[d.request].Outcome = failure.Written
 		}
 	}
 	return doubt{}, false
@@ -104,7 +104,7 @@ func (r *requests) repeated(live Live) bool {
 		!slices.Equal(live.Fingerprints, r.refused.keys) {
 		return false
 	}
-	r.record[r.refused.request].State = sent.Written
+	r.record[r.refused.request].Outcome = failure.Written
 	return true
 }
 
@@ -140,9 +140,9 @@ func (r *requests) madeBefore(live Live) Made {
 	return MadeNothing
 }
 
-// afterwards is how long it is looked what became of a request when the call ends.
-func afterwards(ctx context.Context) (context.Context, context.CancelFunc) {
-	return pause.Afterwards(ctx, func(ended error) time.Duration {
+// verificationContext is how long it is looked what became of a request when the call ends.
+func verificationContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return wait.GraceContext(ctx, func(ended error) time.Duration {
 		if errors.Is(ended, context.DeadlineExceeded) {
 			return lookAfterDeadline
 		}

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Rule 4: a create of what this run has just deleted puts the same keys back.
@@ -44,8 +44,8 @@ func TestApply_puts_back_what_was_deleted_just_now(t *testing.T) {
 				t.Fatalf("the keys are not back: %v", err)
 			}
 			if test.wants != nil {
-				if err == nil || err.Error() != test.wants.Error() || sent.Of(err).State() != sent.Written {
-					t.Errorf("%v, sent %v", err, sent.Of(err))
+				if err == nil || err.Error() != test.wants.Error() || failure.WritesOf(err).Outcome() != failure.Written {
+					t.Errorf("%v, sent %v", err, failure.WritesOf(err))
 				}
 				return
 			}
@@ -81,7 +81,6 @@ func TestApply_keeps_the_refusal_when_the_answer_was_lost(t *testing.T) {
 	})
 }
 
-// W10
 func TestApply_neither_writes_into_a_Secret_in_deletion_nor_relies_on_it(t *testing.T) {
 	since := metav1.NewTime(time.Unix(1700000000, 0))
 	for name, test := range map[string]struct {
@@ -121,7 +120,7 @@ func TestApply_neither_writes_into_a_Secret_in_deletion_nor_relies_on_it(t *test
 	}
 }
 
-// W8: what apply will refuse, plan refuses.
+// What apply will refuse, plan refuses.
 func TestDecide_plans_no_label_for_a_Secret_in_deletion(t *testing.T) {
 	seen := Seen{Fingerprints: []string{"F"}, Deleting: time.Unix(1, 0)}
 	var deleting *DeletingError
@@ -133,7 +132,6 @@ func TestDecide_plans_no_label_for_a_Secret_in_deletion(t *testing.T) {
 	}
 }
 
-// W8
 func TestDecide_refuses_to_change_the_keys_of_an_immutable_Secret(t *testing.T) {
 	w, v := Fingerprint(keyW), Fingerprint(keyV)
 	for name, terms := range map[string]Terms{

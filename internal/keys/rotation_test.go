@@ -67,7 +67,7 @@ func TestApply_that_has_seen_the_keys_rotates_to_others(t *testing.T) {
 	}
 }
 
-// R3: a conflict is decided on anew. What the winner of the race left decides.
+// A conflict is decided on anew. What the winner of the race left decides.
 func TestApply_that_lost_a_race_rotates_no_key_but_the_reviewed_one(t *testing.T) {
 	conflict := apierrors.NewConflict(resource, DefaultName, nil)
 	for name, test := range map[string]struct {

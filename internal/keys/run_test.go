@@ -100,7 +100,7 @@ func TestRun_watches_this_one_Secret_only(t *testing.T) {
 			}
 			seen++
 			if got := restrictions.Fields.String(); got != "metadata.name="+DefaultName {
-				t.Errorf("%s with field selector %q", action.GetVerb(), got) // R1
+				t.Errorf("%s with field selector %q", action.GetVerb(), got)
 			}
 		}
 		if seen < 2 {

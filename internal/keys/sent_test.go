@@ -13,14 +13,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kubetesting "k8s.io/client-go/testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 var secrets = corev1.SchemeGroupVersion.WithResource("secrets")
 
 // lose carries the next request with the verb out, and answers it with the failure all the same. then
 // runs in between.
-func (f *fixture) lose(verb string, failure error, then func()) {
+func (f *fixture) lose(verb string, failed error, then func()) {
 	done := false
 	f.PrependReactor(verb, "secrets", func(action kubetesting.Action) (bool, runtime.Object, error) {
 		if done {
@@ -41,7 +41,7 @@ func (f *fixture) lose(verb string, failure error, then func()) {
 		if then != nil {
 			then()
 		}
-		return true, nil, errors.Join(err, failure)
+		return true, nil, errors.Join(err, failed)
 	})
 }
 
@@ -85,19 +85,18 @@ func lost() map[string]error {
 	}
 }
 
-// W7, W14
 func TestApply_whose_answer_is_lost_finds_its_write_with_one_look(t *testing.T) {
 	for name, test := range writing() {
-		for how, failure := range lost() {
+		for how, failed := range lost() {
 			t.Run(name+" "+how, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					f := newWriting(test.before)
-					f.lose(test.verb, failure, nil)
+					f.lose(test.verb, failed, nil)
 					result, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 					if err != nil || result.Action != test.action || result.Made != test.made {
 						t.Errorf("%+v, %v", result, err)
 					}
-					if result.Sent.State() != sent.Written || len(result.Sent) != 1 {
+					if result.Sent.Outcome() != failure.Written || len(result.Sent) != 1 {
 						t.Errorf("sent %v", result.Sent)
 					}
 					if want := []string{"get", test.verb, "get"}; !slices.Equal(f.verbs(), want) {
@@ -109,23 +108,23 @@ func TestApply_whose_answer_is_lost_finds_its_write_with_one_look(t *testing.T) 
 	}
 }
 
-// W7: "nothing was written" is not known, and the error says which request that is.
+// "nothing was written" is not known, and the error says which request that is.
 func TestApply_that_cannot_look_again_is_in_doubt(t *testing.T) {
 	denied := apierrors.NewForbidden(resource, DefaultName, errors.New("RBAC"))
 	for name, test := range writing() {
-		for how, failure := range lost() {
+		for how, failed := range lost() {
 			t.Run(name+" "+how, func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					f := newWriting(test.before)
-					f.lose(test.verb, failure, func() { f.fail("get", denied) })
+					f.lose(test.verb, failed, func() { f.fail("get", denied) })
 					_, err := f.provisioner.EnsureSecret(t.Context(), test.terms)
 					var doubt *InDoubtError
-					if !errors.As(err, &doubt) || !errors.Is(err, failure) || !errors.Is(err, denied) {
+					if !errors.As(err, &doubt) || !errors.Is(err, failed) || !errors.Is(err, denied) {
 						t.Fatalf("%v", err)
 					}
-					record := sent.Of(err)
+					record := failure.WritesOf(err)
 					want := "request to " + test.verb + " Secret " + namespace + "/" + DefaultName
-					if record.State() != sent.Unknown || doubt.Request != want || record[0].What != want {
+					if record.Outcome() != failure.Unknown || doubt.Request != want || record[0].What != want {
 						t.Errorf("in doubt is %q, sent %v", doubt.Request, record)
 					}
 				})
@@ -144,40 +143,40 @@ func TestApply_that_is_refused_says_so(t *testing.T) {
 			if test.verb == "create" {
 				want = append(want, "get") // another writer may have won
 			}
-			if !apierrors.IsForbidden(err) || sent.Of(err).State() != sent.Refused ||
+			if !apierrors.IsForbidden(err) || failure.WritesOf(err).Outcome() != failure.Refused ||
 				!slices.Equal(f.verbs(), want) {
-				t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
+				t.Errorf("%v, sent %v, after %v", err, failure.WritesOf(err), f.verbs())
 			}
 		})
 	}
 	f := newFixture(Options{}, secretWith("garbage"))
-	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); sent.Of(err).State() != sent.Nothing {
-		t.Errorf("sent %v", sent.Of(err))
+	if _, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); failure.WritesOf(err).Outcome() != failure.NotSent {
+		t.Errorf("sent %v", failure.WritesOf(err))
 	}
 }
 
 // tells is an error of a client that knows what became of its request.
 type tells struct {
 	error
-	state sent.State
+	state failure.Outcome
 }
 
-func (e tells) Sent() sent.State { return e.state }
+func (e tells) Sent() failure.Outcome { return e.state }
 
 func TestOutcomeOf_believes_the_client_and_then_the_API_server(t *testing.T) {
 	forbidden := apierrors.NewForbidden(resource, DefaultName, nil)
 	html := apierrors.NewGenericServerResponse(403, "post", resource, DefaultName, "<html>", 0, true)
 	for name, test := range map[string]struct {
 		err  error
-		want sent.State
+		want failure.Outcome
 	}{
-		"no failure":              {nil, sent.Written},
-		"an answer below 500":     {forbidden, sent.Refused},
-		"a proxy's":               {html, sent.Unknown},
-		"an answer of 500":        {apierrors.NewInternalError(io.EOF), sent.Unknown},
-		"no answer":               {io.EOF, sent.Unknown},
-		"the client knows":        {tells{io.EOF, sent.Refused}, sent.Refused},
-		"the client knows better": {tells{forbidden, sent.Unknown}, sent.Unknown},
+		"no failure":              {nil, failure.Written},
+		"an answer below 500":     {forbidden, failure.Refused},
+		"a proxy's":               {html, failure.Unknown},
+		"an answer of 500":        {apierrors.NewInternalError(io.EOF), failure.Unknown},
+		"no answer":               {io.EOF, failure.Unknown},
+		"the client knows":        {tells{io.EOF, failure.Refused}, failure.Refused},
+		"the client knows better": {tells{forbidden, failure.Unknown}, failure.Unknown},
 	} {
 		if got := outcomeOf(test.err); got != test.want {
 			t.Errorf("%s: %v, want %v", name, got, test.want)
@@ -188,10 +187,10 @@ func TestOutcomeOf_believes_the_client_and_then_the_API_server(t *testing.T) {
 // A request that never left, as after a guard, is not looked for.
 func TestApply_sends_nothing_past_a_guard(t *testing.T) {
 	f := newFixture(Options{})
-	f.fail("create", tells{errors.New("not this cluster"), sent.Nothing})
+	f.fail("create", tells{errors.New("not this cluster"), failure.NotSent})
 	_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
-	if err == nil || len(sent.Of(err)) != 0 || !slices.Equal(f.verbs(), []string{"get", "create"}) {
-		t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
+	if err == nil || len(failure.WritesOf(err)) != 0 || !slices.Equal(f.verbs(), []string{"get", "create"}) {
+		t.Errorf("%v, sent %v, after %v", err, failure.WritesOf(err), f.verbs())
 	}
 }
 
@@ -201,22 +200,22 @@ func TestApply_that_was_not_carried_out_after_all(t *testing.T) {
 		f := newFixture(Options{})
 		f.fail("create", apierrors.NewInternalError(errors.New("webhook")))
 		_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
-		if !apierrors.IsInternalError(err) || sent.Of(err).State() != sent.Unknown || errors.Is(err, ErrRace) ||
+		if !apierrors.IsInternalError(err) || failure.WritesOf(err).Outcome() != failure.Unknown || errors.Is(err, ErrRace) ||
 			!slices.Equal(f.verbs(), []string{"get", "create", "get"}) {
-			t.Errorf("%v, sent %v, after %v", err, sent.Of(err), f.verbs())
+			t.Errorf("%v, sent %v, after %v", err, failure.WritesOf(err), f.verbs())
 		}
 	})
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(Options{})
 		f.once("create", func() (bool, runtime.Object, error) { return true, nil, io.ErrUnexpectedEOF })
 		result, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
-		if err != nil || result.Made != MadeSecret || result.Sent.State() != sent.Written || len(result.Sent) != 2 {
+		if err != nil || result.Made != MadeSecret || result.Sent.Outcome() != failure.Written || len(result.Sent) != 2 {
 			t.Errorf("%+v, %v", result, err)
 		}
 	})
 }
 
-// W7: an answer that holds other keys is not believed. What is stored counts.
+// An answer that holds other keys is not believed. What is stored counts.
 func TestApply_whose_answer_holds_other_keys_looks_at_what_is_stored(t *testing.T) {
 	bogus := func(uid string) *corev1.Secret {
 		secret := secretWith(line(keyV))
@@ -229,21 +228,21 @@ func TestApply_whose_answer_holds_other_keys_looks_at_what_is_stored(t *testing.
 	f := newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, secretWith(line(keyX)), bogus("1"))
 	if result, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
-		result.Live.Primary() != Fingerprint(keyX) || result.Sent.State() != sent.Written {
+		result.Live.Primary() != Fingerprint(keyX) || result.Sent.Outcome() != failure.Written {
 		t.Errorf("stored as sent: %+v, %v", result, err)
 	}
 	f = newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, bogus("1"), bogus("1"))
 	if result, err := f.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil || result.Made != MadeSecret ||
-		result.Live.Primary() != Fingerprint(keyV) || result.Sent.State() != sent.Written {
+		result.Live.Primary() != Fingerprint(keyV) || result.Sent.Outcome() != failure.Written {
 		t.Errorf("changed by a webhook: %+v, %v", result, err)
 	}
 	f = newFixture(Options{SuppliedKeys: [][]byte{keyX}})
 	answers(f, bogus("1"), bogus("1"))
 	var changed *ChangedError
 	_, err := f.provisioner.EnsureSecret(t.Context(), Terms{Planned: Fingerprint(keyX)})
-	if !errors.As(err, &changed) || sent.Of(err).State() != sent.Written {
-		t.Errorf("changed by a webhook against the plan: %v, sent %v", err, sent.Of(err))
+	if !errors.As(err, &changed) || failure.WritesOf(err).Outcome() != failure.Written {
+		t.Errorf("changed by a webhook against the plan: %v, sent %v", err, failure.WritesOf(err))
 	}
 }
 
@@ -254,7 +253,7 @@ func TestApply_that_meets_its_own_write_has_written(t *testing.T) {
 	f.lose("update", conflict, nil)
 	terms := Terms{Accepted: Fingerprint(keyW), Rotate: true, PlannedWrite: true}
 	result, err := f.provisioner.EnsureSecret(t.Context(), terms)
-	if err != nil || result.Action != Rotate || result.Sent.State() != sent.Written {
+	if err != nil || result.Action != Rotate || result.Sent.Outcome() != failure.Written {
 		t.Errorf("%v, %v: %v", result.Action, result.Sent, err)
 	}
 	// What somebody else may have written as well is no proof.

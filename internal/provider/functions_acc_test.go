@@ -56,7 +56,7 @@ func calls(t *testing.T, want map[string]knownvalue.Check, expressions map[strin
 }
 
 // The vectors were made by running Antrea's own parser, and the fingerprint in
-// TestFingerprint_is_what_openssl_computes_over_the_decoded_key by openssl. G6, G11
+// TestFingerprint_is_what_openssl_computes_over_the_decoded_key by openssl.
 func TestAccFunction_memberlist_key_fingerprints_agrees_with_Antreas_parser(t *testing.T) {
 	t.Parallel()
 	var vectors []struct {

@@ -13,7 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// W33: Terraform is killed, and so tells nobody to end. The shell stands for it; the end of the provider
+// Terraform is killed, and so tells nobody to end. The shell stands for it; the end of the provider
 // is that of its standard output.
 func TestProvider_ends_when_Terraform_is_killed(t *testing.T) {
 	mirror, err := harness.BuiltProvider()

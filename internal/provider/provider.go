@@ -18,8 +18,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
@@ -81,11 +81,11 @@ func (p *billetProvider) Schema(
 // settingsOf translates the configuration for the package that connects.
 func settingsOf(
 	ctx context.Context, config tfsdk.Config,
-) (kubeconfig.Settings, awsaccount.Settings, diag.Diagnostics) {
+) (kubeconfig.Settings, awsclient.Settings, diag.Diagnostics) {
 	var model providerModel
 	diags := attrs.Get(ctx, config, &model)
 	if diags.HasError() {
-		return kubeconfig.Settings{}, awsaccount.Settings{}, diags
+		return kubeconfig.Settings{}, awsclient.Settings{}, diags
 	}
 	kubernetes, found := connection.KubernetesSettings(model.Kubernetes)
 	diags.Append(connection.SettingDiagnostics("kubernetes", found)...)
@@ -128,9 +128,9 @@ func (p *billetProvider) Configure(
 	process.UserAgent = fmt.Sprintf("%s/%s Terraform/%s", setting.Product, p.version,
 		req.TerraformVersion)
 	connections := &connection.Connections{
-		Known:      process.Known,
-		Kubernetes: kubernetes, Clusters: cluster.NewPool(process),
-		AWS: awsaccount.NewLazy(aws, process), AWSOptions: options,
+		Redactor:   process.Redactor,
+		Kubernetes: kubernetes, Clusters: kube.NewPool(process),
+		AWS: awsclient.NewLazy(aws, process), AWSOptions: options,
 	}
 	data := resourceData{connections,
 		claims.NewRegistry[memberlist.PriorState](), claims.NewRegistry[authority.PriorState]()}

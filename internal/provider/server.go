@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/perconn"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // NewServer makes the servers of the provider, one for each that Terraform configures: with a mask
@@ -42,9 +42,9 @@ func newServer(
 		options.Lookup = os.LookupEnv
 	}
 	one := func() tfprotov6.ProviderServer {
-		known := mask.New()
+		known := redact.New()
 		served := &billetProvider{version: version, configured: configured, process: setting.Process{
-			Env: options.Lookup, Known: known, Transport: options.Transport,
+			Env: options.Lookup, Redactor: known, Transport: options.Transport,
 			PodDirectory: options.PodDirectory, Trace: trace,
 		}}
 		return redaction.New(newDefaultingServer(served), known)

@@ -59,7 +59,7 @@ func TestGoldenStoreErrors(t *testing.T) {
 		}
 		shellIn(t, dir, "mkdir -m 700 store; "+damage)
 		if _, err = wirecert.Read(dir, wirecerttest.Deployment); err == nil {
-			_, err = filestore.New(dir + "/store/ca.json").GetAuthority(t.Context())
+			_, _, err = filestore.New(dir + "/store/ca.json").ReadAuthority(t.Context())
 		}
 		if err == nil {
 			t.Fatalf("no error after %s", damage)

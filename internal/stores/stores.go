@@ -5,7 +5,7 @@ import (
 	"cmp"
 	"errors"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
@@ -48,13 +48,13 @@ func (c Config) OwnRegion() string {
 }
 
 // RegionIn returns the region that the store's calls go to.
-func (c Config) RegionIn(account *awsaccount.Account) string {
+func (c Config) RegionIn(account *awsclient.Account) string {
 	return cmp.Or(c.OwnRegion(), account.Region())
 }
 
 // Open returns the store. A file store needs no account and passes each document to register for
 // redaction; the account's clients register documents themselves.
-func (c Config) Open(account *awsaccount.Account, register func([]byte)) wireshare.Withdrawer {
+func (c Config) Open(account *awsclient.Account, register func([]byte)) wireshare.Withdrawer {
 	if c.Kind == File {
 		return filestore.New(c.Place).Telling(register)
 	}

@@ -58,7 +58,6 @@ func noContent(t *testing.T, text string, files wirecert.Files) {
 	}
 }
 
-// C3
 func TestWhiteSpaceAroundOnePEMBlockIsFineAndNothingElseIs(t *testing.T) {
 	p := pair(t, wirecerttest.Options{})
 	other := pair(t, wirecerttest.Options{})
@@ -119,7 +118,6 @@ func TestWhiteSpaceAroundOnePEMBlockIsFineAndNothingElseIs(t *testing.T) {
 	}
 }
 
-// C5
 func TestEveryKeyFormButSEC1IsRefusedByName(t *testing.T) {
 	p := pair(t, wirecerttest.Options{})
 	pkcs8, err := x509.MarshalPKCS8PrivateKey(p.Key)
@@ -166,7 +164,6 @@ func TestEveryKeyFormButSEC1IsRefusedByName(t *testing.T) {
 	}
 }
 
-// C6
 func TestACertificateThatIsNotThisKindOfAuthorityIsRefused(t *testing.T) {
 	root := pair(t, wirecerttest.Options{})
 	change := func(f func(*x509.Certificate)) wirecerttest.Options {
@@ -225,7 +222,6 @@ func TestACertificateThatIsNotThisKindOfAuthorityIsRefused(t *testing.T) {
 	}
 }
 
-// C6
 func TestAReissuedCertificateHasTheFingerprintAndOtherBytes(t *testing.T) {
 	p := pair(t, wirecerttest.Options{})
 	a, err := check(wirecerttest.Files(deployment, p, nil))
@@ -241,7 +237,6 @@ func TestAReissuedCertificateHasTheFingerprintAndOtherBytes(t *testing.T) {
 	}
 }
 
-// C6, B1, C1
 func TestPairsThatDoNotBelongTogetherAreRefused(t *testing.T) {
 	p, q := pair(t, wirecerttest.Options{}), pair(t, wirecerttest.Options{})
 	foreign := pair(t, wirecerttest.Options{Deployment: strings.Repeat("f", 32)})
@@ -303,7 +298,6 @@ func TestOtherCurvesAreAuthorities(t *testing.T) {
 	}
 }
 
-// T6
 func TestTypesWithKeysShowNothingToAnyFormatter(t *testing.T) {
 	files := wirecerttest.Files(deployment, pair(t, wirecerttest.Options{}), nil)
 	a, err := check(files)

@@ -21,7 +21,7 @@ func installed(dir string, a *wirecert.Authority) error {
 	return wirecert.NewWriter(dir, deployment).Install(a)
 }
 
-// W21: billet would make a random id where the file is missing.
+// Billet would make a random id where the file is missing.
 func TestAnInstallationWritesTheDeploymentIDFirst(t *testing.T) {
 	_, a := rotating(t)
 	dir := t.TempDir()
@@ -63,7 +63,7 @@ func TestADeploymentIDThatIsThereIsNeverTouched(t *testing.T) {
 	}
 }
 
-// W21: one level too high, one too low, and through a link.
+// One level too high, one too low, and through a link.
 func TestADirectoryBesideALivingOneIsRefusedByName(t *testing.T) {
 	_, a := rotating(t)
 	root := t.TempDir()
@@ -103,7 +103,7 @@ func TestADirectoryBesideALivingOneIsRefusedByName(t *testing.T) {
 // serviceUID is a user who is nobody on this host.
 const serviceUID = 64321
 
-// W21: a service that runs as another user reads what root has written. Run as anybody else, all
+// A service that runs as another user reads what root has written. Run as anybody else, all
 // belongs to that user as before.
 func TestWhatRootWritesBelongsToTheOwnerOfTheDirectory(t *testing.T) {
 	_, a := rotating(t)

@@ -37,7 +37,6 @@ func held(t *testing.T, dir string) *wirecert.Authority {
 	return state.Authority
 }
 
-// B1
 func TestAllFiveFilesArriveByteForByte(t *testing.T) {
 	_, a := rotating(t)
 	dir := filepath.Join(t.TempDir(), "new", "D")
@@ -106,7 +105,7 @@ func TestAMarkerOfThisDeploymentIsTheRecoveryCaseAndStays(t *testing.T) {
 	}
 }
 
-// C9: a directory that is too open is fixed, and leftovers in it are moved aside.
+// A directory that is too open is fixed, and leftovers in it are moved aside.
 func TestACAWithoutAnAuthorityMakesRoom(t *testing.T) {
 	at := testTime()
 	dir := t.TempDir()
@@ -165,7 +164,6 @@ func TestReplacingWritesIntoNoExistingFile(t *testing.T) {
 	}
 }
 
-// C9
 func TestModesAreExactUnderEveryUmask(t *testing.T) {
 	from, a := rotating(t)
 	for _, mask := range []string{"000", "022", "077", "277"} {
@@ -355,7 +353,6 @@ func TestAFailedStepStopsTheWriterAndTheNextRunFinishes(t *testing.T) {
 	}
 }
 
-// C12
 func TestTheLockOfAKilledHolderIsFreeAtOnceAndItsFileIsTheSame(t *testing.T) {
 	dir, _ := minted(t)
 	self, err := os.Executable()
@@ -390,7 +387,7 @@ func TestTheLockOfAKilledHolderIsFreeAtOnceAndItsFileIsTheSame(t *testing.T) {
 	}
 }
 
-// C12: a lock this user may only read is opened read-only; one it may not read is explained.
+// A lock this user may only read is opened read-only; one it may not read is explained.
 func TestALockOfAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can make a file of another user")

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -149,7 +149,7 @@ func (o observer) observe(ctx context.Context) (State, error) {
 	}
 	last, since := take(o.stateDir), time.Now()
 	for _, interval := range pauses() {
-		if err := pause.For(ctx, interval*time.Millisecond); err != nil {
+		if err := wait.Sleep(ctx, interval*time.Millisecond); err != nil {
 			return State{}, err
 		}
 		if o.between != nil {

@@ -24,7 +24,6 @@ func observe(t *testing.T, dir string) (wirecert.State, error) {
 	return wirecert.Observe(t.Context(), dir, deployment)
 }
 
-// C13
 func TestADirectoryWithoutAnAuthorityIsAbsentAndStaysAsItIs(t *testing.T) {
 	for name, prepare := range map[string]func(dir string) error{
 		"missing":   os.Remove,
@@ -75,7 +74,6 @@ func TestAMarkerWithoutAnAuthorityIsReported(t *testing.T) {
 	}
 }
 
-// B3
 func TestLeftoversAreNamed(t *testing.T) {
 	dir, p := minted(t)
 	for _, name := range []string{"ca.key.new", ".billet-tmp123", "notes.txt"} {
@@ -92,7 +90,6 @@ func TestLeftoversAreNamed(t *testing.T) {
 	}
 }
 
-// B3
 func TestANewKeyBesideAnOldCertificateIsAMismatch(t *testing.T) {
 	dir, _ := minted(t)
 	must(t, os.WriteFile(dir+"/ca/ca.key", pair(t, wirecerttest.Options{}).KeyPEM, 0o600))
@@ -139,7 +136,7 @@ func TestACutOffRotationIsUndoneFromThePreviousPair(t *testing.T) {
 	}
 }
 
-// C1, C6, C11: every fault of the directory is named, hangs nothing and changes nothing.
+// Every fault of the directory is named, hangs nothing and changes nothing.
 func TestWhatIsNotAWholeAuthorityIsRefusedAndStaysAsItIs(t *testing.T) {
 	rm := func(name string) func(string) error {
 		return func(d string) error { return os.Remove(filepath.Join(d, name)) }
@@ -296,7 +293,7 @@ func TestALinkHigherUpIsFineAndOneThatLeadsNowhereIsAnError(t *testing.T) {
 	}
 }
 
-// C11: "cannot read" is never "absent". Root may read everything, so an ordinary user looks.
+// "cannot read" is never "absent". Root may read everything, so an ordinary user looks.
 func TestWhatThisUserMayNotReadIsAnErrorAndNeverAbsent(t *testing.T) {
 	for name, prepare := range map[string]func(dir string) error{
 		"key 0000":        func(d string) error { return os.Chmod(d+"/ca/ca.key", 0) },
@@ -348,7 +345,6 @@ func TestAnObserverNeedsNoWriteAccessAndLeavesEverythingAsItIs(t *testing.T) {
 	same(t, before, tree(t, dir))
 }
 
-// C14
 func TestOneChangeBetweenTwoReadsIsReadAgain(t *testing.T) {
 	dir, _ := minted(t)
 	next := pair(t, wirecerttest.Options{})
@@ -363,7 +359,6 @@ func TestOneChangeBetweenTwoReadsIsReadAgain(t *testing.T) {
 	}
 }
 
-// C14
 func TestAChangeBetweenEveryTwoReadsIsChangingAndNoCorruption(t *testing.T) {
 	dir, p := minted(t)
 	pairs := []wirecerttest.Pair{p, pair(t, wirecerttest.Options{})}
@@ -377,7 +372,7 @@ func TestAChangeBetweenEveryTwoReadsIsChangingAndNoCorruption(t *testing.T) {
 	}
 }
 
-// C14: a mixed pair that stands for a moment, as between a writer's two renames, is waited out.
+// A mixed pair that stands for a moment, as between a writer's two renames, is waited out.
 func TestAMixedPairThatStandsForAMomentIsNoCorruption(t *testing.T) {
 	dir, _ := minted(t)
 	next := pair(t, wirecerttest.Options{})
@@ -394,7 +389,7 @@ func TestAMixedPairThatStandsForAMomentIsNoCorruption(t *testing.T) {
 	}
 }
 
-// C14: so is an absence, where a writer has been: it may be about to name the next generation.
+// So is an absence, where a writer has been: it may be about to name the next generation.
 func TestAnAbsenceThatStandsForAMomentIsNoFirstDay(t *testing.T) {
 	dir, p := minted(t)
 	must(t, os.WriteFile(dir+"/ca.lock", nil, 0o600))
@@ -415,7 +410,6 @@ func TestAnAbsenceThatStandsForAMomentIsNoFirstDay(t *testing.T) {
 	}
 }
 
-// C14
 func TestARealWriterLoopNeverShowsAMixedPairOrCorruption(t *testing.T) {
 	dir, _ := minted(t)
 	stop, done := make(chan struct{}), make(chan error, 1)

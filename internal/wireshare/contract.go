@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -22,7 +22,7 @@ const (
 
 // Publish writes a document to the store if the store is still at the version read, and returns
 // what was sent. Every publication goes through Publish, and no publication is unconditional.
-func Publish(ctx context.Context, store ConditionalStore, body []byte, read Version) (sent.Record, error) {
+func Publish(ctx context.Context, store Store, body []byte, read Version) (failure.Writes, error) {
 	err := store.SwapAuthority(ctx, body, read)
 	if err == nil || errors.Is(err, ErrChanged) || errors.Is(err, ErrNotConfirmed) ||
 		errors.Is(err, ErrOverwritten) {

@@ -29,7 +29,6 @@ func runAdopt(t *testing.T, store *memory, dir string, replace bool) (wireshare.
 	return result.Outcome, err
 }
 
-// B1
 func TestPublishThenAdoptCarriesARotationToAnEmptyHost(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
@@ -78,7 +77,7 @@ func TestPublishWithoutConsentReplacesOnlyWhatItCanProve(t *testing.T) {
 	}
 }
 
-// B4: no second version with the same content.
+// No second version with the same content.
 func TestPublishDoesNotRepeatWhatIsPublished(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	store := &memory{body: encode(t, a)}
@@ -88,7 +87,6 @@ func TestPublishDoesNotRepeatWhatIsPublished(t *testing.T) {
 	}
 }
 
-// B1, C1, C7
 func TestPublishRefusesWhatIsNotWholeAndWritesNothing(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
@@ -137,7 +135,6 @@ func TestPublishWithoutAnAnswerIsAnError(t *testing.T) {
 	}
 }
 
-// C1, B1
 func TestAdoptWritesNothingWhenItDoesNotAdopt(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a, b := whole(t, old, nil), newAuthority(t, wirecerttest.Options{}, nil)

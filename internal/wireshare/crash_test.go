@@ -59,7 +59,7 @@ func crashes(t *testing.T) []crash {
 	}
 }
 
-// T8, B1, W21: every single change on disk, of the engine, the writer and the file store alike, is
+// Every single change on disk, of the engine, the writer and the file store alike, is
 // where a run is killed, the disk is full from then on, one write fails, or something stands in the
 // way. billet never takes what that leaves for a first day, unless it was one; the next run finishes,
 // the lock is free, no key is lost, and there is one authority.
@@ -222,7 +222,7 @@ func prepare(t *testing.T, c crash, h crashSite) wireshare.Settings {
 // onlyPublished returns what the store holds, which must be nothing or a whole document.
 func onlyPublished(t *testing.T, path, where string) *wirecert.Authority {
 	t.Helper()
-	body, err := filestore.New(path).GetAuthority(t.Context())
+	body, _, err := filestore.New(path).ReadAuthority(t.Context())
 	if errors.Is(err, wireshare.ErrNoAuthority) {
 		return nil
 	}

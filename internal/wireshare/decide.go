@@ -150,7 +150,7 @@ func choosePublication(
 		d.warn(Warning{Kind: WarnCopyGone, Fingerprint: d.Fingerprint})
 	}
 	succeeds := prior == Predecessor(local)
-	if prior == "" || prior == local.Fingerprint || succeeds && !s.letGo(local) {
+	if prior == "" || prior == local.Fingerprint || succeeds && !s.wasReplaced(local) {
 		return d, nil
 	}
 	return given.decide(o, &Refusal{Err: ErrAcceptedGone, Accepted: prior},
@@ -228,7 +228,7 @@ func (s Settings) keepsBack(o Observation, prior string) string {
 	previous := o.Published.Info.PreviousFingerprint
 	switch {
 	case prior == o.Local.Info.Fingerprint && !s.NewStore, s.takenBack(o, prior),
-		s.letGo(o.Local.Info):
+		s.wasReplaced(o.Local.Info):
 		return "this rotation was accepted before, so the store may have been rolled back on purpose"
 	case previous != "" && previous != o.Local.Info.Fingerprint &&
 		previous != o.Local.Info.PreviousFingerprint && !s.hadHere(prior, previous):
@@ -237,8 +237,8 @@ func (s Settings) keepsBack(o Observation, prior string) string {
 	return ""
 }
 
-// letGo says that the last apply that changed something has let this very authority go, so that it
+// wasReplaced says that the last apply that changed something has let this very authority go, so that it
 // comes from a backup.
-func (s Settings) letGo(local wirecert.Info) bool {
+func (s Settings) wasReplaced(local wirecert.Info) bool {
 	return s.PriorReplaced != "" && s.PriorReplaced == local.Fingerprint
 }

@@ -250,7 +250,6 @@ func rows() map[string]row {
 	}
 }
 
-// F1, C6, S6
 func TestDecideRowByRow(t *testing.T) {
 	for name, r := range rows() {
 		t.Run(name, func(t *testing.T) { r.check(t) })
@@ -321,7 +320,7 @@ func checkRefusal(t *testing.T, refusal *wireshare.Refusal, r row) {
 	}
 }
 
-// C7: what expired does not travel; what both sides hold already only warns.
+// What expired does not travel; what both sides hold already only warns.
 func TestExpiryStopsWhatWouldTravelAndWarnsOfTheRest(t *testing.T) {
 	const day = 24 * time.Hour
 	for name, r := range map[string]row{
@@ -373,7 +372,6 @@ func TestAConsentThatIsNoFingerprintIsRefusedAndNotIgnored(t *testing.T) {
 	}
 }
 
-// B3, C9
 func TestLeftoversAndAnOpenStoreAreWarnedOf(t *testing.T) {
 	local, published := holds("F"), holds("F")
 	local.Leftovers = []string{"ca.key.new", "notes.txt"}
@@ -409,7 +407,7 @@ func TestAConsentToTheRetiringAuthorityIsWarnedOf(t *testing.T) {
 	}
 }
 
-// W5, lifecycle 6: a consent is spent by the step it authorised.
+// A consent is spent by the step it authorised.
 func TestAConsentIsSpentAndTheRefusalPrintsTheNextOne(t *testing.T) {
 	o := wireshare.Observation{Deployment: deployment, Local: holds("X"), Published: holds("Y")}
 	day := time.Date(2026, 11, 1, 2, 3, 4, 0, time.UTC)
@@ -459,7 +457,7 @@ func TestAConsentThatNamesNeitherSideIsSaidToNameNeither(t *testing.T) {
 	}
 }
 
-// W21: what would be refused at the write is refused at plan.
+// What would be refused at the write is refused at plan.
 func TestWhatTheDirectoryCannotTakeIsRefusedAtPlan(t *testing.T) {
 	for name, c := range map[string]struct {
 		local side

@@ -14,7 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// B1: the five files arrive byte for byte.
+// The five files arrive byte for byte.
 func TestADocumentCarriesTheFilesByteForByte(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
@@ -28,7 +28,7 @@ func TestADocumentCarriesTheFilesByteForByte(t *testing.T) {
 	}
 }
 
-// C8: CRLF is carried as it is and changes no fact.
+// CRLF is carried as it is and changes no fact.
 func TestCRLFTravelsByteForByteAndIsTheSameAuthority(t *testing.T) {
 	p := newPair(t, wirecerttest.Options{})
 	files := wirecerttest.Files(deployment, p, nil)
@@ -113,7 +113,7 @@ func field(path string, value any) edit {
 
 func b64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 
-// B1, C1, C3, C5, C6: each refusal of a document, none of which quotes it.
+// Each refusal of a document, none of which quotes it.
 func TestADocumentIsReadStrictly(t *testing.T) {
 	p, old := newPair(t, wirecerttest.Options{}), newPair(t, wirecerttest.Options{})
 	foreign := strings.Repeat("f", 32)
@@ -207,7 +207,7 @@ func TestADocumentIsReadStrictly(t *testing.T) {
 	}
 }
 
-// T6: noContent fails if the text holds the scalar of one of the authority's private keys, or of
+// noContent fails if the text holds the scalar of one of the authority's private keys, or of
 // another, in any of the spellings in which it travels. It is in the first line of the PEM body;
 // the lines after it repeat the public key, which certificates hold, too.
 func noContent(t *testing.T, text string, a *wirecert.Authority, more ...[]byte) {

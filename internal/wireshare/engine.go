@@ -8,26 +8,26 @@ import (
 	"os"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 // Engine moves the authority of one deployment between one state directory and one store.
 type Engine struct {
-	store      ConditionalStore
+	store      Store
 	stateDir   string
 	deployment string
 	lockWait   time.Duration
 	now        func() time.Time
 
 	// sent is what the present Apply has written so far, and step is called before it writes more.
-	sent sent.Record
+	sent failure.Writes
 	step safefile.Step
 }
 
 // NewEngine returns an engine. It does nothing yet.
-func NewEngine(store ConditionalStore, stateDir, deployment string) *Engine {
+func NewEngine(store Store, stateDir, deployment string) *Engine {
 	return &Engine{
 		store: store, stateDir: stateDir, deployment: deployment,
 		lockWait: wirecert.DefaultLockWait, now: time.Now,
@@ -62,8 +62,8 @@ type Result struct {
 	// Decision that was carried out, with its warnings.
 	Decision Decision
 	// Sent is what was written, on the host and in the store, in order. A failure carries its own, see
-	// sent.Of.
-	Sent sent.Record
+	// failure.WritesOf.
+	Sent failure.Writes
 	// MovedAside are the paths to which a replaced authority, or what was in the way, went, also when
 	// Apply failed after that.
 	MovedAside []string
@@ -84,23 +84,23 @@ func (e *Engine) Apply(ctx context.Context, req Request) (res Result, err error)
 	if e.stateDir == "" {
 		res, err = e.converge(ctx, req)
 		res.Sent = e.sent
-		return res, sent.Whole(err, e.sent)
+		return res, failure.SetWrites(err, e.sent)
 	}
 	_, missing := os.Stat(e.stateDir)
 	lock, err := wirecert.Lock(ctx, e.stateDir, e.lockWait)
 	_, there := os.Stat(e.stateDir)
 	made := errors.Is(missing, fs.ErrNotExist) && there == nil // also where the lock in it failed
 	if made {
-		e.sent = sent.Record{{What: "creation of " + e.stateDir, State: sent.Written}}
+		e.sent = failure.Writes{{What: "creation of " + e.stateDir, Outcome: failure.Written}}
 	}
 	defer func() { res.Decision.warn(ownerWarnings(e.stateDir, made, res.Outcome)...) }()
 	if err != nil {
-		return Result{}, sent.Wrap(err, e.sent)
+		return Result{}, failure.AppendWrites(err, e.sent)
 	}
 	defer func() {
 		res.Sent = e.sent
 		// A failed unlock after a write is no write that failed: the record says so.
-		err = sent.Whole(errors.Join(err, lock.Release()), e.sent)
+		err = failure.SetWrites(errors.Join(err, lock.Release()), e.sent)
 	}()
 	return e.converge(ctx, req)
 }
@@ -231,7 +231,7 @@ func (e *Engine) onDisk(do func(*wirecert.Writer) error) error {
 		what = "first part of the " + what
 	}
 	if begun > 1 || begun == 1 && err == nil {
-		e.sent = append(e.sent, sent.Request{What: what, State: sent.Written})
+		e.sent = append(e.sent, failure.Write{What: what, Outcome: failure.Written})
 	}
 	return err
 }
@@ -306,26 +306,26 @@ func notPublished(err error) error {
 		return err
 	}
 	reason := ErrPublishUnknown
-	if swapped(err).State() <= sent.Refused {
+	if !swapped(err).MayHaveWritten() {
 		reason = ErrNotPublished
 	}
 	return fmt.Errorf("%w: %w", reason, err)
 }
 
 // swapped is the record of one conditional put: the store's own, if it keeps one.
-func swapped(err error) sent.Record {
-	if record := sent.Of(err); record != nil {
+func swapped(err error) failure.Writes {
+	if record := failure.WritesOf(err); record != nil {
 		return record
 	}
-	state := sent.StateOf(err)
+	state := failure.OutcomeOf(err)
 	switch {
 	case errors.Is(err, ErrChanged):
-		state = sent.Refused
+		state = failure.Refused
 	case errors.Is(err, ErrNotConfirmed), errors.Is(err, ErrOverwritten):
-		state = sent.Written
+		state = failure.Written
 	}
-	if state == sent.Nothing {
+	if state == failure.NotSent {
 		return nil
 	}
-	return sent.Record{{What: "publication of the authority", State: state}}
+	return failure.Writes{{What: "publication of the authority", Outcome: state}}
 }

@@ -19,7 +19,7 @@ import (
 
 // plan decides as a plan does, and returns what apply then carries out.
 func plan(
-	t *testing.T, store wireshare.ConditionalStore, dir, prior string, s settings,
+	t *testing.T, store wireshare.Store, dir, prior string, s settings,
 ) wireshare.Request {
 	t.Helper()
 	o, err := wireshare.Observe(t.Context(), store, dir, deployment)
@@ -32,7 +32,7 @@ func plan(
 }
 
 func apply(
-	t *testing.T, store wireshare.ConditionalStore, dir string, r wireshare.Request,
+	t *testing.T, store wireshare.Store, dir string, r wireshare.Request,
 ) (wireshare.Result, error) {
 	t.Helper()
 	res, err := wireshare.NewEngine(store, dir, deployment).Apply(t.Context(), r)
@@ -157,7 +157,7 @@ func TestLosingTheMintRaceAdoptsTheWinner(t *testing.T) {
 	}
 }
 
-// C7: the winner of the race is adopted under the same rules as any other.
+// The winner of the race is adopted under the same rules as any other.
 func TestLosingTheMintRaceToWhatIsRefusedWritesNothing(t *testing.T) {
 	expired := newAuthority(t, wirecerttest.Options{
 		NotBefore: time.Now().Add(-2 * time.Hour), NotAfter: time.Now().Add(-time.Hour),
@@ -167,7 +167,7 @@ func TestLosingTheMintRaceToWhatIsRefusedWritesNothing(t *testing.T) {
 		want error
 	}{
 		"expired":   {encode(t, expired), wireshare.ErrExpired},
-		"malformed": {[]byte("plain text"), wireshare.ErrPublishedUnreadable}, // S10
+		"malformed": {[]byte("plain text"), wireshare.ErrPublishedUnreadable},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir, store := t.TempDir(), &memory{}
@@ -183,7 +183,7 @@ func TestLosingTheMintRaceToWhatIsRefusedWritesNothing(t *testing.T) {
 	}
 }
 
-// B4: an answer that was lost claims nothing, and the next run sees what is there.
+// An answer that was lost claims nothing, and the next run sees what is there.
 func TestAPublishWithoutAnAnswerClaimsNothingAndIsNotRepeated(t *testing.T) {
 	for name, committed := range map[string]bool{"committed": true, "not committed": false} {
 		t.Run(name, func(t *testing.T) {
@@ -245,7 +245,7 @@ func TestAMintWithoutAnAnswerInstallsNothing(t *testing.T) {
 	}
 }
 
-// S4: a store that does not show what it accepted is no failed publish.
+// A store that does not show what it accepted is no failed publish.
 func TestAPublishThatDoesNotShowYetIsSaidToBeAccepted(t *testing.T) {
 	dir, store := install(t, newAuthority(t, wirecerttest.Options{}, nil)), &memory{}
 	store.swap = func(m *memory, body []byte) error {
@@ -275,7 +275,7 @@ func TestAnApplyThatPublishesReadsTheStoreOnce(t *testing.T) {
 	}
 }
 
-// S10: who publishes between the look and the put wins, and is not overwritten.
+// Who publishes between the look and the put wins, and is not overwritten.
 func TestAPublishThatLosesTheRaceIsDecidedAgain(t *testing.T) {
 	a, stranger := newAuthority(t, wirecerttest.Options{}, nil), newAuthority(t,
 		wirecerttest.Options{}, nil)
@@ -307,7 +307,7 @@ func TestAPublishThatLosesTheRaceIsDecidedAgain(t *testing.T) {
 	}
 }
 
-// F1, C9: what consent lets go is moved aside, private keys and all.
+// What consent lets go is moved aside, private keys and all.
 func TestAReplacedAuthorityIsMovedAside(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	mine := whole(t, old, nil)
@@ -343,7 +343,7 @@ func TestAReplacedAuthorityIsMovedAside(t *testing.T) {
 	}
 }
 
-// C1: half an authority is never completed from the store.
+// Half an authority is never completed from the store.
 func TestHalfAnAuthorityIsLeftAsItIs(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	for _, missing := range []string{
@@ -367,7 +367,6 @@ func TestHalfAnAuthorityIsLeftAsItIs(t *testing.T) {
 	}
 }
 
-// C8
 func TestACopyWithOtherLineEndingsIsTheSameAndIsAdoptedAsItIs(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	files := a.Files()
@@ -390,7 +389,6 @@ func TestACopyWithOtherLineEndingsIsTheSameAndIsAdoptedAsItIs(t *testing.T) {
 	}
 }
 
-// C12
 func TestAnApplyWaitsABoundedTimeForTheLock(t *testing.T) {
 	dir, store := t.TempDir(), &memory{}
 	request := plan(t, store, dir, "", mintSettings())
@@ -407,7 +405,7 @@ func TestAnApplyWaitsABoundedTimeForTheLock(t *testing.T) {
 	must(t, err)
 }
 
-// T8: an interrupt leaves the lock free and nothing half done.
+// An interrupt leaves the lock free and nothing half done.
 func TestAnInterruptedApplyReleasesTheLock(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	for name, at := range map[string]func(m *memory, cancel context.CancelFunc){

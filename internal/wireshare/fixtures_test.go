@@ -82,11 +82,6 @@ type memory struct {
 
 var errUnreachable = errors.New("the store cannot be reached")
 
-func (m *memory) GetAuthority(ctx context.Context) ([]byte, error) {
-	body, _, err := m.ReadAuthority(ctx)
-	return body, err
-}
-
 func (m *memory) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

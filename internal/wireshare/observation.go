@@ -112,7 +112,7 @@ type restorer interface {
 // Observe looks at both sides, takes no lock and creates nothing. What cannot be read is reported
 // as a side; the error is only for a cancelled context or an impossible deployment id.
 func Observe(
-	ctx context.Context, store ConditionalStore, stateDir, deployment string,
+	ctx context.Context, store Store, stateDir, deployment string,
 ) (Observation, error) {
 	if err := wirecert.CheckDeployment(deployment); err != nil {
 		return Observation{}, err
@@ -140,7 +140,7 @@ func ObserveLocal(ctx context.Context, stateDir, deployment string) (Side, error
 
 // ObservePublished is Observe of the store alone.
 func ObservePublished(
-	ctx context.Context, store ConditionalStore, deployment string,
+	ctx context.Context, store Store, deployment string,
 ) (Side, error) {
 	seen := readPublished(ctx, store, deployment)
 	return seen.side, over(ctx, seen.side)
@@ -163,7 +163,7 @@ type published struct {
 	body    []byte
 }
 
-func readPublished(ctx context.Context, store ConditionalStore, deployment string) published {
+func readPublished(ctx context.Context, store Store, deployment string) published {
 	body, version, err := store.ReadAuthority(ctx)
 	if errors.Is(err, ErrNoAuthority) {
 		return published{side: Side{State: Absent}, version: version}

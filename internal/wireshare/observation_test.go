@@ -53,7 +53,7 @@ func TestObservingWritesNothing(t *testing.T) {
 	}
 }
 
-// T6: the observation goes into private state, which anybody with the state can read.
+// The observation goes into private state, which anybody with the state can read.
 func TestAnObservationHoldsNoKey(t *testing.T) {
 	old := newPair(t, wirecerttest.Options{})
 	a := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
@@ -74,7 +74,7 @@ func TestAnObservationHoldsNoKey(t *testing.T) {
 	}
 }
 
-// K1, C11: what could not be read is never "nothing there".
+// What could not be read is never "nothing there".
 func TestWhatCannotBeReadIsNotAbsent(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	dir := install(t, a)
@@ -133,7 +133,7 @@ func TestOneLookReadsTheStoreOnce(t *testing.T) {
 	}
 }
 
-// C14: plans beside a loop that rotates and retires see whole generations, and nothing else.
+// Plans beside a loop that rotates and retires see whole generations, and nothing else.
 func TestPlansBesideAWriterSeeWholeGenerations(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

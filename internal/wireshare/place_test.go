@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// W21: with state_dir one level too high, neither a plan nor an apply mints or adopts.
+// With state_dir one level too high, neither a plan nor an apply mints or adopts.
 func TestNothingIsMintedOrAdoptedBesideALivingDirectory(t *testing.T) {
 	t.Parallel()
 	for name, store := range map[string]*memory{
@@ -44,7 +44,7 @@ func TestNothingIsMintedOrAdoptedBesideALivingDirectory(t *testing.T) {
 	}
 }
 
-// W21: what root installs in a directory of root, as a killed run leaves it, is said once.
+// What root installs in a directory of root, as a killed run leaves it, is said once.
 func TestAnInstallationInADirectoryOfRootIsSaidOnce(t *testing.T) {
 	t.Parallel()
 	if os.Getuid() != 0 {
@@ -72,7 +72,7 @@ func TestAnInstallationInADirectoryOfRootIsSaidOnce(t *testing.T) {
 	}
 }
 
-// W21: a service of another user cannot read a directory that Terraform made as root.
+// A service of another user cannot read a directory that Terraform made as root.
 func TestAStateDirectoryThatHadToBeMadeIsSaid(t *testing.T) {
 	t.Parallel()
 	for _, there := range []bool{false, true} {
@@ -93,8 +93,8 @@ func TestAStateDirectoryThatHadToBeMadeIsSaid(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "state")
 	res, err := wireshare.NewEngine(&memory{}, dir, deployment).Apply(
 		interruptedBy{t.Context(), dir}, wireshare.Request{Settings: mintSettings()})
-	if !errors.Is(err, context.Canceled) || len(sent.Of(err)) != 1 || len(res.Decision.Warnings) != 1 {
-		t.Errorf("sent %v, warned %v: %v", sent.Of(err), res.Decision.Warnings, err)
+	if !errors.Is(err, context.Canceled) || len(failure.WritesOf(err)) != 1 || len(res.Decision.Warnings) != 1 {
+		t.Errorf("sent %v, warned %v: %v", failure.WritesOf(err), res.Decision.Warnings, err)
 	}
 }
 

@@ -40,7 +40,7 @@ func firstApply(ctx context.Context, dir, path string) (wireshare.Result, error)
 // converged makes sure that both directories hold, byte for byte, what is published.
 func converged(t *testing.T, path string, dirs ...string) {
 	t.Helper()
-	body, err := filestore.New(path).GetAuthority(t.Context())
+	body, _, err := filestore.New(path).ReadAuthority(t.Context())
 	must(t, err)
 	doc, err := wireshare.DecodeDocument(body, wirecerttest.Deployment)
 	must(t, err)

@@ -7,7 +7,7 @@ import (
 
 // Republish writes the published document again, byte for byte, so that a store encrypts the
 // document with its configured key. Any authority but the one with the fingerprint is left alone.
-func Republish(ctx context.Context, store ConditionalStore, deployment, fingerprint string) error {
+func Republish(ctx context.Context, store Store, deployment, fingerprint string) error {
 	now := readPublished(ctx, store, deployment)
 	if err := now.side.Err(); err != nil {
 		return err

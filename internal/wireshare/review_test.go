@@ -137,7 +137,7 @@ func TestASideThatBecameUnreadableStopsTheApply(t *testing.T) {
 	}
 }
 
-// T5: where the plan could not look, apply makes the full comparison.
+// Where the plan could not look, apply makes the full comparison.
 func TestAnApplyWithoutAReviewRefusesAsThePlanWould(t *testing.T) {
 	a, b := newAuthority(t, wirecerttest.Options{}, nil), newAuthority(t,
 		wirecerttest.Options{}, nil)

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -13,7 +13,7 @@ import (
 
 // failing is a store whose conditional put fails.
 type failing struct {
-	wireshare.ConditionalStore
+	wireshare.Store
 	err error
 }
 
@@ -21,33 +21,33 @@ func (f failing) SwapAuthority(context.Context, []byte, wireshare.Version) error
 
 type denied struct{}
 
-func (denied) Error() string    { return "denied" }
-func (denied) Sent() sent.State { return sent.Refused }
+func (denied) Error() string         { return "denied" }
+func (denied) Sent() failure.Outcome { return failure.Refused }
 
-// W7, lifecycle 9: what a message says of a write is what is known of it.
+// What a message says of a write is what is known of it.
 func TestAnApplyTellsWhatItHasSent(t *testing.T) {
 	mint := settings{MintIfAbsent: true}
 	for name, c := range map[string]struct {
 		fails error
-		want  sent.State
+		want  failure.Outcome
 	}{
-		"carried out":                  {nil, sent.Written},
-		"the answer was lost":          {errors.New("reset"), sent.Unknown},
-		"refused before, id written":   {denied{}, sent.Written},
-		"somebody else published here": {wireshare.ErrOverwritten, sent.Written},
+		"carried out":                  {nil, failure.Written},
+		"the answer was lost":          {errors.New("reset"), failure.Unknown},
+		"refused before, id written":   {denied{}, failure.Written},
+		"somebody else published here": {wireshare.ErrOverwritten, failure.Written},
 	} {
 		dir := t.TempDir()
-		var store wireshare.ConditionalStore = &memory{}
+		var store wireshare.Store = &memory{}
 		if c.fails != nil {
 			store = failing{store, c.fails}
 		}
 		res, err := wireshare.NewEngine(store, dir, deployment).
 			Apply(t.Context(), wireshare.Request{Settings: mint})
-		record := sent.Of(err)
+		record := failure.WritesOf(err)
 		if err == nil {
 			record = res.Sent
 		}
-		if record.State() != c.want {
+		if record.Outcome() != c.want {
 			t.Errorf("%s: %v, %v", name, record, err)
 		}
 	}
@@ -86,12 +86,12 @@ func TestAConsentIsSpentOnlyWhereTheAuthorityWent(t *testing.T) {
 func TestARefusedPlanHasSentNothing(t *testing.T) {
 	_, err := wireshare.NewEngine(&memory{}, t.TempDir(), deployment).
 		Apply(t.Context(), wireshare.Request{})
-	if !errors.Is(err, wireshare.ErrNothingToAdopt) || sent.Of(err).State() != sent.Nothing {
-		t.Errorf("%v, %v", sent.Of(err), err)
+	if !errors.Is(err, wireshare.ErrNothingToAdopt) || failure.WritesOf(err).Outcome() != failure.NotSent {
+		t.Errorf("%v, %v", failure.WritesOf(err), err)
 	}
 }
 
-// W9: the plan of a create keeps nothing but what it showed.
+// The plan of a create keeps nothing but what it showed.
 func TestACreateStopsAtAnotherPreviousPairOrCertificateThanItsPlanShowed(t *testing.T) {
 	dir := install(t, newAuthority(t, wirecerttest.Options{}, nil))
 	shown := local(t, dir).Info()
@@ -103,7 +103,7 @@ func TestACreateStopsAtAnotherPreviousPairOrCertificateThanItsPlanShowed(t *test
 		_, err := wireshare.NewEngine(store, dir, deployment).Apply(t.Context(), wireshare.Request{
 			Reviewed: &wireshare.Reviewed{Fingerprint: shown.Fingerprint, After: &after},
 		})
-		if !errors.Is(err, wireshare.ErrPlanChanged) || sent.Of(err).State() != sent.Nothing {
+		if !errors.Is(err, wireshare.ErrPlanChanged) || failure.WritesOf(err).Outcome() != failure.NotSent {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -26,21 +26,15 @@ var ErrChanged = errors.New("the published authority changed since it was read")
 // this is never ErrChanged and never tried again. The error around it names both versions.
 var ErrOverwritten = errors.New("two writers published at the same moment")
 
-// Store is where the authority of one deployment is published.
-type Store interface {
-	// GetAuthority returns the published document, or ErrNoAuthority.
-	GetAuthority(ctx context.Context) ([]byte, error)
-}
-
 // Version names one published state of one store as a read found it. It is opaque, says nothing
 // about the content, and must come from the same store. The zero Version is "nothing published".
 type Version string
 
-// ConditionalStore is a Store that can refuse to overwrite what its caller has not seen.
-type ConditionalStore interface {
-	Store
-	// ReadAuthority is GetAuthority that also says which state was read. With ErrNoAuthority the
-	// Version is zero.
+// Store is where the authority of one deployment is published. A store never overwrites
+// a state that its caller has not read.
+type Store interface {
+	// ReadAuthority returns the published document and its version, or ErrNoAuthority and the zero
+	// Version.
 	ReadAuthority(ctx context.Context) ([]byte, Version, error)
 	// SwapAuthority publishes body only if what is published is still the state read (with the
 	// zero Version: still nothing), and otherwise returns an error that wraps ErrChanged. It

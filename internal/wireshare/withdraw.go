@@ -6,23 +6,23 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Deleted is what a store did to delete.
 type Deleted struct {
 	// Due is when the store deletes what it keeps for recovery until then; zero if it deletes at once.
 	Due  time.Time
-	Sent sent.Record
+	Sent failure.Writes
 }
 
 // Withdrawer is a store that can delete what it holds.
 type Withdrawer interface {
-	ConditionalStore
+	Store
 	// Delete deletes what is published if it still is the state read, and otherwise returns an
 	// error that wraps ErrChanged. Nothing published is a success. After a failure of the request it
 	// has looked again: gone, or a deletion under way that was not before, is a success. A deletion
-	// that was under way before is a PendingDeletion. A failure carries its record, see sent.Of.
+	// that was under way before is a PendingDeletion. A failure carries its record, see failure.WritesOf.
 	Delete(ctx context.Context, read Version) (Deleted, error)
 }
 
@@ -52,7 +52,7 @@ type Withdrawn struct {
 	// empty when the store was not asked to delete.
 	Body Body
 	// Sent is what was sent, as in the error.
-	Sent sent.Record
+	Sent failure.Writes
 }
 
 // Withdraw deletes the published authority if it is the one with the fingerprint, in the state just
@@ -79,18 +79,18 @@ func Withdraw(
 	case err == nil:
 		return Withdrawn{Gone: deleted.Due.IsZero(), Scheduled: deleted.Due, Body: Body{now.body},
 			Sent: deleted.Sent}, nil
-	case sent.Of(err) == nil:
+	case failure.WritesOf(err) == nil:
 		return underway(err, err) // another run may have finished it since the read
 	}
-	return Withdrawn{Body: Body{now.body}, Sent: sent.Of(err)}, err
+	return Withdrawn{Body: Body{now.body}, Sent: failure.WritesOf(err)}, err
 }
 
 // underway is a success if err says that the deletion under way was asked for here, and otherwise
-// failure.
-func underway(err, failure error) (Withdrawn, error) {
+// failed.
+func underway(err, failed error) (Withdrawn, error) {
 	var pending PendingDeletion
 	if !IsWithdrawn(err) || !errors.As(err, &pending) {
-		return Withdrawn{}, failure
+		return Withdrawn{}, failed
 	}
 	return Withdrawn{Scheduled: pending.DeletionDate()}, nil
 }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -117,7 +117,6 @@ func (pending) Error() string             { return "scheduled" }
 func (p pending) DeletionDate() time.Time { return p.date }
 func (p pending) Withdrawn() bool         { return p.ours }
 
-// W29
 func TestADeletionUnderWayIsASuccessOnlyIfItWasAskedForHere(t *testing.T) {
 	due := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	for _, ours := range []bool{true, false} {
@@ -129,7 +128,7 @@ func TestADeletionUnderWayIsASuccessOnlyIfItWasAskedForHere(t *testing.T) {
 		if err != nil && !errors.Is(err, wireshare.ErrPublishedUnreadable) {
 			t.Error(err)
 		}
-		if store.deletes != 0 || done.Sent.State() != sent.Nothing {
+		if store.deletes != 0 || done.Sent.Outcome() != failure.NotSent {
 			t.Errorf("%d deletions, %v", store.deletes, done.Sent)
 		}
 	}
@@ -137,15 +136,15 @@ func TestADeletionUnderWayIsASuccessOnlyIfItWasAskedForHere(t *testing.T) {
 
 func TestWithdrawTellsWhatWasSent(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
-	for _, state := range []sent.State{sent.Written, sent.Unknown, sent.Refused} {
-		record := sent.Record{{What: "deletion", State: state}}
+	for _, state := range []failure.Outcome{failure.Written, failure.Unknown, failure.Refused} {
+		record := failure.Writes{{What: "deletion", Outcome: state}}
 		store := &withdrawing{says: wireshare.Deleted{Due: time.Now(), Sent: record}}
 		store.set(encode(t, a))
-		if state != sent.Written {
-			store.err = sent.Wrap(errors.New("failed"), record)
+		if state != failure.Written {
+			store.err = failure.AppendWrites(errors.New("failed"), record)
 		}
 		done, err := wireshare.Withdraw(t.Context(), store, deployment, a.Info().Fingerprint)
-		if (err != nil) != (state != sent.Written) || done.Sent.State() != state || done.Gone ||
+		if (err != nil) != (state != failure.Written) || done.Sent.Outcome() != state || done.Gone ||
 			done.Scheduled.IsZero() != (err != nil) {
 			t.Errorf("%s: %v, %v", state, done, err)
 		}

@@ -148,7 +148,7 @@ func (c *Cloud) PublishTo(p Place, dir string) {
 // HoldsPublished is the document that is published, "" if there is none.
 func (c *Cloud) HoldsPublished(p Place) string {
 	c.t.Helper()
-	body, err := p.direct.GetAuthority(context.Background())
+	body, _, err := p.direct.ReadAuthority(context.Background())
 	if err != nil && !errors.Is(err, wireshare.ErrNoAuthority) {
 		c.t.Fatal(err)
 	}

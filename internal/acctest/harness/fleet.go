@@ -82,7 +82,7 @@ func (f *Fleet) Publish(dir string) {
 }
 
 // overwrite publishes the host's authority over whatever the store holds, as billet does.
-func (f *Fleet) overwrite(store wireshare.ConditionalStore, dir string) {
+func (f *Fleet) overwrite(store wireshare.Store, dir string) {
 	f.t.Helper()
 	ctx := context.Background()
 	_, version, err := store.ReadAuthority(ctx)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// T10: the configuration that Terraform writes for an import is valid as it is, and plans nothing.
+// The configuration that Terraform writes for an import is valid as it is, and plans nothing.
 func Generates(t *testing.T, provider, address, id string) {
 	t.Helper()
 	s := NewSession(t, provider+fmt.Sprintf("\nimport {\n  to = %s\n  id = %q\n}\n", address, id))

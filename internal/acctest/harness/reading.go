@@ -89,7 +89,7 @@ func (s *Session) Attributes(address string) map[string]any {
 	return nil
 }
 
-// LeaksNothing searches all that Terraform wrote and printed for the secrets. T6
+// LeaksNothing searches all that Terraform wrote and printed for the secrets.
 func (s *Session) LeaksNothing(secrets ...[]byte) {
 	s.T.Helper()
 	files, err := acctest.Leaks(s.terraform.Directory, secrets)

@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 )
@@ -24,7 +24,7 @@ import (
 // Main runs the tests of a package and returns the exit code. The acceptance tests run always: whoever
 // has Terraform has all they need. Nothing of the user's own configuration may reach them.
 func Main(m *testing.M) int {
-	cluster.Silence() // the clients of the tests are in the same process
+	kube.Silence() // the clients of the tests are in the same process
 	directory, err := os.MkdirTemp("", "billet-acc-")
 	if err != nil {
 		panic(err)

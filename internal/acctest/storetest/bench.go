@@ -20,7 +20,7 @@ import (
 	"github.com/aws/smithy-go/middleware"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -63,7 +63,7 @@ func Config(t testing.TB, endpoint, region string) aws.Config {
 	return aws.Config{
 		Region:       region,
 		BaseEndpoint: &endpoint,
-		APIOptions:   []func(*middleware.Stack) error{awsaccount.TellAttempts},
+		APIOptions:   []func(*middleware.Stack) error{awsclient.TellAttempts},
 		Credentials:  credentials.NewStaticCredentialsProvider("test", "test", ""),
 		HTTPClient: &http.Client{Transport: onlyHost{
 			t: t, host: strings.TrimPrefix(endpoint, "http://"), base: transport,
@@ -130,7 +130,7 @@ func Document(tag string) []byte {
 }
 
 // Publish is a publish and a read that must work; it returns the version after them.
-func Publish(t testing.TB, store wireshare.ConditionalStore, body []byte) wireshare.Version {
+func Publish(t testing.TB, store wireshare.Store, body []byte) wireshare.Version {
 	t.Helper()
 	if err := Overwrite(t, store, body); err != nil {
 		t.Fatalf("publish: %v", err)
@@ -155,7 +155,7 @@ func WantCalls(t testing.TB, proxy *moto.Proxy, want ...string) {
 func ErrorOf(_ wireshare.Deleted, err error) error { return err }
 
 // Overwrite reads the store and publishes body over the version read.
-func Overwrite(t testing.TB, store wireshare.ConditionalStore, body []byte) error {
+func Overwrite(t testing.TB, store wireshare.Store, body []byte) error {
 	_, read, err := store.ReadAuthority(t.Context())
 	if err != nil && !errors.Is(err, wireshare.ErrNoAuthority) {
 		return err

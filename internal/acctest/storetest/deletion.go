@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -23,35 +23,35 @@ func BlindAfter(look string, fault moto.Fault) []moto.Fault {
 	return []moto.Fault{fault, blind}
 }
 
-// deletionTells is rule 5 and W29: after any error of the deletion the store looks again, and tells
+// deletionTells checks that after any error of the deletion the store looks again, and tells
 // what it knows.
 func (s Service) deletionTells(t *testing.T) {
 	t.Helper()
 	remove, look, after := s.Delete, s.Look, s.Due
-	afterLoss := sent.Unknown
+	afterLoss := failure.Unknown
 	if s.LooksAgain {
-		afterLoss = sent.Written
+		afterLoss = failure.Written
 	}
 	blind := func(fault moto.Fault) []moto.Fault { return BlindAfter(look, fault) }
 	for name, test := range map[string]struct {
 		faults []moto.Fault
-		want   sent.State
+		want   failure.Outcome
 		fails  bool
 	}{
-		"carried out":                 {nil, sent.Written, false},
-		"carried out, no answer ever": {[]moto.Fault{moto.LoseResponse(remove, 0)}, sent.Written, false},
-		"never carried out":           {[]moto.Fault{moto.LoseRequest(remove, 0)}, sent.Unknown, true},
-		"5xx":                         {[]moto.Fault{moto.Unavailable(remove, 0)}, sent.Unknown, true},
-		"denied":                      {[]moto.Fault{moto.Deny(remove)}, sent.Refused, true},
-		"unreadable before":           {[]moto.Fault{moto.Deny(look)}, sent.Nothing, true},
-		"request lost, then blind":    {blind(moto.LoseRequest(remove, 0)), sent.Unknown, true},
-		"answer lost, then blind":     {blind(moto.LoseResponse(remove, 0)), sent.Unknown, true},
-		"denied, then blind":          {blind(moto.Deny(remove)), sent.Refused, true},
-		"throttled, then blind":       {blind(moto.Throttle(remove, 0)), sent.Refused, true},
+		"carried out":                 {nil, failure.Written, false},
+		"carried out, no answer ever": {[]moto.Fault{moto.LoseResponse(remove, 0)}, failure.Written, false},
+		"never carried out":           {[]moto.Fault{moto.LoseRequest(remove, 0)}, failure.Unknown, true},
+		"5xx":                         {[]moto.Fault{moto.Unavailable(remove, 0)}, failure.Unknown, true},
+		"denied":                      {[]moto.Fault{moto.Deny(remove)}, failure.Refused, true},
+		"unreadable before":           {[]moto.Fault{moto.Deny(look)}, failure.NotSent, true},
+		"request lost, then blind":    {blind(moto.LoseRequest(remove, 0)), failure.Unknown, true},
+		"answer lost, then blind":     {blind(moto.LoseResponse(remove, 0)), failure.Unknown, true},
+		"denied, then blind":          {blind(moto.Deny(remove)), failure.Refused, true},
+		"throttled, then blind":       {blind(moto.Throttle(remove, 0)), failure.Refused, true},
 		"lost, throttled, then blind": {append([]moto.Fault{moto.LoseResponse(remove, 1)},
 			blind(moto.Throttle(remove, 0))...), afterLoss, !s.LooksAgain},
-		"throttled for ever":    {[]moto.Fault{moto.Throttle(remove, 0)}, sent.Refused, true},
-		"the first answer lost": {[]moto.Fault{moto.LoseResponse(remove, 1)}, sent.Written, false},
+		"throttled for ever":    {[]moto.Fault{moto.Throttle(remove, 0)}, failure.Refused, true},
+		"the first answer lost": {[]moto.Fault{moto.LoseResponse(remove, 1)}, failure.Written, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			store, version := s.published(t, true)
@@ -59,13 +59,13 @@ func (s Service) deletionTells(t *testing.T) {
 			done, err := store.Delete(t.Context(), version)
 			record := done.Sent
 			if err != nil {
-				record = sent.Of(err)
+				record = failure.WritesOf(err)
 			}
-			record = slices.DeleteFunc(slices.Clone(record), func(one sent.Request) bool {
+			record = slices.DeleteFunc(slices.Clone(record), func(one failure.Write) bool {
 				return !strings.HasPrefix(one.What, remove)
 			})
-			if (err != nil) != test.fails || record.State() != test.want {
-				t.Errorf("%s, %v", record.State(), err)
+			if (err != nil) != test.fails || record.Outcome() != test.want {
+				t.Errorf("%s, %v", record.Outcome(), err)
 			}
 			if after == 0 && !done.Due.IsZero() ||
 				after > 0 && err == nil && time.Until(done.Due).Round(time.Hour) != after {
@@ -75,7 +75,7 @@ func (s Service) deletionTells(t *testing.T) {
 	}
 }
 
-// deletesOnlyWhatWasRead is rule 5: what came after the read stays, and is not even asked to go.
+// deletesOnlyWhatWasRead checks that what came after the read stays, and is not even asked to go.
 func (s Service) deletesOnlyWhatWasRead(t *testing.T) {
 	t.Helper()
 	store, old := s.published(t, true)
@@ -89,9 +89,9 @@ func (s Service) deletesOnlyWhatWasRead(t *testing.T) {
 		t.Fatal("a deletion was requested")
 	}
 	store.Proxy.Inject(moto.Deny(s.Delete))
-	var failure *awscall.Error
-	if _, err := store.Delete(t.Context(), version); !errors.As(err, &failure) ||
-		failure.Kind != awscall.Denied {
+	var failed *awscall.Error
+	if _, err := store.Delete(t.Context(), version); !errors.As(err, &failed) ||
+		failed.Kind != awscall.Denied {
 		t.Errorf("denied: %v", err)
 	}
 	store.Proxy.Heal()

@@ -28,7 +28,7 @@ func Atomic(proxy *moto.Proxy, operations ...string) {
 // Race lets the stores publish from one read at once, and returns the index of the one that won:
 // exactly one does, and the others are told that somebody else did. Store i publishes RaceDocument.
 func Race(
-	t *testing.T, stores []wireshare.ConditionalStore, read wireshare.Version, round int,
+	t *testing.T, stores []wireshare.Store, read wireshare.Version, round int,
 ) int {
 	t.Helper()
 	var wait sync.WaitGroup
@@ -64,11 +64,11 @@ func RaceDocument(round, writer int) []byte {
 	return Document(fmt.Sprintf("%d-%d", round, writer))
 }
 
-// Interrupt publishes and is interrupted while the server holds the operation (T8): it holds the
+// Interrupt publishes and is interrupted while the server holds the operation: it holds the
 // publish to return soon, and with the interrupt. Until release is called the server does not carry
 // the operation out.
 func Interrupt(
-	t *testing.T, store wireshare.ConditionalStore, proxy *moto.Proxy, operation string,
+	t *testing.T, store wireshare.Store, proxy *moto.Proxy, operation string,
 	body []byte, read wireshare.Version,
 ) (release func()) {
 	t.Helper()

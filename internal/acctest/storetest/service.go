@@ -80,7 +80,7 @@ type FailedRead struct {
 	Tries int
 }
 
-// failedReadsAreNeverNothing is K1, S11 and S18: an error is never "nothing published", and says which
+// failedReadsAreNeverNothing checks that an error is never "nothing published", and says which
 // call on which place failed, with the last words of the service.
 func (s Service) failedReadsAreNeverNothing(t *testing.T, more map[string]FailedRead) {
 	t.Helper()
@@ -140,7 +140,7 @@ func answered(status int, body string) moto.Fault {
 	}}
 }
 
-// writesShowLate is S4: reading back waits until the write shows.
+// writesShowLate checks that reading back waits until the write shows.
 func (s Service) writesShowLate(t *testing.T) {
 	t.Helper()
 	for name, fault := range map[string]moto.Fault{
@@ -161,7 +161,7 @@ func (s Service) writesShowLate(t *testing.T) {
 	}
 }
 
-// writesNeverShow is S4: after the bound, the error says that the write was accepted.
+// writesNeverShow checks that after the bound, the error says that the write was accepted.
 func (s Service) writesNeverShow(t *testing.T) {
 	t.Helper()
 	for name, fault := range map[string]moto.Fault{
@@ -175,14 +175,14 @@ func (s Service) writesNeverShow(t *testing.T) {
 			t.Errorf("%s, after %s: %v", name, store.Clock.Slept(), err)
 		}
 		store.Proxy.Heal()
-		if body, err := store.GetAuthority(t.Context()); err != nil ||
+		if body, _, err := store.ReadAuthority(t.Context()); err != nil ||
 			string(body) != string(Document("B")) {
 			t.Errorf("%s, read again: %v", name, err)
 		}
 	}
 }
 
-// sizesComeFirst is S8: what the service would refuse for its size, or for what it is, is not sent.
+// sizesComeFirst checks that what the service would refuse for its size, or for what it is, is not sent.
 func (s Service) sizesComeFirst(t *testing.T) {
 	t.Helper()
 	store := s.Open(t)

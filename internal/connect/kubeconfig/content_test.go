@@ -9,7 +9,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// W18.
 func TestContentWhereAPathBelongsIsRefusedAndNotShown(t *testing.T) {
 	const secret = "Zk3vQ8mTx1Wp9rLc2yHd"
 	content := "apiVersion: v1\nkind: Config\nusers: [{name: u, user: {token: " + secret + "}}]\n"

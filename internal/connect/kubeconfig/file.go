@@ -5,8 +5,8 @@ import (
 	"io/fs"
 	"strings"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // dataOrFile returns the data, or else the file's content. client-go would read the file without a
@@ -43,8 +43,8 @@ func fileFault(at place, file string, err error) *setting.Error {
 		problem, cure = tooLarge.Error(), "Check that the path names the right file"
 	case errors.As(err, &inPath):
 		problem, cure = "cannot be read: "+inPath.Err.Error(), "Correct the path or the permissions"
-		if cause.Of(err) == cause.Exhausted {
-			cure = cause.Exhausted.Cure()
+		if failure.CauseOf(err) == failure.Exhausted {
+			cure = failure.Exhausted.Cure()
 		}
 	}
 	fault := at.err(setting.Wrong(file+" "+problem, cure))

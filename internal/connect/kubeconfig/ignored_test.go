@@ -7,7 +7,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 func TestResolve_RegistersIgnoredCredentialsForRedaction(t *testing.T) {
@@ -45,11 +45,11 @@ func TestResolve_RegistersIgnoredCredentialsForRedaction(t *testing.T) {
 		"password beside tokenFile": {file("", "tokenFile: DIR/token, password: "+ignored), ignored},
 	} {
 		m := machineIn(nil)
-		m.Known = mask.New()
+		m.Redactor = redact.New()
 		if _, _, err := test.k.Resolve(m); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if strings.Contains(m.Known.Clean("found "+test.secret), test.secret) {
+		if strings.Contains(m.Redactor.Clean("found "+test.secret), test.secret) {
 			t.Errorf("%s is not redacted", name)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// K5, K9: the table of Open, row by row. Each file and variable has a token and an address of its
+// The table of Open, row by row. Each file and variable has a token and an address of its
 // own, so that what is sent says where it came from.
 func TestPrecedenceOfTheSources(t *testing.T) {
 	ca := connecttest.NewAuthority(t)
@@ -114,7 +114,7 @@ func TestPrecedenceOfTheSources(t *testing.T) {
 	}
 }
 
-// K6, K9: how the server is checked comes from one layer.
+// How the server is checked comes from one layer.
 func TestPrecedenceOfTrust(t *testing.T) {
 	ca, other := connecttest.NewAuthority(t), connecttest.NewAuthority(t)
 	directory := t.TempDir()

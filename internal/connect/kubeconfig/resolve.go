@@ -7,15 +7,15 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // Machine is what the settings meet where the provider runs.
 type Machine struct {
 	Env          setting.Environment
 	PodDirectory string // where a pod finds its account
-	// Known learns every credential that is met, also one that is not used; nil learns nothing.
-	Known *mask.Mask
+	// Redactor learns every credential that is met, also one that is not used; nil learns nothing.
+	Redactor *redact.Redactor
 }
 
 // Resolve finds where the requests go and who they are made as. It reads the files that the
@@ -37,7 +37,7 @@ type Machine struct {
 // The first row that applies is the one in force. If none does the error is ErrNotConfigured. All
 // other faults are *setting.Error as well; errors.As finds the first one.
 func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
-	m.learnSettings(k)
+	m.registerSettings(k)
 	if faults := k.Validate(); len(faults) > 0 {
 		return nil, nil, setting.Errors(faults)
 	}
@@ -68,7 +68,7 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 		return nil, nil, err
 	}
 	if e.Via != nil {
-		setting.LearnProxy(m.Known, e.Via.String())
+		m.Redactor.AddProxy(e.Via.String())
 	}
 	e.Target = e.Server.String()
 	if chosen != nil {
@@ -101,13 +101,13 @@ func (m Machine) layers(k Settings) ([]layer, *selection, *setting.Error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	m.learnConfig(config)
+	m.registerConfig(config)
 	chosen, err := k.choose(m.Env, named, config)
 	if err != nil {
 		return nil, nil, err
 	}
 	if chosen.user != nil {
-		m.learnKey(chosen.user)
+		m.registerKey(chosen.user)
 	}
 	file, err := chosen.layer()
 	if named.inConfig || k.namesContext() {
@@ -172,37 +172,37 @@ func (s resolved) endpoint(env setting.Environment) (*Endpoint, *setting.Error) 
 	return e, nil
 }
 
-// learnSettings makes known the credentials of the configuration and of the environment.
-func (m Machine) learnSettings(k Settings) {
-	m.Known.Add(k.Password.Reveal(), m.Env.Get("KUBE_PASSWORD"))
-	setting.LearnToken(m.Known, k.Token.Reveal())
-	setting.LearnToken(m.Known, m.Env.Get("KUBE_TOKEN"))
-	setting.LearnPEM(m.Known, k.ClientKey.Reveal())
-	setting.LearnPEM(m.Known, m.Env.Get("KUBE_CLIENT_KEY_DATA"))
+// registerSettings makes known the credentials of the configuration and of the environment.
+func (m Machine) registerSettings(k Settings) {
+	m.Redactor.Add(k.Password.Reveal(), m.Env.Get("KUBE_PASSWORD"))
+	m.Redactor.AddToken(k.Token.Reveal())
+	m.Redactor.AddToken(m.Env.Get("KUBE_TOKEN"))
+	m.Redactor.AddPEM(k.ClientKey.Reveal())
+	m.Redactor.AddPEM(m.Env.Get("KUBE_CLIENT_KEY_DATA"))
 	m.learnPrivateKeys(k.ClientCertificate, k.ClusterCACertificate,
 		m.Env.Get("KUBE_CLIENT_CERT_DATA"), m.Env.Get("KUBE_CLUSTER_CA_CERT_DATA"))
-	setting.LearnProxy(m.Known, k.ProxyURL)
-	setting.LearnProxy(m.Known, m.Env.Get("KUBE_PROXY_URL"))
+	m.Redactor.AddProxy(k.ProxyURL)
+	m.Redactor.AddProxy(m.Env.Get("KUBE_PROXY_URL"))
 	if k.Exec != nil {
-		LearnExec(m.Known, k.Exec.config())
+		RegisterExec(m.Redactor, k.Exec.config())
 	}
 }
 
-// LearnExec registers the credentials in a plugin's command line and variables for redaction.
-func LearnExec(known *mask.Mask, plugin *clientcmdapi.ExecConfig) {
-	setting.LearnScript(known, plugin.Command) // a whole line in place of a program is a common slip
-	setting.LearnArguments(known, plugin.Args)
+// RegisterExec registers the credentials in a plugin's command line and variables for redaction.
+func RegisterExec(known *redact.Redactor, plugin *clientcmdapi.ExecConfig) {
+	known.AddScript(plugin.Command) // a whole line in place of a program is a common slip
+	known.AddArguments(plugin.Args)
 	for _, variable := range plugin.Env {
-		setting.LearnVariables(known, []string{variable.Name + "=" + variable.Value})
+		known.AddVariables([]string{variable.Name + "=" + variable.Value})
 	}
 }
 
-// learnKey makes known the key of the user who is chosen. Those of the others are not parsed: a mask of a
+// registerKey makes known the key of the user who is chosen. Those of the others are not parsed: a mask of a
 // hundred of them takes seconds and hundreds of megabytes.
-func (m Machine) learnKey(user *clientcmdapi.AuthInfo) {
-	setting.LearnPEM(m.Known, string(user.ClientKeyData))
+func (m Machine) registerKey(user *clientcmdapi.AuthInfo) {
+	m.Redactor.AddPEM(string(user.ClientKeyData))
 	if data, err := setting.ReadLimited(user.ClientKey, setting.MaxFileSize); err == nil {
-		setting.LearnPEM(m.Known, string(data))
+		m.Redactor.AddPEM(string(data))
 	}
 	m.learnPrivateKeys(string(user.ClientCertificateData))
 }
@@ -211,25 +211,25 @@ func (m Machine) learnKey(user *clientcmdapi.AuthInfo) {
 func (m Machine) learnPrivateKeys(texts ...string) {
 	for _, text := range texts {
 		for _, key := range setting.PrivateKeys(text) {
-			setting.LearnPEM(m.Known, key)
+			m.Redactor.AddPEM(key)
 		}
 	}
 }
 
-// learnConfig makes known the tokens and passwords of every user of a kubeconfig, since the one of
+// registerConfig makes known the tokens and passwords of every user of a kubeconfig, since the one of
 // another user ends in a message as easily.
-func (m Machine) learnConfig(config *clientcmdapi.Config) {
+func (m Machine) registerConfig(config *clientcmdapi.Config) {
 	for _, user := range config.AuthInfos {
-		m.Known.Add(user.Password)
-		setting.LearnToken(m.Known, user.Token)
+		m.Redactor.Add(user.Password)
+		m.Redactor.AddToken(user.Token)
 		if user.Exec != nil {
-			LearnExec(m.Known, user.Exec)
+			RegisterExec(m.Redactor, user.Exec)
 		}
 		if provider := user.AuthProvider; provider != nil {
-			setting.LearnToken(m.Known, provider.Config["id-token"])
+			m.Redactor.AddToken(provider.Config["id-token"])
 		}
 	}
 	for _, cluster := range config.Clusters {
-		setting.LearnProxy(m.Known, cluster.ProxyURL)
+		m.Redactor.AddProxy(cluster.ProxyURL)
 	}
 }

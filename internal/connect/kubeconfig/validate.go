@@ -38,7 +38,7 @@ func (k Settings) set() map[string]bool {
 	}
 }
 
-// sources: one attribute says where the cluster is. K9: with two of them it was undefined which
+// sources: one attribute says where the cluster is. With two of them it was undefined which
 // one won, and people worked on another cluster than they meant.
 func (v *validation) sources() {
 	v.Exclude(attrPath, attrPaths, "Put all the files into config_paths")

@@ -23,7 +23,6 @@ func attributes(faults []*setting.Error) []string {
 	return names
 }
 
-// K6, K7, K9.
 func TestValidateReportsEachFaultOnItsAttribute(t *testing.T) {
 	ca := connecttest.NewAuthority(t)
 	cert, key := ca.Issue(t, time.Now().Add(time.Hour), "ada")
@@ -126,7 +125,7 @@ func TestValidateReportsEachFaultOnItsAttribute(t *testing.T) {
 	}
 }
 
-// K6: the cure has to be the one that helps.
+// The cure has to be the one that helps.
 func TestValidateSuggestsBase64decodeForBase64OfPEM(t *testing.T) {
 	ca := connecttest.NewAuthority(t)
 	cert, key := ca.Issue(t, time.Now().Add(time.Hour), "ada")
@@ -150,7 +149,6 @@ func TestValidateSuggestsBase64decodeForBase64OfPEM(t *testing.T) {
 	}
 }
 
-// K7.
 func TestARemovedExecVersionIsToldFromAMistypedOne(t *testing.T) {
 	for version, says := range map[string]string{
 		execGroup + "v1alpha1": "removed", "v1": "not a version", "": "not set",
@@ -163,7 +161,7 @@ func TestARemovedExecVersionIsToldFromAMistypedOne(t *testing.T) {
 	}
 }
 
-// T5: what is not known yet is neither missing nor in the way of something else.
+// What is not known yet is neither missing nor in the way of something else.
 // With each.value it may become null for this cluster, and set for the next one.
 func TestValidateJudgesNoUnknownAttribute(t *testing.T) {
 	cert, _ := connecttest.NewAuthority(t).Issue(t, time.Now().Add(time.Hour), "ada")
@@ -191,7 +189,7 @@ func TestValidateJudgesNoUnknownAttribute(t *testing.T) {
 	}
 }
 
-// T6: no text of a fault quotes what may be a credential.
+// No text of a fault quotes what may be a credential.
 func TestFaultsQuoteNoValue(t *testing.T) {
 	const canary = "canary7canary7"
 	k := Settings{

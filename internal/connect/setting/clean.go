@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // Clean returns err with what the mask knows withheld, in its text and in that of every error in its
 // chain: whoever unwraps must not find what the outermost text left out. Faults of settings stay
 // what they are. Any other error that says too much is replaced; errors.Is still finds its causes,
 // and errors.As does not, since a type would bring the text back.
-func Clean(err error, known *mask.Mask) error { return cleanWith(err, known.Clean) }
+func Clean(err error, known *redact.Redactor) error { return cleanWith(err, known.Clean) }
 
 // CleanMessage is Clean for an error in our own words, whose external parts are already redacted.
-func CleanMessage(err error, known *mask.Mask) error { return cleanWith(err, known.CleanMessage) }
+func CleanMessage(err error, known *redact.Redactor) error { return cleanWith(err, known.CleanMessage) }
 
 func cleanWith(err error, redact func(string) string) error {
 	var all Errors

@@ -5,7 +5,6 @@ import (
 	"testing"
 )
 
-// W18.
 func TestContentIsNoPathAndIsNotShown(t *testing.T) {
 	for _, text := range []string{
 		"apiVersion: v1\nkind: Config\n", "-----BEGIN EC PRIVATE KEY-----\nMHcCAQ\n", "one\ntwo",

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // Product is the name of this program in user agents, and so the field manager under which an API
@@ -20,8 +20,8 @@ type Process struct {
 	PodDirectory string
 	// UserAgent of every request.
 	UserAgent string
-	// Known learns each secret that the connection gets to know; nil learns nothing.
-	Known *mask.Mask
+	// Redactor learns each secret that the connection gets to know; nil learns nothing.
+	Redactor *redact.Redactor
 	// Trace, if not nil, gets each request after its end. It is called by many at the same time.
 	Trace func(context.Context, Event)
 	// Transport takes the place of the network. It is nil but in tests that run the provider against
@@ -33,11 +33,11 @@ type Process struct {
 // query.
 type Event struct {
 	// Where is the cluster, or the service and the region.
-	Where mask.Text
+	Where redact.Text
 	// Verb and Object say what was asked: "get" and "secrets kube-system/keys", "GetSecretValue" and
 	// the name of the secret.
 	Verb   string
-	Object mask.Text
+	Object redact.Text
 	// Status of HTTP; 0 if there was no answer.
 	Status int
 	Took   time.Duration

@@ -26,7 +26,6 @@ func TestAnUnknownObjectMakesAllThatIsInItUnknown(t *testing.T) {
 	}
 }
 
-// W17.
 func TestNoRuleJudgesWhatCanStillBecomeNull(t *testing.T) {
 	for name, c := range map[string]struct {
 		set, unknown []string
@@ -53,7 +52,6 @@ func TestNoRuleJudgesWhatCanStillBecomeNull(t *testing.T) {
 	}
 }
 
-// W16.
 func TestAGuardThatGuardsNothingIsAFault(t *testing.T) {
 	for name, c := range map[string]struct {
 		elements []string

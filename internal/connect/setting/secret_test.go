@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// T6.
 func TestSecretPrintsUnderNoVerb(t *testing.T) {
 	const text = "swordfish-swordfish"
 	secret := setting.NewSecret(text)

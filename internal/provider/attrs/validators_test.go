@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 )
 
-// W20, W27: a key that was pasted is quoted nowhere, and no text says the same thing twice.
+// A key that was pasted is quoted nowhere, and no text says the same thing twice.
 func TestFingerprints_are_refused_in_one_sentence_that_quotes_nothing(t *testing.T) {
 	const key = "YWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWE="
 	for name, check := range map[string]validator.String{"print": IsFingerprint(), "consent": IsConsent()} {

@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -104,7 +104,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	op.diags.Append(applyWarnings(op.plan, result, err)...)
 	spent := &op.private.Consents
 	if use := result.Decision.Spends; use != nil &&
-		(err == nil || sent.Of(err).State() >= sent.Written) {
+		(err == nil || failure.WritesOf(err).MayHaveWritten()) {
 		*spent = spent.Spend(use.Attribute, use.String())
 	}
 	if err != nil {

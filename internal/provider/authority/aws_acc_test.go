@@ -15,7 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// B4: an answer that is lost is no failure, and no second version, whether the call is made again or not.
+// An answer that is lost is no failure, and no second version, whether the call is made again or not.
 func TestAccWireAuthority_a_lost_answer_makes_no_second_version(t *testing.T) {
 	t.Parallel()
 	for _, retries := range []int{0, 5} {
@@ -42,7 +42,7 @@ func TestAccWireAuthority_a_lost_answer_makes_no_second_version(t *testing.T) {
 	}
 }
 
-// B4: when nothing can be found out the apply claims nothing, and the next plan sees it published.
+// When nothing can be found out the apply claims nothing, and the next plan sees it published.
 func TestAccWireAuthority_an_unknown_outcome_is_settled_by_the_next_plan(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -70,7 +70,7 @@ func TestAccWireAuthority_an_unknown_outcome_is_settled_by_the_next_plan(t *test
 	})
 }
 
-// T3: destroy forgets without asking AWS anything.
+// Destroy forgets without asking AWS anything.
 func TestAccWireAuthority_destroy_works_while_AWS_cannot_be_reached(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -113,7 +113,6 @@ func TestAccWireAuthority_moves_from_a_file_through_both_stores_of_AWS(t *testin
 	}
 }
 
-// T10
 func TestAccWireAuthority_imports_from_AWS_with_an_empty_plan(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)

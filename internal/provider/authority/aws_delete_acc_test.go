@@ -65,7 +65,7 @@ func TestAccWireAuthority_deletes_nothing_that_another_host_published(t *testing
 	})
 }
 
-// W29: the secret was scheduled for deletion and the answer lost. The next destroy ends well.
+// The secret was scheduled for deletion and the answer lost. The next destroy ends well.
 func TestAccWireAuthority_a_destroy_that_was_cut_off_is_ended_by_the_next(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -90,7 +90,7 @@ func TestAccWireAuthority_a_destroy_that_was_cut_off_is_ended_by_the_next(t *tes
 	}
 }
 
-// W29: Terraform was killed before it could save that the secret was scheduled for deletion.
+// Terraform was killed before it could save that the secret was scheduled for deletion.
 func TestAccWireAuthority_a_destroy_that_was_killed_is_ended_by_the_next(t *testing.T) {
 	t.Parallel()
 	s, _, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)
@@ -103,7 +103,7 @@ func TestAccWireAuthority_a_destroy_that_was_killed_is_ended_by_the_next(t *test
 	}
 }
 
-// W29: what somebody else has scheduled is an error, and stays one.
+// What somebody else has scheduled is an error, and stays one.
 func TestAccWireAuthority_a_secret_that_somebody_else_scheduled_stops_the_destroy(t *testing.T) {
 	t.Parallel()
 	s, c, _ := harness.PublishedSecret(t, `deletion_policy = "delete_published"`)
@@ -146,7 +146,7 @@ func TestAccWireAuthority_a_secret_that_holds_something_else_is_restored_from_an
 	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "update-secret-version-stage")
 }
 
-// W4, W25: a name and its ARN, a region spelled out and inherited, tags that are empty.
+// A name and its ARN, a region spelled out and inherited, tags that are empty.
 func TestAccWireAuthority_a_secret_is_one_place_however_it_is_named(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)

@@ -55,7 +55,7 @@ func readFaults(read string) map[string]moto.Fault {
 	}
 }
 
-// K1: only the service's own answer that there is none counts as absent.
+// Only the service's own answer that there is none counts as absent.
 func TestAccWireAuthority_takes_no_failure_of_AWS_for_an_absence(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -83,7 +83,7 @@ func TestAccWireAuthority_takes_no_failure_of_AWS_for_an_absence(t *testing.T) {
 	})
 }
 
-// S11: what is denied is no absence, and the error says which call on what, and what it takes.
+// What is denied is no absence, and the error says which call on what, and what it takes.
 func TestAccWireAuthority_says_what_a_denied_call_takes(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -111,7 +111,7 @@ func TestAccWireAuthority_says_what_a_denied_call_takes(t *testing.T) {
 	})
 }
 
-// S11: a key without its account would be looked for in the caller's.
+// A key without its account would be looked for in the caller's.
 func TestAccWireAuthority_a_bare_key_beside_a_secret_of_another_account_is_refused(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -124,7 +124,6 @@ func TestAccWireAuthority_a_bare_key_beside_a_secret_of_another_account_is_refus
 	c.Asked("GetCallerIdentity")
 }
 
-// S18
 func TestAccWireAuthority_30_throttled_publishes_go_through_without_a_second_write(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -166,7 +165,6 @@ func eachTimes(times int, fault moto.Fault) moto.Fault {
 	return fault
 }
 
-// S18
 func TestAccWireAuthority_throttled_for_ever_tells_the_attempts_and_the_last_words(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -182,7 +180,7 @@ func TestAccWireAuthority_throttled_for_ever_tells_the_attempts_and_the_last_wor
 	})
 }
 
-// W19: the first read of a run is denied in words that quote the value. The host holds the same keys, so
+// The first read of a run is denied in words that quote the value. The host holds the same keys, so
 // that even a piece of them is known.
 func TestAccWireAuthority_a_denied_read_cannot_quote_the_keys(t *testing.T) {
 	t.Parallel()

@@ -46,7 +46,7 @@ func canaries(t *testing.T, documents ...string) [][]byte {
 	return all
 }
 
-// T6: no key material and no credential in state, plan, private state, logs or what Terraform prints,
+// No key material and no credential in state, plan, private state, logs or what Terraform prints,
 // on every path.
 func TestAccWireAuthority_nothing_secret_leaves_the_provider(t *testing.T) {
 	t.Parallel()

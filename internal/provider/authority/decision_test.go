@@ -46,7 +46,7 @@ func described(choices []choice) string {
 	return text[1:]
 }
 
-// W17: unknown can still become null, and can still grant.
+// Unknown can still become null, and can still grant.
 func TestChoice_an_unknown_argument_counts_for_all_that_it_can_become(t *testing.T) {
 	absent := wireshare.Side{State: wireshare.Absent}
 	nothing := wireshare.Observation{Local: absent, Published: absent}
@@ -132,7 +132,7 @@ func TestTarget_another_store_is_a_new_one(t *testing.T) {
 	}
 }
 
-// W17: a computed attribute that is not in the one list would never get its value.
+// A computed attribute that is not in the one list would never get its value.
 func TestComputed_is_every_attribute_that_only_the_provider_sets(t *testing.T) {
 	var m model
 	seen := map[*types.String]string{}

@@ -14,9 +14,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -52,7 +52,7 @@ func TestGoldenRefusals(t *testing.T) {
 		if err == nil {
 			t.Fatalf("not refused: %+v", seen)
 		}
-		diags = append(diags, failure(m, m, err))
+		diags = append(diags, operationFailed(m, m, err))
 	}
 	holds := func(current, previous string) side {
 		return side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: current,
@@ -92,17 +92,17 @@ func TestGoldenRefusals(t *testing.T) {
 	used.Attribute, used.Fingerprint = wireshare.AllowReplacingPublished, newPrint
 	used.Last = exampleTime
 	golden.Check(t, "authority_refusals", append(diags,
-		failure(host, host, differ.Still(wireshare.Observation{Local: old, Published: old})),
-		failure(host, host, &wireshare.Refusal{Err: wireshare.ErrOvertaken, Detail: newPrint,
+		operationFailed(host, host, differ.Still(wireshare.Observation{Local: old, Published: old})),
+		operationFailed(host, host, &wireshare.Refusal{Err: wireshare.ErrOvertaken, Detail: newPrint,
 			Local: oldPrint, Used: []consent.Entry{used}, Stray: []string{wireshare.AllowReplacingLocal},
 			Consents: []wireshare.Consent{{Attribute: used.Attribute, Value: newPrint + "#2"}}})))
 }
 
 func TestGoldenErrors(t *testing.T) {
 	host, storeOnly, deleting := exampleStates()
-	write := func(err error, state sent.State) diag.Diagnostic {
-		return failure(host, host,
-			sent.Whole(err, sent.Record{{What: "publication of the authority", State: state}}))
+	write := func(err error, state failure.Outcome) diag.Diagnostic {
+		return operationFailed(host, host,
+			failure.SetWrites(err, failure.Writes{{What: "publication of the authority", Outcome: state}}))
 	}
 	was := storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1", account: "111111111111"}
 	now := was
@@ -110,17 +110,17 @@ func TestGoldenErrors(t *testing.T) {
 	from := source{Deployment: storeOnly.Deployment, Store: storeOnly.Store}
 	_, malformed := wireshare.DeploymentOf([]byte(`{"ca_key": ""}`))
 	golden.Check(t, "authority_errors", []diag.Diagnostic{
-		write(fmt.Errorf("%w: %w", wireshare.ErrNotPublished, syscall.ENOSPC), sent.Refused),
-		write(&wireshare.HalfMinted{Err: wireshare.ErrPublishUnknown}, sent.Unknown),
-		write(wireshare.ErrNotConfirmed, sent.Written), write(wireshare.ErrOverwritten, sent.Written),
-		write(wireshare.ErrChanged, sent.Refused), failure(host, host, wirecert.ErrLockBusy),
+		write(fmt.Errorf("%w: %w", wireshare.ErrNotPublished, syscall.ENOSPC), failure.Refused),
+		write(&wireshare.HalfMinted{Err: wireshare.ErrPublishUnknown}, failure.Unknown),
+		write(wireshare.ErrNotConfirmed, failure.Written), write(wireshare.ErrOverwritten, failure.Written),
+		write(wireshare.ErrChanged, failure.Refused), operationFailed(host, host, wirecert.ErrLockBusy),
 		neverRefreshed(host), unknownSettingsNeedRefresh(storeOnly, []string{"region"}),
 		storeInside(checkPaths("/mnt/share", host.store())), accountChanged(was, now),
 		spentConsent(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), deletesUnaccepted(deleting),
 		deleteFailed(deleting, &deleteError{error: wireshare.ErrChanged}),
 		deleteFailed(deleting, &deleteError{error: context.DeadlineExceeded}),
-		deleteFailed(deleting, &deleteError{error: sent.Whole(context.DeadlineExceeded,
-			sent.Record{{What: "deletion of the secret", State: sent.Unknown}})}),
+		deleteFailed(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
+			failure.Writes{{What: "deletion of the secret", Outcome: failure.Unknown}})}),
 		badImportID(""), badImportIdentity("deployment is missing."),
 		storeNotMovable("aws_ssm_parameter"),
 		documentNotMovable("aws_secretsmanager_secret_version", malformed),
@@ -144,7 +144,7 @@ func TestGoldenHostAndAWSErrors(t *testing.T) {
 		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
 			Cause: wirecert.ErrFingerprint},
 	} {
-		diags = append(diags, failure(host, host, err))
+		diags = append(diags, operationFailed(host, host, err))
 	}
 	const secret = `secret "billet/ca" in region eu-west-1`
 	replica := &secretsmanagerstore.ReplicaError{Subject: secret, PrimaryRegion: "us-east-1"}
@@ -159,15 +159,15 @@ func TestGoldenHostAndAWSErrors(t *testing.T) {
 			Subject: `secret "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"`},
 		&awscall.SizeError{Subject: secret, Size: 70000, Limit: 65536,
 			Cure: "Check the certificates for extra content"},
-		&awsaccount.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}},
-		&awsaccount.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
+		&awsclient.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}},
+		&awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
 			Allowed: []string{"secrets.example.test:443"}},
-		&awsaccount.CredentialsError{Problem: `profile "prod" has no credentials`},
+		&awsclient.CredentialsError{Problem: `profile "prod" has no credentials`},
 		// The first wrapped error determines the cause.
-		fmt.Errorf("%[2]w: %[1]w", &awsaccount.WaitError{For: "a connection to STS", After: time.Minute},
-			&awsaccount.CredentialsError{Problem: "cannot validate the credentials"}),
+		fmt.Errorf("%[2]w: %[1]w", &awsclient.WaitError{For: "a connection to STS", After: time.Minute},
+			&awsclient.CredentialsError{Problem: "cannot validate the credentials"}),
 	} {
-		diags = append(diags, failure(storeOnly, storeOnly, err))
+		diags = append(diags, operationFailed(storeOnly, storeOnly, err))
 	}
 	golden.Check(t, "authority_host_and_aws", append(diags,
 		settingsFailed(storeOnly.store(), context.DeadlineExceeded),

@@ -8,13 +8,12 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -37,7 +36,7 @@ type (
 	storeInsideError    struct{ error }
 	deleteError         struct {
 		error
-		sent sent.Record
+		sent failure.Writes
 	}
 )
 
@@ -83,7 +82,7 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if state.Store.IsNull() { // a tainted instance is planned as a create
 		state = op.prior().State.model
 	}
-	return report.One(failure(op.assumed, state, op.private.ReadFailure.restore(err)))
+	return report.One(operationFailed(op.assumed, state, op.private.ReadFailure.restore(err)))
 }
 
 // summaries are the constant first lines of refusals.
@@ -133,9 +132,9 @@ const summaryFallback = "Authority operation failed"
 func summaryOf(err error) string {
 	var (
 		fault     *setting.Error
-		account   *awsaccount.AccountError
-		who       *awsaccount.CredentialsError
-		address   *awsaccount.EndpointError
+		account   *awsclient.AccountError
+		who       *awsclient.CredentialsError
+		address   *awsclient.EndpointError
 		scheduled *secretsmanagerstore.ScheduledError
 		binary    *secretsmanagerstore.BinaryError
 		replica   *secretsmanagerstore.ReplicaError
@@ -160,7 +159,7 @@ func summaryOf(err error) string {
 	case errors.As(err, &account):
 		return "Refusing this AWS account"
 	case errors.As(err, &who):
-		if found := cause.Of(err); found == cause.Anonymous || found == cause.Unauthenticated {
+		if found := failure.CauseOf(err); found == failure.Anonymous || found == failure.Unauthenticated {
 			return "No usable AWS credentials"
 		}
 		return "AWS credentials could not be verified"
@@ -183,9 +182,9 @@ func summaryOf(err error) string {
 	return summaryFallback
 }
 
-// failure explains an error from a plan, create or update.
-func failure(planned, state model, err error) diag.Diagnostic {
-	summary, written := summaryOf(err), report.Sentence(sent.Of(err), howToCheckWrite)
+// operationFailed explains an error from a plan, create or update.
+func operationFailed(planned, state model, err error) diag.Diagnostic {
+	summary, written := summaryOf(err), report.Sentence(failure.WritesOf(err), howToCheckWrite)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
 		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
@@ -218,10 +217,10 @@ func causeOf(err error) string {
 	if errors.Is(err, wirecert.ErrLockBusy) {
 		return " billet or another run holds the lock. Wait, then try again."
 	}
-	if errors.Is(err, wireshare.ErrNotConfirmed) && cause.Of(err) == cause.Refused {
+	if errors.Is(err, wireshare.ErrNotConfirmed) && failure.CauseOf(err) == failure.Rejected {
 		return "" // a lagging NotFound has the same HTTP status as a rejection
 	}
-	return cause.Why(err, theStore)
+	return failure.Why(err, theStore)
 }
 
 // remedyOf returns the remedy for errors whose text has no remedy.
@@ -231,7 +230,7 @@ func remedyOf(err error) string {
 		half *wireshare.HalfMinted
 	)
 	switch {
-	case errors.As(err, &file) && sent.Of(err).State() == sent.Written:
+	case errors.As(err, &file) && failure.WritesOf(err).Outcome() == failure.Written:
 		return " Fix the cause, and apply again before starting billet."
 	case errors.As(err, &half):
 		return " Apply again before starting billet, or billet mints a different authority."
@@ -250,7 +249,7 @@ const howToCheckWrite = "The next plan shows what the store holds. " +
 	"Read that plan before consenting."
 
 func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
-	err, record := failed.error, sent.Of(failed.error)
+	err, record := failed.error, failure.WritesOf(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
 		return diag.NewErrorDiagnostic(summaryNotAccepted, fmt.Sprintf(
 			"The store %s no longer holds the accepted authority %s.%s%s %s", state.store(),
@@ -258,7 +257,7 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 			howToDeleteUnaccepted))
 	}
 	if len(failed.sent) > 0 && record == nil {
-		record = sent.Record{{What: "deletion of " + state.store().String(), State: sent.StateOf(err)}}
+		record = failure.Writes{{What: "deletion of " + state.store().String(), Outcome: failure.OutcomeOf(err)}}
 	}
 	summary := summaryOf(err)
 	remedy := "If the store is gone for good, remove the resource from the configuration and run:" +
@@ -270,7 +269,7 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	case errors.Is(err, secretsmanagerstore.ErrReplicated):
 		remedy = ""
 	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock), // a file store's lock
-		summary == summaryFallback && (len(record) == 0 || record[len(record)-1].State == sent.Refused):
+		summary == summaryFallback && (len(record) == 0 || record[len(record)-1].Outcome == failure.Refused):
 		summary = "The published authority was not deleted"
 	case summary == summaryFallback:
 		summary, remedy = "The published authority may not have been deleted", ""

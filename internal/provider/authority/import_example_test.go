@@ -12,7 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 )
 
-// T10: each line of the import example is one that import understands, and each kind of store has one.
+// Each line of the import example is one that import understands, and each kind of store has one.
 func TestExample_imports_from_each_kind_of_store(t *testing.T) {
 	t.Parallel()
 	r := &authority{}

@@ -25,7 +25,7 @@ func withPlace(config, text string) string {
 	return strings.Replace(config, fmt.Sprintf("%q", text), "terraform_data.place.output", 1)
 }
 
-// W1: the value is the same, and nothing is replaced, deleted or made.
+// The value is the same, and nothing is replaced, deleted or made.
 func TestAccWireAuthority_an_unknown_place_is_not_another_one(t *testing.T) {
 	t.Parallel()
 	for _, argument := range []string{"deployment", "state_dir", "path"} {
@@ -48,7 +48,7 @@ func TestAccWireAuthority_an_unknown_place_is_not_another_one(t *testing.T) {
 	}
 }
 
-// W1: an apply that finds another place stops, and the next plan shows the replacement.
+// An apply that finds another place stops, and the next plan shows the replacement.
 func TestAccWireAuthority_a_place_that_turns_out_to_be_another_one_stops_the_apply(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -64,7 +64,7 @@ func TestAccWireAuthority_a_place_that_turns_out_to_be_another_one_stops_the_app
 	harness.Wants(t, s.Plan(harness.Changes), "must be replaced")
 }
 
-// W2: a rename without a moved block, and count that becomes for_each.
+// A rename without a moved block, and count that becomes for_each.
 func TestAccWireAuthority_one_run_does_not_delete_what_it_keeps(t *testing.T) {
 	t.Parallel()
 	const policy = `deletion_policy = "delete_published"`
@@ -89,7 +89,7 @@ func TestAccWireAuthority_one_run_does_not_delete_what_it_keeps(t *testing.T) {
 	}
 }
 
-// W3: a tainted object after a failed provisioner. The plan refuses; without a refresh it cannot know,
+// A tainted object after a failed provisioner. The plan refuses; without a refresh it cannot know,
 // and the apply leaves what is published to the new object.
 func TestAccWireAuthority_a_tainted_one_keeps_its_authority(t *testing.T) {
 	t.Parallel()
@@ -112,7 +112,7 @@ func TestAccWireAuthority_a_tainted_one_keeps_its_authority(t *testing.T) {
 	}
 }
 
-// W3: the host has lost its directory meanwhile; what is published is adopted again, never made.
+// The host has lost its directory meanwhile; what is published is adopted again, never made.
 func TestAccWireAuthority_a_tainted_one_on_a_wiped_host_adopts_and_never_mints(t *testing.T) {
 	t.Parallel()
 	s, f, dir := harness.Published(t, `deletion_policy = "delete_published"`)
@@ -127,7 +127,7 @@ func TestAccWireAuthority_a_tainted_one_on_a_wiped_host_adopts_and_never_mints(t
 	}
 }
 
-// W4: state_dir changes and the store's path is respelled: one place, so the run would delete what it
+// state_dir changes and the store's path is respelled: one place, so the run would delete what it
 // keeps.
 func TestAccWireAuthority_another_spelling_of_the_store_is_the_same_store(t *testing.T) {
 	t.Parallel()
@@ -170,7 +170,7 @@ func TestAccWireAuthority_a_link_to_the_state_directory_is_no_other_directory(t 
 	s.Plan(harness.Empty)
 }
 
-// W5: host A's standing consent does nothing after B has published the same authority again.
+// Host A's standing consent does nothing after B has published the same authority again.
 func TestAccWireAuthority_a_consent_is_spent_by_the_step_it_authorised(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -192,7 +192,6 @@ func TestAccWireAuthority_a_consent_is_spent_by_the_step_it_authorised(t *testin
 	s.Plan(harness.Empty)
 }
 
-// W6
 func TestAccWireAuthority_a_store_inside_state_dir_is_refused_at_validate(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -216,7 +215,7 @@ func TestAccWireAuthority_a_state_dir_that_is_no_path_is_refused_at_validate(t *
 	}
 }
 
-// W9: the same document published again, at another time, is what the saved plan showed.
+// The same document published again, at another time, is what the saved plan showed.
 func TestAccWireAuthority_a_saved_create_goes_on_when_the_same_is_published_again(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -235,7 +234,7 @@ func TestAccWireAuthority_a_saved_create_goes_on_when_the_same_is_published_agai
 	}
 }
 
-// W25: an import whose next plan is empty, however the defaults are spelled.
+// An import whose next plan is empty, however the defaults are spelled.
 func TestAccWireAuthority_the_plan_after_an_import_is_empty_for_every_spelling(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -280,7 +279,7 @@ func TestAccWireAuthority_destroy_refuses_to_delete_another_authority(t *testing
 	}
 }
 
-// W22: what was retired on one side is refused on the other, with the cure and the consent.
+// What was retired on one side is refused on the other, with the cure and the consent.
 func TestAccWireAuthority_a_previous_pair_on_one_side_alone_is_planned_or_refused(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)

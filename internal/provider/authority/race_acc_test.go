@@ -137,7 +137,7 @@ func TestAccWireAuthority_of_two_publishes_at_once_one_is_refused(t *testing.T) 
 	}
 }
 
-// T8: an interrupt while the service holds the write: Terraform ends soon, and whatever the service
+// An interrupt while the service holds the write: Terraform ends soon, and whatever the service
 // did then is found by the next run.
 func TestAccWireAuthority_an_interrupted_publish_is_finished_by_the_next_run(t *testing.T) {
 	t.Parallel()
@@ -174,7 +174,7 @@ func TestAccWireAuthority_an_interrupted_publish_is_finished_by_the_next_run(t *
 	})
 }
 
-// T5: the same checks at apply when the place was not known at plan, and no call before.
+// The same checks at apply when the place was not known at plan, and no call before.
 func TestAccWireAuthority_asks_AWS_nothing_while_the_store_is_unknown(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -196,7 +196,7 @@ func TestAccWireAuthority_asks_AWS_nothing_while_the_store_is_unknown(t *testing
 	})
 }
 
-// T5: credentials, or a role, that are made in the same run.
+// Credentials, or a role, that are made in the same run.
 func TestAccWireAuthority_asks_AWS_nothing_while_its_configuration_is_unknown(t *testing.T) {
 	t.Parallel()
 	for leaf, test := range map[string]struct{ value, argument string }{

@@ -65,7 +65,7 @@ func TestAccWireAuthorityData_tells_of_the_host_and_touches_nothing(t *testing.T
 	untouched()
 }
 
-// C11, C1, C6: what cannot be read, or is only half there, is an error and no absence.
+// What cannot be read, or is only half there, is an error and no absence.
 func TestAccWireAuthorityData_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -188,7 +188,7 @@ func TestWireAuthorityFiles_opens_what_the_host_and_the_store_hold(t *testing.T)
 	untouched()
 }
 
-// T14, C7: it never mints, and what has expired does not travel.
+// It never mints, and what has expired does not travel.
 func TestAccWireAuthorityFiles_without_a_usable_authority_is_an_error(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -204,7 +204,7 @@ func TestAccWireAuthorityFiles_without_a_usable_authority_is_an_error(t *testing
 	harness.Run(t, resource.TestStep{Config: readLocal("data", dir), ConfigStateChecks: harness.Has(dataWire, map[string]any{"exists": true})})
 }
 
-// T5, S15: nothing of AWS is asked while the provider's settings are unknown.
+// Nothing of AWS is asked while the provider's settings are unknown.
 func TestAccWireAuthorityRead_asks_nothing_while_the_account_is_unknown(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -244,7 +244,6 @@ resource "terraform_data" "use" {
 	c.Asked(p.Read)
 }
 
-// T6
 func TestAccWireAuthorityRead_leaves_no_key_in_state_plan_or_logs(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)

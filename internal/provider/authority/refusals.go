@@ -10,11 +10,10 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -122,7 +121,7 @@ func howToTearDown(state model, refusal *wireshare.Refusal) string {
 	const ifDestroy = "If this run was a destroy, "
 	var condition string
 	switch {
-	case state.ID.IsNull(), cause.Of(refusal.Cause) == cause.Cancelled:
+	case state.ID.IsNull(), failure.CauseOf(refusal.Cause) == failure.Cancelled:
 		return ""
 	case errors.Is(refusal, wireshare.ErrLocalUnreadable):
 		condition = "If the host is gone for good, "
@@ -145,19 +144,19 @@ func howToTearDown(state model, refusal *wireshare.Refusal) string {
 func neverRefreshed(m model) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Interrupted apply requires a refreshed plan", fmt.Sprintf(
 		"%s. The run that wrote this state was interrupted. %s Plan without -refresh=false.",
-		m.heading(), sent.Unwritten))
+		m.heading(), failure.NothingWritten))
 }
 
 func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Unknown AWS settings require a refreshed plan", fmt.Sprintf(
 		"%s. Unknown until apply: %s. Without a refresh, apply cannot detect that these settings "+
 			"select a different store. %s Plan without -refresh=false.",
-		m.heading(), connection.SettingNames("aws", unknown), sent.Unwritten))
+		m.heading(), connection.SettingNames("aws", unknown), failure.NothingWritten))
 }
 
 func storeInside(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store is inside the state directory",
-		sentence(err.Error())+" "+sent.Unwritten)
+		sentence(err.Error())+" "+failure.NothingWritten)
 }
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
@@ -170,7 +169,7 @@ func deletesUnaccepted(state model) diag.Diagnostic {
 		Published: attrs.Fingerprint(state.PublishedFingerprint)}
 	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"), summaryNotAccepted,
 		fmt.Sprintf("A different authority was published at %s since the last apply.%s%s %s",
-			state.store(), found.Fingerprints(), sent.Unwritten, howToDeleteUnaccepted))
+			state.store(), found.Fingerprints(), failure.NothingWritten, howToDeleteUnaccepted))
 }
 
 // accountChanged refuses a store that differs only because the credentials differ.
@@ -178,11 +177,11 @@ func accountChanged(was, now storeID) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("AWS account changed since the last apply", fmt.Sprintf(
 		"The store was %s. The current credentials select %s. %s\n\nUse credentials for account %s. "+
 			"To change accounts on purpose, use a new store name or the secret's ARN.", was, now,
-		sent.Unwritten, was.account))
+		failure.NothingWritten, was.account))
 }
 
 func spentConsent(argument string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Replacement would reuse a spent consent", fmt.Sprintf(
 		"%s was used before, and this replacement cannot inherit that record. %s\n\nRemove the "+
-			"consent from the configuration, and plan without -refresh=false.", argument, sent.Unwritten))
+			"consent from the configuration, and plan without -refresh=false.", argument, failure.NothingWritten))
 }

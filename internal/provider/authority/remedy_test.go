@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -16,9 +16,9 @@ func TestAHalfMintedAuthorityIsToBeAppliedBeforeBilletStarts(t *testing.T) {
 	for _, reason := range []error{
 		wireshare.ErrPublishUnknown, wireshare.ErrNotConfirmed, wireshare.ErrOverwritten,
 	} {
-		err := sent.Whole(&wireshare.HalfMinted{Err: fmt.Errorf("%w: reset", reason)},
-			sent.Record{{What: "publication", State: sent.Unknown}})
-		text := remedyOf(err) + report.Sentence(sent.Of(err), howToCheckWrite)
+		err := failure.SetWrites(&wireshare.HalfMinted{Err: fmt.Errorf("%w: reset", reason)},
+			failure.Writes{{What: "publication", Outcome: failure.Unknown}})
+		text := remedyOf(err) + report.Sentence(failure.WritesOf(err), howToCheckWrite)
 		if !strings.Contains(text, "pply again before starting billet") ||
 			strings.Contains(text, "this host holds") {
 			t.Errorf("%v: %s", reason, text)

@@ -16,7 +16,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// C7
 func TestAccWireAuthority_an_expired_one_does_not_travel(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -47,7 +46,7 @@ func endsUntouched(t *testing.T, spoil func(*harness.Fleet, string) error, end r
 	}
 }
 
-// T3: destroy works whatever the two sides are like, and plans of anything else are refused.
+// Destroy works whatever the two sides are like, and plans of anything else are refused.
 func TestAccWireAuthority_destroy_forgets_whatever_the_two_sides_are_like(t *testing.T) {
 	t.Parallel()
 	for name, spoil := range map[string]func(f *harness.Fleet, dir string) error{
@@ -79,7 +78,7 @@ func TestAccWireAuthority_changing_the_store_is_an_update_in_place(t *testing.T)
 	}
 }
 
-// T5: the same checks at apply when the place was not known at plan.
+// The same checks at apply when the place was not known at plan.
 func TestAccWireAuthority_an_unknown_store_moves_the_checks_to_apply(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -118,7 +117,6 @@ func TestAccWireAuthority_stops_when_the_published_one_changed_since_the_plan(t 
 	}
 }
 
-// T10
 func TestAccWireAuthority_imports_with_an_empty_plan(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -136,7 +134,7 @@ func TestAccWireAuthority_imports_with_an_empty_plan(t *testing.T) {
 	untouched()
 }
 
-// T3: Terraform plans normally before it destroys, so a refusal stops `terraform destroy`. Taking the
+// Terraform plans normally before it destroys, so a refusal stops `terraform destroy`. Taking the
 // resource out of the configuration does not, and touches nothing.
 func TestAccWireAuthority_removing_it_works_while_its_plan_is_refused(t *testing.T) {
 	t.Parallel()

@@ -116,7 +116,6 @@ func TestAccWireAuthority_row_local_only_is_published_and_published_again_when_g
 	}
 }
 
-// F1
 func TestAccWireAuthority_row_a_rotation_needs_consent_or_publish_rotations(t *testing.T) {
 	t.Parallel()
 	for name, consent := range map[string]func(old string) string{
@@ -142,7 +141,6 @@ func TestAccWireAuthority_row_a_rotation_needs_consent_or_publish_rotations(t *t
 	}
 }
 
-// F1
 func TestAccWireAuthority_row_a_host_left_behind_adopts_by_consent_and_keeps_the_old_one(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -164,7 +162,6 @@ func TestAccWireAuthority_row_a_host_left_behind_adopts_by_consent_and_keeps_the
 	}
 }
 
-// W22
 func TestAccWireAuthority_row_this_host_still_presents_a_retired_one_is_refused(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -212,7 +209,6 @@ func TestAccWireAuthority_row_two_unrelated_ones_are_refused_and_consent_works_e
 	}
 }
 
-// C11, C1
 func TestAccWireAuthority_row_what_cannot_be_read_is_never_written_over(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
@@ -279,7 +275,6 @@ func TestAccWireAuthority_row_two_previous_ones_are_refused_naming_both(t *testi
 	f.Refuses(dir, "", "Refusing to choose between two previous authorities", previous[0], previous[1])
 }
 
-// C6
 func TestAccWireAuthority_row_a_reissued_certificate_is_refused_and_consent_names_its_key(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)

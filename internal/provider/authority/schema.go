@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	"github.com/hashicorp/terraform-plugin-framework/types/basetypes"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -227,7 +227,7 @@ func isSecretID() validator.String {
 
 func isRegion() validator.String {
 	return attrs.TextCheck("the name of a region", func(text string) []string {
-		if text != "" && !awsaccount.IsRegion(text) {
+		if text != "" && !awsclient.IsRegion(text) {
 			return []string{"use a value such as eu-central-1"}
 		}
 		return nil

@@ -77,7 +77,7 @@ func TestAccWireAuthority_an_import_beside_a_wrong_store_makes_nothing(t *testin
 	})
 }
 
-// W29: the deletion that another host of the fleet has asked for is nothing that this one expects.
+// The deletion that another host of the fleet has asked for is nothing that this one expects.
 func TestAccWireAuthority_another_hosts_deletion_is_an_error(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)

@@ -17,7 +17,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// S1
 func TestAccWireAuthority_a_secret_in_its_recovery_window_is_left_alone(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{moto.MarkedDeleted, moto.AlreadyScheduled} {
@@ -36,7 +35,7 @@ func TestAccWireAuthority_a_secret_in_its_recovery_window_is_left_alone(t *testi
 	}
 }
 
-// S1: it is no lost copy either, which would be published again.
+// It is no lost copy either, which would be published again.
 func TestAccWireAuthority_a_secret_that_somebody_deleted_is_not_taken_for_a_lost_copy(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -56,7 +55,7 @@ func TestAccWireAuthority_a_secret_that_somebody_deleted_is_not_taken_for_a_lost
 	c.WroteNothing(p)
 }
 
-// S1: a name that a destroy put into its recovery window.
+// A name that a destroy put into its recovery window.
 func TestAccWireAuthority_a_deleted_secret_is_not_created_again(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -69,7 +68,6 @@ func TestAccWireAuthority_a_deleted_secret_is_not_created_again(t *testing.T) {
 	c.RefusesIn(p, dir, "", "The secret is scheduled for deletion", date.UTC().Format(time.RFC3339), "restore-secret")
 }
 
-// S3
 func TestAccWireAuthority_an_empty_secret_is_nothing_published(t *testing.T) {
 	t.Parallel()
 	for name, pending := range map[string]bool{"without a version": false, "with a pending version": true} {
@@ -102,7 +100,6 @@ func TestAccWireAuthority_an_empty_secret_is_nothing_published(t *testing.T) {
 	}
 }
 
-// S4
 func TestAccWireAuthority_a_read_that_lags_behind_the_write_is_waited_for(t *testing.T) {
 	t.Parallel()
 	t.Run("not found yet", func(t *testing.T) {
@@ -156,7 +153,6 @@ func TestAccWireAuthority_a_read_that_lags_behind_the_write_is_waited_for(t *tes
 	})
 }
 
-// S6
 func TestAccWireAuthority_follows_AWSCURRENT_and_leaves_every_other_stage_alone(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -182,7 +178,6 @@ func TestAccWireAuthority_follows_AWSCURRENT_and_leaves_every_other_stage_alone(
 	c.WroteNothing(p)
 }
 
-// S7
 func TestAccWireAuthority_a_binary_secret_is_refused_and_kept(t *testing.T) {
 	t.Parallel()
 	for _, valid := range []bool{true, false} {
@@ -211,7 +206,6 @@ func TestAccWireAuthority_a_binary_secret_is_refused_and_kept(t *testing.T) {
 	}
 }
 
-// S13
 func TestAccWireAuthority_a_replica_is_adopted_from_and_not_published_to(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -234,7 +228,7 @@ func TestAccWireAuthority_a_replica_is_adopted_from_and_not_published_to(t *test
 	c.RefusesIn(p, dir, "", "Refusing to publish to a replica", c.Name, "us-east-1")
 }
 
-// W30: what a killed publish left is named by the plan of the next one, which takes it along.
+// What a killed publish left is named by the plan of the next one, which takes it along.
 func TestAccWireAuthority_the_next_publish_names_what_a_killed_one_left(t *testing.T) {
 	t.Parallel()
 	s, c, dir := harness.PublishedSecret(t, "publish_rotations = true")

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -127,7 +127,7 @@ func readAuthority(
 		held, err := wireshare.ReadLocal(ctx, attrs.ExpandHome(s.StateDir.ValueString()), deployment)
 		return held, s.unreadable(err)
 	}
-	body, err := open(ctx, c, storeOf(s.Store), "").GetAuthority(ctx)
+	body, _, err := open(ctx, c, storeOf(s.Store), "").ReadAuthority(ctx)
 	if errors.Is(err, wireshare.ErrNoAuthority) {
 		return nil, nil
 	}
@@ -171,7 +171,7 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 func readFailed(source source, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
 		"Deployment %s, %s.%sNothing was written.%s",
-		source.Deployment.ValueString(), source.place(), finding(err), cause.Why(err, theStore)))
+		source.Deployment.ValueString(), source.place(), finding(err), failure.Why(err, theStore)))
 }
 
 func noAuthority(source source) diag.Diagnostic {

@@ -26,7 +26,7 @@ func padded(bytes int) wirecerttest.Options {
 	}}
 }
 
-// S8, S9: a document that outgrows the standard tier is written in place; there is no tier to set.
+// A document that outgrows the standard tier is written in place; there is no tier to set.
 func TestAccWireAuthority_a_parameter_grows_into_the_next_tier_in_place(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -62,7 +62,7 @@ func TestAccWireAuthority_a_parameter_grows_into_the_next_tier_in_place(t *testi
 	}
 }
 
-// S8: what does not fit is refused by the plan, and what is published stays.
+// What does not fit is refused by the plan, and what is published stays.
 func TestAccWireAuthority_a_document_that_does_not_fit_is_refused_by_the_plan(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
@@ -93,7 +93,7 @@ func TestAccWireAuthority_a_document_that_does_not_fit_is_refused_by_the_plan(t 
 	}
 }
 
-// S10: somebody else makes the parameter after the plan, before or during the first publish.
+// Somebody else makes the parameter after the plan, before or during the first publish.
 func TestAccWireAuthority_the_first_publish_never_overwrites_a_parameter(t *testing.T) {
 	t.Parallel()
 	for _, value := range []string{"the same", "another", "plain text"} {
@@ -140,7 +140,7 @@ func TestAccWireAuthority_the_first_publish_never_overwrites_a_parameter(t *test
 	}
 }
 
-// S10: later publishes overwrite, after a fresh look at the version.
+// Later publishes overwrite, after a fresh look at the version.
 func TestAccWireAuthority_a_later_publish_compares_the_parameter_version(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -167,7 +167,7 @@ func TestAccWireAuthority_a_later_publish_compares_the_parameter_version(t *test
 	}
 }
 
-// W23: another writer between the last look and the write, which the service cannot prevent. Each such
+// Another writer between the last look and the write, which the service cannot prevent. Each such
 // apply fails, names both versions, and what went under is where the text says.
 func TestAccWireAuthority_a_publish_over_another_one_is_an_error_on_every_path(t *testing.T) {
 	t.Parallel()
@@ -203,7 +203,7 @@ func TestAccWireAuthority_a_publish_over_another_one_is_an_error_on_every_path(t
 	}
 }
 
-// S9: the parameter is deleted only where that is wanted, and only what was published here.
+// The parameter is deleted only where that is wanted, and only what was published here.
 func TestAccWireAuthority_deletes_the_parameter_it_published(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)

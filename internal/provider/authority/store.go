@@ -173,8 +173,6 @@ type publishChecker interface {
 // unreachable is a store that cannot be opened.
 type unreachable struct{ err error }
 
-func (u unreachable) GetAuthority(context.Context) ([]byte, error) { return nil, u.err }
-
 func (u unreachable) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
 	return nil, "", u.err
 }

@@ -21,7 +21,7 @@ func later(argument, value string) (resource, use string) {
 		argument + " = terraform_data.later.output.value"
 }
 
-// W17: plan says what it hangs on, and apply decides.
+// Plan says what it hangs on, and apply decides.
 func TestAccWireAuthority_an_unknown_consent_is_decided_at_apply(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -196,7 +196,7 @@ func notRefreshed(m model, seen wireshare.Observation) (diags diag.Diagnostics) 
 		if side.State == wireshare.Unreadable {
 			diags.AddWarning(summary, fmt.Sprintf(
 				"%s. The state keeps the last values read.%s\n\nCause: %s",
-				m.heading(), cause.Why(side.Err(), theStore), side.Reason))
+				m.heading(), failure.Why(side.Err(), theStore), side.Reason))
 		}
 	}
 	warn("Local authority was not refreshed", seen.Local)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
@@ -141,17 +141,17 @@ func AWSField() attrs.Field {
 
 // AWSSettings translates the object for the package that connects. As in kubernetesSettings,
 // unknown leaves are named in Unknown.
-func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
+func AWSSettings(value types.Object) (awsclient.Settings, Faults) {
 	if value.IsUnknown() {
-		return awsaccount.Settings{Unknown: []string{"aws"}}, nil
+		return awsclient.Settings{Unknown: []string{"aws"}}, nil
 	}
 	if value.IsNull() {
-		return awsaccount.Settings{}, nil
+		return awsclient.Settings{}, nil
 	}
 	var model awsModel
 	var found Faults
 	attrs.Fill(&model, value)
-	settings := awsaccount.Settings{
+	settings := awsclient.Settings{
 		Region: model.Region.ValueString(), Profile: model.Profile.ValueString(),
 		AccessKey: model.AccessKey.ValueString(), SecretKey: secretOf(model.SecretKey),
 		Token:                  secretOf(model.Token),
@@ -184,7 +184,7 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 	if !model.Endpoints.IsNull() && !model.Endpoints.IsUnknown() {
 		var endpoints endpointsModel
 		attrs.Fill(&endpoints, model.Endpoints)
-		settings.Endpoints = awsaccount.Endpoints{
+		settings.Endpoints = awsclient.Endpoints{
 			SecretsManager: endpoints.SecretsManager.ValueString(), SSM: endpoints.SSM.ValueString(),
 			STS: endpoints.STS.ValueString(),
 		}
@@ -192,17 +192,17 @@ func AWSSettings(value types.Object) (awsaccount.Settings, Faults) {
 	return settings, found
 }
 
-func (f *Faults) roles(model awsModel, settings *awsaccount.Settings) {
+func (f *Faults) roles(model awsModel, settings *awsclient.Settings) {
 	for i, element := range model.AssumeRole.Elements() {
 		var role assumeRoleModel
 		value, ok := element.(types.Object)
 		if !ok || value.IsUnknown() || value.IsNull() {
-			settings.AssumeRole = append(settings.AssumeRole, awsaccount.AssumeRole{})
+			settings.AssumeRole = append(settings.AssumeRole, awsclient.AssumeRole{})
 			continue // among the unknown leaves, or a role without an ARN
 		}
 		at := fmt.Sprintf("assume_role[%d]", i)
 		attrs.Fill(&role, value)
-		settings.AssumeRole = append(settings.AssumeRole, awsaccount.AssumeRole{
+		settings.AssumeRole = append(settings.AssumeRole, awsclient.AssumeRole{
 			RoleARN: role.RoleARN.ValueString(), SessionName: role.SessionName.ValueString(),
 			ExternalID: secretOf(role.ExternalID), Policy: role.Policy.ValueString(),
 			Duration:       f.Duration(at+".duration", role.Duration),
@@ -216,7 +216,7 @@ func (f *Faults) roles(model awsModel, settings *awsaccount.Settings) {
 	}
 	var web webIdentityModel
 	attrs.Fill(&web, model.AssumeRoleWithWebIdentity)
-	settings.AssumeRoleWithWebIdentity = &awsaccount.WebIdentity{
+	settings.AssumeRoleWithWebIdentity = &awsclient.WebIdentity{
 		RoleARN: web.RoleARN.ValueString(), SessionName: web.SessionName.ValueString(),
 		Token: secretOf(web.Token), TokenFile: web.TokenFile.ValueString(),
 		Policy:     web.Policy.ValueString(),

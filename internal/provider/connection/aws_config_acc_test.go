@@ -47,7 +47,7 @@ func forbiddenMachine(t *testing.T) (address string, variables []string) {
 	}
 }
 
-// S15: nothing of AWS is looked for while no store of AWS is used, whatever its object says.
+// Nothing of AWS is looked for while no store of AWS is used, whatever its object says.
 func TestAccProvider_looks_for_nothing_of_AWS_that_no_store_needs(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ object, profile string }{
@@ -67,7 +67,7 @@ func TestAccProvider_looks_for_nothing_of_AWS_that_no_store_needs(t *testing.T) 
 	}
 }
 
-// S15: the mirror case. The configuration of Kubernetes is not even read.
+// The mirror case. The configuration of Kubernetes is not even read.
 func TestAccProvider_looks_for_nothing_of_Kubernetes_that_only_AWS_needs(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -78,7 +78,7 @@ func TestAccProvider_looks_for_nothing_of_Kubernetes_that_only_AWS_needs(t *test
 	s.Plan(harness.Empty)
 }
 
-// S17: nothing but the endpoints set is dialled; an attribute beats the environment.
+// Nothing but the endpoints set is dialled; an attribute beats the environment.
 func TestAccProvider_dials_nothing_but_the_endpoints_that_are_set(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
@@ -114,7 +114,7 @@ func TestAccProvider_dials_nothing_but_the_endpoints_that_are_set(t *testing.T) 
 	})
 }
 
-// S17: what needs a service without an address is refused and does not go to AWS.
+// What needs a service without an address is refused and does not go to AWS.
 func TestAccProvider_takes_no_role_where_STS_has_no_endpoint(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -133,7 +133,6 @@ provider "billet" {
 	c.Asked()
 }
 
-// S17
 func TestAccProvider_refuses_an_endpoint_that_is_no_address(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -157,7 +156,7 @@ func signed(into *harness.Overheard) moto.Fault {
 	})
 }
 
-// S16: an attribute beats the environment, which beats the shared files.
+// An attribute beats the environment, which beats the shared files.
 func TestAccProvider_knows_whose_credentials_and_region_count(t *testing.T) {
 	t.Parallel()
 	const static = `access_key = "AKIDATTRIBUTE", secret_key = "x"`

@@ -15,7 +15,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	connsetting "github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
@@ -57,12 +57,12 @@ func TestAWSErrors_match_the_golden_file(t *testing.T) {
 		}
 		diags.AddError("("+name+")", err.Error())
 	}
-	type settings = awsaccount.Settings
+	type settings = awsclient.Settings
 	open := func(config string, s settings) error {
 		if err := os.WriteFile("config", []byte(config), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := awsaccount.NewLazy(s, connsetting.Process{Env: os.LookupEnv}).OpenFor(t.Context(), "")
+		_, err := awsclient.NewLazy(s, connsetting.Process{Env: os.LookupEnv}).OpenFor(t.Context(), "")
 		return err
 	}
 	const prod = "[profile prod]\nregion = eu-west-1\n"
@@ -85,21 +85,21 @@ func TestAWSErrors_match_the_golden_file(t *testing.T) {
 	add("CA bundle", open(prod, settings{CustomCABundle: "config"}))
 	add("unknown value", open(prod, settings{Unknown: []string{"region"}}))
 	add("role denied", open(prod+profileKeys, settings{
-		AssumeRole: []awsaccount.AssumeRole{{RoleARN: "arn:aws:iam::222222222222:role/billet"}}}))
+		AssumeRole: []awsclient.AssumeRole{{RoleARN: "arn:aws:iam::222222222222:role/billet"}}}))
 	add("invalid settings", open(prod, settings{Region: "EU West", AccessKey: "AKID",
 		Token: connsetting.NewSecret("t"), SharedConfigFiles: []string{"", "{}"},
-		AssumeRoleWithWebIdentity: &awsaccount.WebIdentity{RoleARN: "r", SessionName: "a b",
+		AssumeRoleWithWebIdentity: &awsclient.WebIdentity{RoleARN: "r", SessionName: "a b",
 			Duration: time.Minute},
 		AllowedAccountIDs: []string{"1"}, ForbiddenAccountIDs: []string{},
-		Endpoints:               awsaccount.Endpoints{SSM: "ssm", STS: "https://u:p@sts"},
+		Endpoints:               awsclient.Endpoints{SSM: "ssm", STS: "https://u:p@sts"},
 		SkipRequestingAccountID: true, UseFIPSEndpoint: new(true), HTTPSProxy: "proxy",
 		CustomCABundle: "ca.pem", Insecure: true, UserAgent: []string{""}, MaxRetries: new(-1),
 		RetryMode: "fast"}))
-	add("wrong account", errors.Join(&awsaccount.AccountError{Account: "222222222222"},
-		&awsaccount.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}}))
-	add("missing endpoint", &awsaccount.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
+	add("wrong account", errors.Join(&awsclient.AccountError{Account: "222222222222"},
+		&awsclient.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}}))
+	add("missing endpoint", &awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
 		Allowed: []string{"ssm.example.test:443"}})
-	add("timeout", &awsaccount.WaitError{For: "credentials", After: time.Minute})
+	add("timeout", &awsclient.WaitError{For: "credentials", After: time.Minute})
 	golden.Check(t, "aws", diags)
 }
 

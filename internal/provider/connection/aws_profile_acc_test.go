@@ -12,7 +12,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 const (
@@ -129,7 +129,7 @@ func TestAccProfile_shows_the_redacted_stderr_of_a_source_profile(t *testing.T) 
 	s.Write("config", "[profile p]\n"+profileRole+"source_profile = q\n[profile q]\n"+profileRole+
 		"source_profile = r\n[profile r]\ncredential_process = sh "+s.Path("tool"))
 	output := s.Plan(harness.Refused)
-	harness.Wants(t, output, `profile "r"`, "exit status 3", "please log in", mask.Withheld)
+	harness.Wants(t, output, `profile "r"`, "exit status 3", "please log in", redact.Placeholder)
 	harness.WantsNot(t, output, harness.TestSessionToken)
 }
 

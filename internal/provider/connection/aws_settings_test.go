@@ -40,7 +40,7 @@ func nothing(of types.ObjectType, set map[string]attr.Value) types.Object {
 	return types.ObjectValueMust(of.AttrTypes, values)
 }
 
-// T5: an object is known while a leaf in it is not.
+// An object is known while a leaf in it is not.
 func TestAWSSettings_name_each_unknown_leaf(t *testing.T) {
 	object := AWSField().AttrType().(types.ObjectType)
 	role := object.AttrTypes["assume_role"].(types.ListType).ElemType.(types.ObjectType)
@@ -98,7 +98,7 @@ func TestSettingDiagnostics_stand_on_the_attribute_at_fault(t *testing.T) {
 	}
 }
 
-// W16, W17: what a person writes for a guard, a role or a tag that is nothing.
+// What a person writes for a guard, a role or a tag that is nothing.
 func TestAWSSettings_a_guard_of_nothing_is_an_error_and_an_unknown_one_waits(t *testing.T) {
 	object := AWSField().AttrType().(types.ObjectType)
 	role := object.AttrTypes["assume_role"].(types.ListType).ElemType.(types.ObjectType)

@@ -9,11 +9,11 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // settingsFor are the settings of one object: its own, or the provider's. Its own replace the
@@ -48,7 +48,7 @@ func (c *Connections) settingsFor(own types.Object) (kubeconfig.Settings, error)
 }
 
 // Cluster connects an object to its cluster.
-func (c *Connections) Cluster(own types.Object) (*cluster.Cluster, error) {
+func (c *Connections) Cluster(own types.Object) (*kube.Cluster, error) {
 	settings, err := c.settingsFor(own)
 	if err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (c *Connections) Cluster(own types.Object) (*cluster.Cluster, error) {
 // Secrets are the Secrets of a namespace, after the guard against a wrong cluster.
 func (c *Connections) Secrets(
 	ctx context.Context, own types.Object, namespace string,
-) (*cluster.Secrets, error) {
+) (*kube.Secrets, error) {
 	cluster, err := c.Cluster(own)
 	if err != nil {
 		return nil, err
@@ -85,12 +85,12 @@ var ErrNotConfigured = errors.New("the provider is not configured")
 // Connections is what every object gets from the provider: settings, and clients made on first use,
 // so that nothing is looked for that no object needs.
 type Connections struct {
-	// Known is what no text may show.
-	Known *mask.Mask
+	// Redactor is what no text may show.
+	Redactor *redact.Redactor
 
 	Kubernetes kubeconfig.Settings
-	Clusters   *cluster.Pool
-	AWS        *awsaccount.Lazy
+	Clusters   *kube.Pool
+	AWS        *awsclient.Lazy
 	AWSOptions AWSOptions
 
 	// FailedRefreshes are the errors that a refresh left to the plan.

@@ -21,13 +21,13 @@ func (c *Connections) Decided(
 	if c == nil {
 		return
 	}
-	fields := map[string]any{"step": step, "object": c.Known.Text(object), "action": action}
+	fields := map[string]any{"step": step, "object": c.Redactor.Text(object), "action": action}
 	if refusal != nil {
-		fields["action"], fields["reason"] = "refuse", c.Known.Text(refusal.Error())
+		fields["action"], fields["reason"] = "refuse", c.Redactor.Text(refusal.Error())
 	}
 	for name, text := range by {
 		if text != "" {
-			fields[name] = c.Known.Text(text)
+			fields[name] = c.Redactor.Text(text)
 		}
 	}
 	tflog.Info(ctx, "Decided", fields)

@@ -25,7 +25,7 @@ func throttled(w http.ResponseWriter, r *http.Request) {
 	harness.Status(http.StatusTooManyRequests, "TooManyRequests", "")(w, r)
 }
 
-// K1: after each failure to read there is an error, the state is the same byte for byte, and nothing
+// After each failure to read there is an error, the state is the same byte for byte, and nothing
 // is planned: a Secret that is alive behind a firewall is not made anew.
 func TestAccKubernetes_no_failure_to_read_changes_the_state_or_plans_a_new_Secret(t *testing.T) {
 	t.Parallel()
@@ -94,7 +94,7 @@ func TestAccKubernetes_no_failure_to_read_changes_the_state_or_plans_a_new_Secre
 	}
 }
 
-// R1, K14: a role with GET and UPDATE on this one Secret, behind a gate that lets nothing else
+// A role with GET and UPDATE on this one Secret, behind a gate that lets nothing else
 // through. Validate, plan, refresh, import and apply of an existing key send GETs of it alone.
 func TestAccKubernetes_everything_but_a_write_is_a_GET_of_the_one_Secret(t *testing.T) {
 	t.Parallel()
@@ -145,7 +145,7 @@ func TestAccKubernetes_everything_but_a_write_is_a_GET_of_the_one_Secret(t *test
 	}
 }
 
-// 403: the error names verb, Secret and user. Its one Role grants all that the object needs (W26), so
+// 403: the error names verb, Secret and user. Its one Role grants all that the object needs, so
 // that applied as it is printed it is enough for the next run.
 func TestAccKubernetes_the_Role_in_a_denial_is_the_cure(t *testing.T) {
 	t.Parallel()

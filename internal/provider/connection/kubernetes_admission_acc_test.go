@@ -91,7 +91,7 @@ func addMutatingWebhook(t *testing.T, world *harness.World) {
 	})
 }
 
-// K13: admission adds a label and an annotation to what is written, and somebody else another
+// Admission adds a label and an annotation to what is written, and somebody else another
 // annotation. The apply is clean, and nothing of it is a difference.
 func TestAccKubernetes_what_admission_adds_is_no_difference(t *testing.T) {
 	t.Parallel()
@@ -113,7 +113,7 @@ func TestAccKubernetes_what_admission_adds_is_no_difference(t *testing.T) {
 	s.Plan(harness.Empty)
 }
 
-// K13: a denial of admission is shown word by word.
+// A denial of admission is shown word by word.
 func TestAccKubernetes_a_denial_of_admission_is_shown_verbatim(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -149,7 +149,7 @@ func TestAccKubernetes_a_denial_of_admission_is_shown_verbatim(t *testing.T) {
 	}
 }
 
-// K11: the API server says 403 for a namespace that is being terminated, which is no lack of rights.
+// The API server says 403 for a namespace that is being terminated, which is no lack of rights.
 func TestAccKubernetes_names_the_namespace_that_is_being_terminated(t *testing.T) {
 	t.Parallel()
 	e := harness.NewEndpoint(t)

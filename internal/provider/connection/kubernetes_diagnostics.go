@@ -9,12 +9,11 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // The texts about the way to a cluster. They point at the object that says it: that of the resource
@@ -24,17 +23,17 @@ const notConfigured = "No cluster is configured"
 
 // Diagnostics explains why there is no client for the cluster; nil for any other error.
 func Diagnostics(own types.Object, err error) diag.Diagnostics {
-	var refused *cluster.RefusedError
+	var refused *kube.RefusedError
 	var all setting.Errors
 	var fault *setting.Error
-	var request *cluster.RequestError
+	var request *kube.RequestError
 	switch {
 	case errors.As(err, &request) && request.PluginFailure != "":
 		return report.One(diag.NewErrorDiagnostic("Kubernetes credential plugin failed", fmt.Sprintf(
 			"Error from %s\n\nThe %s request to %s needed the credential. %s Run the plugin in "+
 				"a terminal to check its output and whether it needs a login.\n\n%s",
 			request.PluginFailure, request.Verb, request.Target,
-			report.Sentence(sent.Of(err), "The next plan reads the Secret again."),
+			report.Sentence(failure.WritesOf(err), "The next plan reads the Secret again."),
 			request.Note)))
 	case errors.As(err, &refused):
 		return report.One(refusedCluster(own, refused))
@@ -69,10 +68,10 @@ func IsUnasked(err error) bool {
 }
 
 // refusedCluster names whose guard it is: an object without one has that of the provider.
-func refusedCluster(own types.Object, err *cluster.RefusedError) diag.Diagnostic {
+func refusedCluster(own types.Object, err *kube.RefusedError) diag.Diagnostic {
 	detail := func(whose string) string {
 		return fmt.Sprintf("The API server at %s. %s\n\nSelect the intended cluster, or add this UID "+
-			"to allowed_cluster_uids of %s.", err, sent.Unwritten, whose)
+			"to allowed_cluster_uids of %s.", err, failure.NothingWritten, whose)
 	}
 	const summary = "Cluster is not in allowed_cluster_uids"
 	if guard, ok := own.Attributes()["allowed_cluster_uids"]; ok && !guard.IsNull() {
@@ -84,7 +83,7 @@ func refusedCluster(own types.Object, err *cluster.RefusedError) diag.Diagnostic
 
 // Denied explains an RBAC denial. outcome says whether anything was written, and role is one or
 // more blocks from RequestError.Role.
-func Denied(request *cluster.RequestError, outcome, role string) diag.Diagnostic {
+func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	object := "Secret " + request.Namespace + "/" + request.Name
 	if request.Namespace == "" {
 		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
@@ -103,7 +102,7 @@ func Denied(request *cluster.RequestError, outcome, role string) diag.Diagnostic
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
 		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+
-			cause.SameApplyGrant)
+			failure.SameApplyGrant)
 }
 
 func capitalize(message string) string {

@@ -14,13 +14,12 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	input "github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // cannedServer responds without a network.
@@ -32,10 +31,10 @@ func (c cannedServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return recorder.Result(), nil
 }
 
-type failedBy cause.Cause
+type failedBy failure.Cause
 
-func (f failedBy) Error() string      { return f.Cause().String() }
-func (f failedBy) Cause() cause.Cause { return cause.Cause(f) }
+func (f failedBy) Error() string        { return f.Cause().String() }
+func (f failedBy) Cause() failure.Cause { return failure.Cause(f) }
 
 func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	const host, fragment = "https://prod.test", "(part of a resource's diagnostic)"
@@ -44,7 +43,7 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	path := connecttest.WriteFile(t, dir, "config", connecttest.Kubeconfig("prod", host, "", "t"))
 	var diags diag.Diagnostics
 	get := func(k settings, server http.HandlerFunc) error {
-		c, err := cluster.Open(k,
+		c, err := kube.Open(k,
 			input.Process{Env: connecttest.Variables{}.Lookup, Transport: cannedServer(server)})
 		if err == nil {
 			_, err = c.Secrets("kube-system").Get(t.Context(), "antrea-memberlist-keys", metav1.GetOptions{})
@@ -73,18 +72,18 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 		}
 	}
 	diags.Append(connection.Diagnostics(types.ObjectNull(nil),
-		&cluster.RefusedError{Found: "OTHER-UID", Allowed: []string{"UID"}, Target: host})...)
+		&kube.RefusedError{Found: "OTHER-UID", Allowed: []string{"UID"}, Target: host})...)
 	status := func(code int, message string) http.HandlerFunc {
 		return harness.Body(code, "application/json", fmt.Sprintf(
 			`{"kind":"Status","apiVersion":"v1","status":"Failure","code":%d,"message":%q}`, code, message))
 	}
 	deny := func(k settings, user, action string) {
-		var request *cluster.RequestError
+		var request *kube.RequestError
 		if err := get(k, status(403, `secrets "antrea-memberlist-keys" is forbidden: User "`+user+
 			`" cannot `+action)); !errors.As(err, &request) {
 			t.Fatal(err)
 		}
-		diags.Append(connection.Denied(request, sent.Unwritten, request.Role("create", "update")))
+		diags.Append(connection.Denied(request, failure.NothingWritten, request.Role("create", "update")))
 	}
 	deny(settings{Host: host, Token: token}, "ci", `get resource "secrets"`)
 	deny(settings{Host: host, Token: token}, "ci", `impersonate resource "users"`)
@@ -98,8 +97,8 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	}
 	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("Bearer x7Qk")},
 		status(401, "Unauthorized")).Error())
-	for c := cause.Unreachable; c <= cause.Cancelled; c++ {
-		diags.AddError(fragment, strings.TrimSpace(cause.Why(failedBy(c), "the API server")))
+	for c := failure.Unreachable; c <= failure.Cancelled; c++ {
+		diags.AddError(fragment, strings.TrimSpace(failure.Why(failedBy(c), "the API server")))
 	}
 	golden.Check(t, "kubernetes", diags)
 }

@@ -25,7 +25,7 @@ func issuing(t *testing.T, seconds int) (*harness.World, *acctest.Gate, *harness
 	return w, gate, issuer, s
 }
 
-// K10, K7: the tokens of the plan have expired when its file is applied. Nothing of them was kept: the
+// The tokens of the plan have expired when its file is applied. Nothing of them was kept: the
 // program runs again.
 func TestAccKubernetes_a_saved_plan_outlives_the_tokens_that_it_was_made_with(t *testing.T) {
 	t.Parallel()
@@ -42,7 +42,7 @@ func TestAccKubernetes_a_saved_plan_outlives_the_tokens_that_it_was_made_with(t 
 	s.LeaksNothing([]byte(harness.ShortLived))
 }
 
-// K10: a 401 in the middle of an apply runs the program once more and repeats the request once; a
+// A 401 in the middle of an apply runs the program once more and repeats the request once; a
 // second one is an error that says what happened to the credential, and is no absence.
 func TestAccKubernetes_a_401_within_an_apply_is_answered_by_one_more_run(t *testing.T) {
 	t.Parallel()
@@ -71,7 +71,7 @@ func TestAccKubernetes_a_401_within_an_apply_is_answered_by_one_more_run(t *test
 	}
 }
 
-// K10: the real API server refuses the token of an account that is gone. It is an error that says so,
+// The real API server refuses the token of an account that is gone. It is an error that says so,
 // and the state stays.
 func TestAccKubernetes_a_withdrawn_token_is_an_error_that_names_it(t *testing.T) {
 	t.Parallel()

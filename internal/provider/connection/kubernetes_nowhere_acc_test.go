@@ -14,7 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
-// K4, K6, K7, K9: configurations that cannot work, each with the attribute that the error has to be
+// Configurations that cannot work, each with the attribute that the error has to be
 // on. None leads to a connection that was not asked for: not to localhost, not to the account of the
 // pod that this pretends to be, not to the kubeconfig in the home directory.
 func TestAccKubernetes_no_broken_configuration_leads_anywhere(t *testing.T) {

@@ -53,7 +53,7 @@ provider "billet" {
 	}
 }
 
-// K5: the context is in one file, its user in another, its CA in a file beside that one. KUBECONFIG
+// The context is in one file, its user in another, its CA in a file beside that one. KUBECONFIG
 // and config_paths merge them as kubectl does; a file that is missing is skipped in KUBECONFIG alone.
 func TestAccKubernetes_merges_several_kubeconfigs(t *testing.T) {
 	t.Parallel()

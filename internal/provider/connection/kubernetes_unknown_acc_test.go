@@ -59,7 +59,7 @@ resource "billet_memberlist_secret" "test" {
 }
 `
 
-// K2, T5: a cluster is made, and later replaced by another real one, in the run that also ensures its
+// A cluster is made, and later replaced by another real one, in the run that also ensures its
 // Secret. Nothing is dialled at plan; apply makes every check, and needs consent for a new key.
 func TestAccKubernetes_a_cluster_is_replaced_in_one_run(t *testing.T) {
 	t.Parallel()
@@ -116,7 +116,7 @@ func TestAccKubernetes_a_cluster_is_replaced_in_one_run(t *testing.T) {
 	}
 }
 
-// K2: what the state knows is kept, and the warning names what is not known. Another key behind the
+// What the state knows is kept, and the warning names what is not known. Another key behind the
 // new address stops the apply with both fingerprints.
 func TestAccKubernetes_an_unknown_host_keeps_the_state_and_apply_compares(t *testing.T) {
 	t.Parallel()

@@ -7,7 +7,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // pluginSessions returns sessions that run the script as exec plugin and as credential_process,
@@ -42,9 +42,9 @@ echo 'Notice: Kubernetes-authentication and credential_process need new credenti
 echo '{"kind":"ExecCredential","status":{"token":"`+token+`"},"SecretAccessKey":"`+token+`"}'
 echo 'got `+token+`' >&2`) {
 		printed := s.Plan(harness.Refused)
-		harness.Wants(t, printed, "standard output", want, "got "+mask.Withheld)
+		harness.Wants(t, printed, "standard output", want, "got "+redact.Placeholder)
 		harness.WantsNot(t, printed, token[16:22])
-		if strings.Count(printed, mask.Withheld) != 1 {
+		if strings.Count(printed, redact.Placeholder) != 1 {
 			t.Errorf("more than the token is redacted:\n%s", printed)
 		}
 	}

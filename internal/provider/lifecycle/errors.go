@@ -8,8 +8,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // ErrReplacementUnread refuses a replacement with an unknown ID in a plan without a refresh. If
@@ -158,5 +158,5 @@ func corruptPrivateState(key string) diag.Diagnostic {
 
 func refusal(summary, finding, remedy string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summary,
-		finding+" "+sent.Unwritten+"\n\n"+strings.TrimSpace(remedy))
+		finding+" "+failure.NothingWritten+"\n\n"+strings.TrimSpace(remedy))
 }

@@ -10,12 +10,12 @@ import (
 	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // create applies a new instance, which inherits from an instance that this apply has destroyed.
@@ -163,7 +163,7 @@ func (op *operation) recordConnection() {
 func (op *operation) spendConsents(terms keys.Terms, result keys.Result, err error) {
 	spent, primary := &op.private.Consents, result.Live.Primary()
 	mayHaveWritten := err != nil && terms.Planned != terms.Accepted &&
-		sent.Of(err).State() >= sent.Written
+		failure.WritesOf(err).MayHaveWritten()
 	named, valid := parseConsent(consentAttribute, op.config.AllowReplacingKey, op.private)
 	if valid && (err == nil && named != primary || mayHaveWritten && named == terms.AllowReplacing) {
 		*spent = spent.Spend(consentAttribute, op.config.AllowReplacingKey.ValueString())

@@ -9,7 +9,7 @@ import (
 
 func allows(value string) string { return fmt.Sprintf("allow_replacing_key = %q", value) }
 
-// W5: a consent does nothing after the step that it authorised, also when the same key comes back.
+// A consent does nothing after the step that it authorised, also when the same key comes back.
 func TestAccMemberlistSecret_a_consent_is_spent(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -58,7 +58,7 @@ func TestAccMemberlistSecret_accepting_another_key_spends_the_consent(t *testing
 	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", allows(a+"#2"))
 }
 
-// W5: taint and -replace make the object anew, and its private state with it. What authorised a step
+// Taint and -replace make the object anew, and its private state with it. What authorised a step
 // before that does nothing afterwards.
 func TestAccMemberlistSecret_a_consent_stays_spent_when_the_object_is_replaced(t *testing.T) {
 	t.Parallel()

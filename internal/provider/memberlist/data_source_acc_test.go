@@ -51,7 +51,7 @@ func TestAccMemberlistSecretData_absent_empty_invalid_and_valid_are_answers(t *t
 		resource.TestStep{PreConfig: func() { w.Put(harness.Line("a") + "AAAA") }, Config: config, ConfigStateChecks: harness.Has(dataSecret, with(map[string]any{
 			"exists": true, "uid": knownvalue.NotNull(), "problem": knownvalue.StringRegexp(harness.Says("index 1", "3 bytes")),
 		}))},
-		// G6: file order, and duplicates as they are.
+		// File order, and duplicates as they are.
 		resource.TestStep{PreConfig: func() { w.Put(" " + harness.Line("b") + "\r\n" + harness.Line("a") + harness.Line("b")) }, Config: config,
 			ConfigStateChecks: harness.Has(dataSecret, map[string]any{
 				"exists": true, "valid": true, "problem": nil, "key_count": 3, "primary_key_bits": 256,
@@ -84,7 +84,7 @@ func TestAccMemberlistSecretData_a_Secret_in_deletion_is_not_valid(t *testing.T)
 	}
 }
 
-// R1, K14: the real API server's RBAC and audit log. The plan reads once, and so does the apply.
+// The real API server's RBAC and audit log. The plan reads once, and so does the apply.
 func TestAccMemberlistSecretData_sends_one_GET_and_nothing_else(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -98,7 +98,7 @@ func TestAccMemberlistSecretData_sends_one_GET_and_nothing_else(t *testing.T) {
 	w.Unchanged(before)
 }
 
-// K1: no failure to read is an absence.
+// No failure to read is an absence.
 func TestAccMemberlistSecretData_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	t.Parallel()
 	for name, answer := range failures() {
@@ -181,7 +181,7 @@ func TestAccMemberlistSecretData_says_at_once_which_right_the_wait_needs(t *test
 	})
 }
 
-// K2: Terraform takes no unknown answer of a data source, so it is an error without a dial, and
+// Terraform takes no unknown answer of a data source, so it is an error without a dial, and
 // depends_on puts the read off.
 func TestAccMemberlistSecretData_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
 	t.Parallel()
@@ -210,7 +210,7 @@ data "billet_memberlist_secret" "test" { %s }
 	})
 }
 
-// T6: the credentials that a data source brings along are not in the state, nor is a key anywhere.
+// The credentials that a data source brings along are not in the state, nor is a key anywhere.
 func TestAccMemberlistSecretData_keeps_keys_and_credentials_out_of_the_state(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

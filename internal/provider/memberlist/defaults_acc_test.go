@@ -9,7 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// W25: the plan after an import is empty for every way to write a default.
+// The plan after an import is empty for every way to write a default.
 func TestAccMemberlistSecret_import_knows_every_spelling_of_a_default(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

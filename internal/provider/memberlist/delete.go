@@ -8,11 +8,11 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
@@ -49,7 +49,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 		op.diags.Append(deletionWarnings(op.subject, deleted)...)
 		return nil
 	}
-	if sent.Of(err).State() >= sent.Written {
+	if failure.WritesOf(err).MayHaveWritten() {
 		op.private.DeletedUID = op.state.UID.ValueString()
 	}
 	if other, ok := errors.AsType[*keys.NotAcceptedError](err); ok && other.Anew() {

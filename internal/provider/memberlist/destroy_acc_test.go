@@ -24,7 +24,7 @@ func gone(t *testing.T, w *harness.World) {
 	}
 }
 
-// W31: the DELETE is carried out, and neither its answer nor the look after it comes back.
+// The DELETE is carried out, and neither its answer nor the look after it comes back.
 func TestAccMemberlistSecret_a_destroy_that_was_cut_off_is_ended_by_the_next(t *testing.T) {
 	t.Parallel()
 	for name, finalizers := range map[string][]string{"gone": nil, "waiting": {"example.com/wait"}} {
@@ -73,7 +73,7 @@ func TestAccMemberlistSecret_a_destroy_that_was_cut_off_is_ended_by_the_next(t *
 	}
 }
 
-// W10, W31: a Secret with a finalizer is not gone when destroy ends, and the answer lost is read again.
+// A Secret with a finalizer is not gone when destroy ends, and the answer lost is read again.
 func TestAccMemberlistSecret_destroy_says_that_the_Secret_waits_for_its_finalizers(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -92,7 +92,7 @@ func TestAccMemberlistSecret_destroy_says_that_the_Secret_waits_for_its_finalize
 	s.Apply(0)
 }
 
-// W32: what is deleted is what was accepted, and nothing that somebody rotated to since.
+// What is deleted is what was accepted, and nothing that somebody rotated to since.
 func TestAccMemberlistSecret_destroy_deletes_no_key_that_was_not_accepted(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -133,7 +133,7 @@ func TestAccMemberlistSecret_what_lost_its_key_can_be_forgotten(t *testing.T) {
 	s.Run(0, "state", "rm", harness.SecretAddress)
 }
 
-// W27: a destroy does not say that a Secret stays which is gone.
+// A destroy does not say that a Secret stays which is gone.
 func TestAccMemberlistSecret_destroy_of_what_is_gone_says_so(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

@@ -14,12 +14,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 const oldKey, newKey = "SHA256:OLD", "SHA256:NEW"
@@ -44,14 +44,14 @@ func sampleOperation(t *testing.T) *operation {
 	return op
 }
 
-func sampleRequest(verb string, err error) *cluster.RequestError {
-	return &cluster.RequestError{
+func sampleRequest(verb string, err error) *kube.RequestError {
+	return &kube.RequestError{
 		Verb: verb, Resource: "secrets", Namespace: keys.DefaultNamespace, Name: keys.DefaultName,
 		Target: `context "prod"`, Identity: `user "ci"`, Attempts: 1, Err: err, Message: err.Error(),
 	}
 }
 
-func sampleDenial(verb string) *cluster.RequestError {
+func sampleDenial(verb string) *kube.RequestError {
 	return sampleRequest(verb,
 		apierrors.NewForbidden(corev1.Resource("secrets"), keys.DefaultName, errors.New("no access")))
 }
@@ -61,8 +61,8 @@ func TestGoldenErrors(t *testing.T) {
 	a, recreated := op.subject, keys.Identity{AcceptedUID: "UID-1", LiveUID: "UID-2"}
 	inDoubt := func(verb string) error {
 		lost := &keys.RequestError{Verb: verb, Namespace: a.namespace, Name: a.name, Err: errors.New("EOF")}
-		return sent.Wrap(&keys.InDoubtError{Lost: lost, Reread: errors.New("connection refused")},
-			sent.Record{{What: "request to " + verb + " " + a.String(), State: sent.Unknown}})
+		return failure.AppendWrites(&keys.InDoubtError{Lost: lost, Reread: errors.New("connection refused")},
+			failure.Writes{{What: "request to " + verb + " " + a.String(), Outcome: failure.Unknown}})
 	}
 	var diags []diag.Diagnostic
 	for _, err := range []error{

@@ -33,7 +33,7 @@ func TestMemberlistKeys_opens_the_keys_in_file_order(t *testing.T) {
 	w.Unchanged(before)
 }
 
-// T14: it never makes or fills the Secret, and no error shows what is in it.
+// It never makes or fills the Secret, and no error shows what is in it.
 func TestAccMemberlistKeys_without_valid_keys_is_an_error_and_writes_nothing(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -53,7 +53,7 @@ func TestAccMemberlistKeys_without_valid_keys_is_an_error_and_writes_nothing(t *
 	}
 }
 
-// T14: one GET for the plan, and one each for the plan and the apply of an apply.
+// One GET for the plan, and one each for the plan and the apply of an apply.
 func TestAccMemberlistKeys_needs_get_and_says_when_it_is_denied(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -74,7 +74,7 @@ func TestAccMemberlistKeys_needs_get_and_says_when_it_is_denied(t *testing.T) {
 	w.Unchanged(before)
 }
 
-// T14, T5: with an unknown argument Terraform itself puts the opening off; with an unknown setting of
+// With an unknown argument Terraform itself puts the opening off; with an unknown setting of
 // the provider it does not, and the values are unknown in the plan. In both cases nothing is dialled.
 func TestAccMemberlistKeys_dials_nothing_at_plan_while_something_is_unknown(t *testing.T) {
 	t.Parallel()
@@ -131,7 +131,7 @@ resource "terraform_data" "use" {
 	}
 }
 
-// T6: the keys go through Terraform, to a provider and to a provisioner, and stay nowhere.
+// The keys go through Terraform, to a provider and to a provisioner, and stay nowhere.
 func TestAccMemberlistKeys_leave_nothing_behind_on_their_way(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

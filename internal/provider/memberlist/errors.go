@@ -12,16 +12,15 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // errNotFound tells Read to remove the instance from state.
@@ -68,16 +67,16 @@ func (op *operation) explain(err error) diag.Diagnostics {
 // isUnreadable covers the ways in which a removed cluster fails: the address is dead or reused, or
 // the credential or the kubeconfig went with the cluster.
 func isUnreadable(err error) bool {
-	request, failed := errors.AsType[*cluster.RequestError](err)
-	return sent.Of(err).State() == sent.Nothing && (connection.IsUnasked(err) || failed &&
-		request.Verb == "get" && !apierrors.IsForbidden(err) && cause.Of(request) != cause.Cancelled)
+	request, failed := errors.AsType[*kube.RequestError](err)
+	return failure.WritesOf(err).Outcome() == failure.NotSent && (connection.IsUnasked(err) || failed &&
+		request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(request) != failure.Cancelled)
 }
 
-func identityDenied(a subject, request *cluster.RequestError) diag.Diagnostic {
+func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s\n\nCause: %s",
-		a, sent.Unwritten, request.Role(), cause.SameApplyGrant, request)
+		a, failure.NothingWritten, request.Role(), failure.SameApplyGrant, request)
 }
 
 // subject is the context that diagnostics about one Secret need.
@@ -133,10 +132,10 @@ func (a subject) where() string { return a.namespace + "/" + a.name }
 
 // role grants every verb that the configuration needs. If the denied request was for the cluster
 // UID, role also covers the Secret, which is requested next.
-func (a subject) role(denied *cluster.RequestError) string {
+func (a subject) role(denied *kube.RequestError) string {
 	text := denied.Role(a.needs...)
 	if denied.Namespace == "" {
-		next := &cluster.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
+		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
 			Name: a.name}
 		text += next.Role(a.needs...)
 	}
@@ -148,7 +147,7 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 	var deleting *keys.DeletingError
 	var immutable *keys.ImmutableError
 	var doubt *keys.InDoubtError
-	var request *cluster.RequestError
+	var request *kube.RequestError
 	if diags := connection.Diagnostics(a.own, err); diags != nil {
 		return diags
 	}
@@ -167,7 +166,7 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
 		return report.One(namespaceDiagnostic(a, err))
 	case errors.As(err, &request) && apierrors.IsForbidden(err) &&
-		cause.Of(request) == cause.Unauthorised: // no Role changes a quota, a webhook or a login page
+		failure.CauseOf(request) == failure.Unauthorised: // no Role changes a quota, a webhook or a login page
 		if errors.Is(err, errClusterUnidentified) && request.Identity != kubeconfig.Anonymous {
 			return report.One(identityDenied(a, request))
 		}
@@ -230,16 +229,16 @@ func refusalDiagnostic(a subject, err error) diag.Diagnostic {
 	return nil
 }
 
-func requestFailed(a subject, err error, request *cluster.RequestError) diag.Diagnostic {
+func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagnostic {
 	next := "The state is unchanged."
 	switch {
-	case cause.Of(request) == cause.Refused:
+	case failure.CauseOf(request) == failure.Rejected:
 		next = ""
 	case request.Verb != "get":
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
-		a, cause.Why(request, "the API server"), outcome(err), next, request)
+		a, failure.Why(request, "the API server"), outcome(err), next, request)
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {

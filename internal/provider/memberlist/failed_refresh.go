@@ -6,13 +6,13 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
 // isConnectionFailure reports whether a different connection might avoid the error of a read.
 func isConnectionFailure(err error) bool {
-	return !errors.Is(err, keys.ErrInvalidSecret) && cause.Of(err) != cause.Cancelled
+	return !errors.Is(err, keys.ErrInvalidSecret) && failure.CauseOf(err) != failure.Cancelled
 }
 
 // recordFailedRefresh leaves the error to the plan, because only the plan can see whether the

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -77,7 +77,7 @@ func heldWarning(a subject, err error) diag.Diagnostic {
 			"During apply, %s.%s\n\nThe keys may be removed again after apply. If a GitOps tool "+
 				"prunes the Secret, exempt it through annotations.", restored, writer)
 	}
-	if request, ok := errors.AsType[*cluster.RequestError](err); ok && apierrors.IsForbidden(err) {
+	if request, ok := errors.AsType[*kube.RequestError](err); ok && apierrors.IsForbidden(err) {
 		return warningAt("hold_for", "Secret could not be watched",
 			"The keys of %s were applied, but hold_for has no effect: %s may not %s the Secret. Grant "+
 				"this role:%sCause: %s",

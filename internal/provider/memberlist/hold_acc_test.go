@@ -74,7 +74,7 @@ func TestAccMemberlistSecret_says_what_holding_needs(t *testing.T) {
 	}
 }
 
-// T8: the keys are ensured before the Secret is held, so that an interrupt ends the hold and loses nothing.
+// The keys are ensured before the Secret is held, so that an interrupt ends the hold and loses nothing.
 func TestAccMemberlistSecret_an_interrupted_hold_keeps_what_was_ensured(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

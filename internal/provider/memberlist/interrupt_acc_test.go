@@ -15,7 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// T8: the API server has made the Secret and its answer does not come before the interrupt. Terraform
+// The API server has made the Secret and its answer does not come before the interrupt. Terraform
 // ends soon, and the next apply adopts what is there: one key, and no second write.
 func TestAccMemberlistSecret_an_interrupted_create_is_adopted_by_the_next_apply(t *testing.T) {
 	t.Parallel()

@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cause"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -85,7 +85,7 @@ func (l *secrets) List(ctx context.Context, req list.ListRequest, stream *list.L
 
 func (l *secrets) find(
 	ctx context.Context, config listModel, limit int64,
-) ([]cluster.SecretName, error) {
+) ([]kube.SecretName, error) {
 	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
 	defer cancel()
 	cluster, err := l.connections.Cluster(types.ObjectNull(nil))
@@ -97,7 +97,7 @@ func (l *secrets) find(
 
 // listed is one Secret as an import would name it. Its keys, and so their fingerprints, are not
 // read.
-func listed(ctx context.Context, req list.ListRequest, secret cluster.SecretName) list.ListResult {
+func listed(ctx context.Context, req list.ListRequest, secret kube.SecretName) list.ListResult {
 	result := req.NewListResult(ctx)
 	result.DisplayName = secret.Namespace + "/" + secret.Name
 	result.Diagnostics.Append(lifecycle.Identify(ctx, result.Identity, secretIdentity(secret.Namespace,
@@ -109,7 +109,7 @@ func listed(ctx context.Context, req list.ListRequest, secret cluster.SecretName
 }
 
 func includeSecret(
-	ctx context.Context, into *tfsdk.Resource, secret cluster.SecretName,
+	ctx context.Context, into *tfsdk.Resource, secret kube.SecretName,
 ) diag.Diagnostics {
 	state := tfsdk.State{Raw: into.Raw, Schema: into.Schema}
 	diags := lifecycle.TakeOver(ctx, &state, map[string]any{
@@ -122,7 +122,7 @@ func includeSecret(
 
 // listDiagnostics explains why no Secrets could be listed.
 func listDiagnostics(model model, err error) diag.Diagnostics {
-	var request *cluster.RequestError
+	var request *kube.RequestError
 	if !errors.As(err, &request) || request.PluginFailure != "" {
 		return diagnostics(subject{
 			namespace: model.Namespace.ValueString(), name: model.Name.ValueString(), own: model.Kubernetes,
@@ -132,7 +132,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 	if !model.Namespace.IsNull() {
 		where = "namespace " + model.Namespace.ValueString()
 	}
-	remedy := cause.Why(request, "the API server")
+	remedy := failure.Why(request, "the API server")
 	if apierrors.IsForbidden(err) {
 		if model.Namespace.IsNull() {
 			remedy = " To avoid a ClusterRole, set namespace."

@@ -62,7 +62,7 @@ func TestMemberlistSecret_lists_the_Secrets_of_its_name_without_their_keys(t *te
 	other.Unchanged(others)
 }
 
-// R1: the role is limited by resourceNames, and the audit log shows the only request.
+// The role is limited by resourceNames, and the audit log shows the only request.
 func TestMemberlistSecret_listing_needs_list_on_this_one_name_only(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

@@ -57,7 +57,7 @@ func lost(t *testing.T, w *harness.World, arguments string, blind bool) (*harnes
 	}
 }
 
-// W7: the answer of a replacement by consent is lost, and so is the look after it. Nobody says that
+// The answer of a replacement by consent is lost, and so is the look after it. Nobody says that
 // nothing was written, the consent is spent, and the next plan accepts what is there.
 func TestAccMemberlistSecret_claims_nothing_after_a_lost_answer(t *testing.T) {
 	t.Parallel()
@@ -83,7 +83,7 @@ func TestAccMemberlistSecret_claims_nothing_after_a_lost_answer(t *testing.T) {
 	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", harness.Print("a")+"#2")
 }
 
-// W14: a create that is answered 500 and was carried out is read again, and is this resource's own.
+// A create that is answered 500 and was carried out is read again, and is this resource's own.
 func TestAccMemberlistSecret_a_create_answered_500_is_its_own(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

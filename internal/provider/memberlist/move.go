@@ -9,10 +9,10 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 var (
@@ -113,5 +113,5 @@ func notMovable(source string, problems []string) diag.Diagnostic {
 	return errorf("Moved resource names no Secret",
 		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
 			"import the Secret. To move a terraform_data, first apply namespace/name as its input.",
-		source, strings.Join(problems, "; "), sent.Unwritten)
+		source, strings.Join(problems, "; "), failure.NothingWritten)
 }

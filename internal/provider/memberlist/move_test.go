@@ -69,7 +69,7 @@ func TestMemberlistSecret_reads_the_states_of_all_versions_of_a_source(t *testin
 	}
 }
 
-// T6: an error about a source never quotes it.
+// An error about a source never quotes it.
 func TestMemberlistSecret_refuses_to_move_what_it_does_not_know(t *testing.T) {
 	t.Parallel()
 	p := harness.NewProtocol(t, "")

@@ -9,12 +9,12 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
@@ -133,7 +133,7 @@ func noConnectionToDelete(state model) diag.Diagnostic {
 	return errorAt("kubernetes", "Cannot delete the Secret with the connection in state",
 		"A destroy uses the last applied connection for Secret %s, which does not work here. %s\n\n"+
 			"Apply a working connection first. %s",
-		state.ID.ValueString(), sent.Unwritten, howToForget)
+		state.ID.ValueString(), failure.NothingWritten, howToForget)
 }
 
 func noCredentialsToDelete(state model) diag.Diagnostic {
@@ -141,7 +141,7 @@ func noCredentialsToDelete(state model) diag.Diagnostic {
 		"Terraform does not pass the write-only credentials for Secret %s to a destroy. %s\n\n"+
 			"First apply deletion_policy = \"retain\", or authenticate by config_path or by exec "+
 			"without env. %s",
-		state.ID.ValueString(), sent.Unwritten, howToForget)
+		state.ID.ValueString(), failure.NothingWritten, howToForget)
 }
 
 // uidChange returns a sentence if the live Secret is known not to be the accepted Secret.
@@ -155,7 +155,7 @@ func uidChange(uids keys.Identity) string {
 
 // outcome says whether the failed call wrote anything.
 func outcome(err error) string {
-	return report.Sentence(sent.Of(err), "The next plan shows what the Secret holds.")
+	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
 }
 
 func importedKeyMissing(a subject) diag.Diagnostic {
@@ -164,14 +164,14 @@ func importedKeyMissing(a subject) diag.Diagnostic {
 			"use that key, so no new key was generated. %s\n\nIf both are one cluster, wait for "+
 			"antrea-controller to restore the Secret. Otherwise remove the import or moved block, or "+
 			"run terraform state rm.",
-		a.accepted, a.inCluster(), sent.Unwritten)
+		a.accepted, a.inCluster(), failure.NothingWritten)
 }
 
 func nothingToImport(a subject) diag.Diagnostic {
 	return errorf("No key to import",
 		"%s holds no key. %s\n\nTo generate a key, remove the import block or run terraform state "+
 			"rm.",
-		a.inCluster(), sent.Unwritten)
+		a.inCluster(), failure.NothingWritten)
 }
 
 func unseenDiagnostic(a subject, err error) diag.Diagnostic {

@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// G8: a replacement plans to adopt what is there, and its destroy would delete that in between: the next
+// A replacement plans to adopt what is there, and its destroy would delete that in between: the next
 // apply would make a new key without asking anybody.
 func TestAccMemberlistSecret_a_replacement_never_deletes_the_Secret_that_it_keeps(t *testing.T) {
 	t.Parallel()

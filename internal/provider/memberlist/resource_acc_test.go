@@ -69,7 +69,7 @@ func TestAccMemberlistSecret_creates_a_key_and_then_has_nothing_to_do(t *testing
 			return nil
 		},
 	})
-	w.Secret() // destroy retains it: G8
+	w.Secret() // destroy retains it
 }
 
 func TestAccMemberlistSecret_adopts_what_is_there_without_a_write(t *testing.T) {
@@ -91,7 +91,7 @@ func TestAccMemberlistSecret_shows_a_rotation_and_writes_nothing(t *testing.T) {
 	w.Put(harness.Line("a"))
 	var rotated *corev1.Secret
 	harness.Run(t, resource.TestStep{Config: w.Config("")}, resource.TestStep{
-		PreConfig: func() { rotated = w.Put(harness.Line("b") + harness.Line("a")) }, // G6
+		PreConfig: func() { rotated = w.Put(harness.Line("b") + harness.Line("a")) },
 		Config:    w.Config(""),
 		ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
 			plancheck.ExpectKnownValue(harness.SecretAddress, tfjsonpath.New("primary_key_fingerprint"),
@@ -173,11 +173,10 @@ func TestAccMemberlistSecret_leaves_what_a_person_has_to_fix(t *testing.T) {
 	before := w.Put("AAAA")
 	unfit := harness.Says("Secret has invalid keys", "index 0", "3 bytes")
 	harness.Run(t, resource.TestStep{Config: w.Config(""), ExpectError: unfit},
-		resource.TestStep{Config: w.Config("") + importOf(w.Namespace), ExpectError: unfit}) // T10
+		resource.TestStep{Config: w.Config("") + importOf(w.Namespace), ExpectError: unfit})
 	w.Unchanged(before)
 }
 
-// G9, K13
 func TestAccMemberlistSecret_manages_the_labels_it_names_and_no_others(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -234,7 +233,6 @@ func TestAccMemberlistSecret_imports_with_an_empty_plan(t *testing.T) {
 	w.Unchanged(before)
 }
 
-// G8
 func TestAccMemberlistSecret_deletes_only_what_it_created_itself(t *testing.T) {
 	t.Parallel()
 	created, adopted, remade := harness.NewWorld(t), harness.NewWorld(t), harness.NewWorld(t)
@@ -257,7 +255,6 @@ func TestAccMemberlistSecret_deletes_only_what_it_created_itself(t *testing.T) {
 	remade.Unchanged(theirs)
 }
 
-// G10
 func TestAccMemberlistSecret_20_applies_from_fresh_state_write_once(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

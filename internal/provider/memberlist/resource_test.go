@@ -88,7 +88,7 @@ func failures() map[string]http.HandlerFunc {
 	}
 }
 
-// K1: no failure to read is an absence, and the state stays as it was.
+// No failure to read is an absence, and the state stays as it was.
 func TestAccMemberlistSecret_takes_no_failure_to_read_for_an_absence(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t)
@@ -115,7 +115,6 @@ func TestAccMemberlistSecret_takes_no_failure_to_read_for_an_absence(t *testing.
 	}
 }
 
-// K2, T5
 func TestAccMemberlistSecret_dials_nothing_while_the_cluster_is_unknown(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t)
@@ -150,7 +149,7 @@ func TestAccMemberlistSecret_dials_nothing_while_the_cluster_is_unknown(t *testi
 	})
 }
 
-// T15, K4: nothing configured is an error with the ways, and never a guessed cluster.
+// Nothing configured is an error with the ways, and never a guessed cluster.
 func TestAccMemberlistSecret_without_any_configuration_lists_the_ways(t *testing.T) {
 	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
 	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
@@ -208,7 +207,7 @@ func TestAccMemberlistSecret_stops_when_the_key_changed_since_the_plan(t *testin
 		})
 		w.Unchanged(after)
 	})
-	// G1: somebody else made the Secret between plan and apply. What is there counts.
+	// Somebody else made the Secret between plan and apply. What is there counts.
 	t.Run("absent, then made", func(t *testing.T) {
 		w := harness.NewWorld(t)
 		var after *corev1.Secret

@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// R1, K14: the real API server's RBAC and audit log.
+// The real API server's RBAC and audit log.
 func TestAccMemberlistSecret_needs_get_on_this_one_Secret_only(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -51,7 +51,6 @@ func TestAccMemberlistSecret_says_which_right_is_missing(t *testing.T) {
 	})
 }
 
-// K11
 func TestAccMemberlistSecret_names_the_missing_namespace(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -68,7 +67,7 @@ func TestAccMemberlistSecret_says_that_its_own_time_was_over(t *testing.T) {
 	s.Apply(0)
 }
 
-// W26: a denied delete prints the Role with create as well, for it is one Role that the object needs.
+// A denied delete prints the Role with create as well, for it is one Role that the object needs.
 func TestAccMemberlistSecret_prints_one_Role_for_all_that_it_needs(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

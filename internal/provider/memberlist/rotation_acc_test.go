@@ -18,13 +18,13 @@ import (
 
 func rotateAt(when string) string { return fmt.Sprintf("rotate_when_changed = { at = %q }\n", when) }
 
-// T2: exactly what the write can change is unknown.
+// Exactly what the write can change is unknown.
 func TestAccMemberlistSecret_rotates_to_one_new_key_when_asked(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
 	before := w.Put(harness.Line("a") + harness.Line("b"))
 	harness.Run(t,
-		// A first value is nothing that changed: G10.
+		// A first value is nothing that changed.
 		resource.TestStep{Config: w.Config("")},
 		resource.TestStep{Config: w.Config(rotateAt("2026")), Check: w.HoldsKeys("ab")},
 		resource.TestStep{

@@ -8,7 +8,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// W9: a saved plan to adopt shows the fingerprint alone: the rest may change without harm.
+// A saved plan to adopt shows the fingerprint alone: the rest may change without harm.
 func TestAccMemberlistSecret_a_saved_plan_to_adopt_outlives_what_is_harmless(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*harness.World){
@@ -29,7 +29,7 @@ func TestAccMemberlistSecret_a_saved_plan_to_adopt_outlives_what_is_harmless(t *
 	}
 }
 
-// W9: so does a plan to create with supplied keys, when somebody makes the Secret with them.
+// So does a plan to create with supplied keys, when somebody makes the Secret with them.
 func TestAccMemberlistSecret_a_saved_plan_to_create_takes_the_same_key(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

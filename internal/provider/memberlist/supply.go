@@ -7,10 +7,10 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 )
 
 // parseSupplied decodes keys_wo. known is false if the value is unknown until apply. The error
@@ -43,7 +43,7 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 				diags.AddError("Key would be stored in state", fmt.Sprintf(
 					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
 						"Remove the key from that argument. To rotate, put a version number in "+
-						"rotate_when_changed and increase the number with each new key.", name, sent.Unwritten))
+						"rotate_when_changed and increase the number with each new key.", name, failure.NothingWritten))
 				break
 			}
 		}

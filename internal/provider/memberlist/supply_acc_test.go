@@ -41,7 +41,7 @@ func TestAccMemberlistSecret_creates_with_the_supplied_keys_and_names_them_in_th
 		Config: w.Config(wo("ab")),
 		ConfigPlanChecks: planned(plancheck.ResourceActionCreate,
 			knows("primary_key_fingerprint", knownvalue.StringExact(harness.Print("a"))),
-			// What another writer may change without harm is left open: W9.
+			// What another writer may change without harm is left open.
 			knowsNot("live_key_fingerprints"), knowsNot("primary_key_bits"), knowsNot("uid"), knowsNot("origin")),
 		ConfigStateChecks: []statecheck.StateCheck{is("origin", "created"), live(harness.Print("a"), harness.Print("b"))},
 		Check:             w.HoldsKeys("ab"),
@@ -64,7 +64,7 @@ func TestAccMemberlistSecret_supplied_keys_fill_an_empty_Secret(t *testing.T) {
 	})
 }
 
-// T12: a supplied key never replaces another, neither at first nor with another version.
+// A supplied key never replaces another, neither at first nor with another version.
 func TestAccMemberlistSecret_supplied_keys_never_take_the_place_of_others(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -125,7 +125,7 @@ func TestAccMemberlistSecret_restores_the_accepted_key_from_the_supplied_ones(t 
 		})
 }
 
-// G3, G11: the place and the length, never the content, and no line of the configuration with it.
+// The place and the length, never the content, and no line of the configuration with it.
 func TestAccMemberlistSecret_refuses_supplied_keys_without_an_echo(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

@@ -113,7 +113,7 @@ func TestAccMemberlistSecret_drops_no_key_that_it_did_not_keep(t *testing.T) {
 		resource.TestStep{Config: w.Config(""), Check: w.HoldsKeys("ax")})
 }
 
-// W8: what apply will refuse, plan refuses, and by its name.
+// What apply will refuse, plan refuses, and by its name.
 func TestAccMemberlistSecret_plans_no_rotation_of_an_immutable_Secret(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -133,7 +133,7 @@ func TestAccMemberlistSecret_plans_no_rotation_of_an_immutable_Secret(t *testing
 	s.Plan(harness.Empty)
 }
 
-// W10: the Secret of the state is being deleted: said at each refresh, and nothing is written into it.
+// The Secret of the state is being deleted: said at each refresh, and nothing is written into it.
 func TestAccMemberlistSecret_writes_nothing_into_a_Secret_that_goes(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -147,14 +147,14 @@ func TestAccMemberlistSecret_writes_nothing_into_a_Secret_that_goes(t *testing.T
 	harness.Wants(t, s.Plan(harness.Empty), "Secret is being deleted", "example.com/wait")
 	s.Configure(w.Config(rotateAt("2")))
 	harness.Wants(t, s.Plan(harness.Refused), "Error: Secret is being deleted", "example.com/wait")
-	s.Configure(w.Config(rotateAt("1") + `labels = { a = "b" }`)) // W8: as apply would
+	s.Configure(w.Config(rotateAt("1") + `labels = { a = "b" }`)) // As apply would
 	harness.Wants(t, s.Plan(harness.Refused), "Error: Secret is being deleted", "example.com/wait")
 	w.Unchanged(secret)
 	secret.Finalizers = nil
 	w.Update(secret)
 }
 
-// W20, rule 14: what holds the key is not shown, and shows as a change all the same.
+// What holds the key is not shown, and shows as a change all the same.
 func TestAccMemberlistSecret_withholds_an_annotation_with_the_key(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -173,7 +173,7 @@ func TestAccMemberlistSecret_withholds_an_annotation_with_the_key(t *testing.T) 
 	harness.Wants(t, s.Run(harness.Refused, "validate"), "cannot be managed", "last-applied-configuration")
 }
 
-// W11: another cluster, or a Secret that was made anew, is named as such; only the very one is rotated.
+// Another cluster, or a Secret that was made anew, is named as such; only the very one is rotated.
 func TestAccMemberlistSecret_another_Secret_is_not_a_rotated_one(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

@@ -7,7 +7,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-// W17: whether an unknown consent consents shows at apply, so that the plan refuses nothing for it.
+// Whether an unknown consent consents shows at apply, so that the plan refuses nothing for it.
 func TestAccMemberlistSecret_an_unknown_consent_is_decided_at_apply(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {

@@ -28,7 +28,7 @@ resource "billet_memberlist_secret" "test" {
 }`, trigger, value)
 }
 
-// W1: a namespace that is not known before apply is not another one.
+// A namespace that is not known before apply is not another one.
 func TestAccMemberlistSecret_an_unknown_namespace_replaces_nothing(t *testing.T) {
 	t.Parallel()
 	w, other := harness.NewWorld(t), harness.NewWorld(t)
@@ -54,7 +54,7 @@ func TestAccMemberlistSecret_an_unknown_namespace_replaces_nothing(t *testing.T)
 	}
 }
 
-// W2: a rename without a moved block, both ways of planning it, and count that becomes for_each.
+// A rename without a moved block, both ways of planning it, and count that becomes for_each.
 func TestAccMemberlistSecret_a_renamed_resource_neither_deletes_nor_rekeys(t *testing.T) {
 	t.Parallel()
 	const arguments = "{\n  namespace = \"%ns\"\n  deletion_policy = \"delete\"\n"
@@ -78,7 +78,7 @@ func TestAccMemberlistSecret_a_renamed_resource_neither_deletes_nor_rekeys(t *te
 	}
 }
 
-// W3: a provisioner that fails at create leaves a tainted object.
+// A provisioner that fails at create leaves a tainted object.
 func TestAccMemberlistSecret_a_tainted_resource_neither_deletes_nor_rekeys(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -120,7 +120,7 @@ resource "billet_memberlist_secret" "test" {
 	}
 }
 
-// W3 with create_before_destroy: Terraform plans the destroy anew after the create, in the apply.
+// A taint with create_before_destroy: Terraform plans the destroy anew after the create, in the apply.
 func TestAccMemberlistSecret_a_tainted_resource_that_is_created_first_ends_well(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -138,7 +138,7 @@ func TestAccMemberlistSecret_a_tainted_resource_that_is_created_first_ends_well(
 	s.Plan(harness.Empty)
 }
 
-// W2 with -target, which leaves the Secret in the state twice: a moved block comes too late then.
+// A rename with -target, which leaves the Secret in the state twice: a moved block comes too late then.
 func TestAccMemberlistSecret_one_of_two_addresses_can_be_forgotten(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -161,7 +161,7 @@ resource "billet_memberlist_secret" %q {
 	s.Plan(harness.Empty)
 }
 
-// W2 and W3 with a name that is not known before apply: it may be the one that goes.
+// A rename or taint with a name that is not known before apply: it may be the one that goes.
 func TestAccMemberlistSecret_what_may_be_the_same_Secret_is_not_deleted(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)
@@ -178,7 +178,7 @@ func TestAccMemberlistSecret_what_may_be_the_same_Secret_is_not_deleted(t *testi
 	s.Plan(harness.Empty)
 }
 
-// W3: a refusal that forgot the object would let the next apply make a new key without a word.
+// A refusal that forgot the object would let the next apply make a new key without a word.
 func TestAccMemberlistSecret_a_tainted_one_whose_key_is_gone_stays_in_the_state(t *testing.T) {
 	t.Parallel()
 	w := harness.NewWorld(t)

@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/cluster"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // listServer is what a provider that lists resources serves, which the protocol keeps apart for
@@ -22,7 +22,7 @@ import (
 type listServer = tfprotov6.ProviderServerWithListResource //nolint:staticcheck // until it moves
 
 // New puts the gate in front of a provider whose secrets the mask knows.
-func New(inner tfprotov6.ProviderServer, known *mask.Mask) tfprotov6.ProviderServer {
+func New(inner tfprotov6.ProviderServer, known *redact.Redactor) tfprotov6.ProviderServer {
 	lists, ok := inner.(listServer)
 	if !ok {
 		return &server{ProviderServer: inner, known: known}
@@ -33,7 +33,7 @@ func New(inner tfprotov6.ProviderServer, known *mask.Mask) tfprotov6.ProviderSer
 type server struct {
 	tfprotov6.ProviderServer
 
-	known *mask.Mask
+	known *redact.Redactor
 }
 
 // pass makes one call. What API servers warn of meanwhile, such as a policy that warns in place of
@@ -42,7 +42,7 @@ type server struct {
 func pass[Q, R any](
 	ctx context.Context, s *server, req *Q, call func(context.Context, *Q) (*R, error),
 ) (*R, error) {
-	ctx, warnings := cluster.WithWarnings(ctx)
+	ctx, warnings := kube.WithWarnings(ctx)
 	resp, err := call(ctx, req)
 	if resp != nil {
 		found := reflect.ValueOf(resp).Elem().FieldByName("Diagnostics").
@@ -124,7 +124,7 @@ func (s *listing) ValidateListResourceConfig(
 func (s *listing) ListResource(
 	ctx context.Context, req *tfprotov6.ListResourceRequest,
 ) (*tfprotov6.ListResourceServerStream, error) {
-	ctx, warnings := cluster.WithWarnings(ctx)
+	ctx, warnings := kube.WithWarnings(ctx)
 	stream, err := s.lists.ListResource(ctx, req)
 	if stream != nil {
 		stream.Results = s.cleaned(stream.Results, warnings)
@@ -133,7 +133,7 @@ func (s *listing) ListResource(
 }
 
 func (s *listing) cleaned(
-	results iter.Seq[tfprotov6.ListResourceResult], warnings *cluster.Warnings,
+	results iter.Seq[tfprotov6.ListResourceResult], warnings *kube.Warnings,
 ) iter.Seq[tfprotov6.ListResourceResult] {
 	return func(yield func(tfprotov6.ListResourceResult) bool) {
 		told := 0 // a list is read while its results are taken

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 const secret = "c2VjcmV0LWtleS1tYXRlcmlhbA=="
@@ -54,7 +54,7 @@ func answers(t *testing.T, server tfprotov6.ProviderServer) int {
 				t.Errorf("%s: %q %q", method.Name, one.Summary, one.Detail)
 			}
 		}
-		if len(found) != 1 || !strings.HasPrefix(found[0].Summary, "bad "+mask.Withheld) {
+		if len(found) != 1 || !strings.HasPrefix(found[0].Summary, "bad "+redact.Placeholder) {
 			t.Errorf("%s: the diagnostic is not the one that was given: %v", method.Name, found)
 		}
 	}
@@ -62,13 +62,13 @@ func answers(t *testing.T, server tfprotov6.ProviderServer) int {
 }
 
 func TestNoCallOfTheProtocolGetsASecretPast(t *testing.T) {
-	if n := answers(t, redaction.New(leaky{}, mask.New(secret))); n < 18 {
+	if n := answers(t, redaction.New(leaky{}, redact.New(secret))); n < 18 {
 		t.Errorf("only %d calls were tried", n)
 	}
 }
 
 func TestAnErrorOfTheProtocolAndOfAFunctionIsMasked(t *testing.T) {
-	server := redaction.New(leaky{}, mask.New(secret))
+	server := redaction.New(leaky{}, redact.New(secret))
 	resp, err := server.CallFunction(context.Background(), nil)
 	if strings.Contains(resp.Error.Text, secret[:6]) || strings.Contains(err.Error(), secret[:6]) {
 		t.Errorf("%q, %q", resp.Error.Text, err)
@@ -76,7 +76,7 @@ func TestAnErrorOfTheProtocolAndOfAFunctionIsMasked(t *testing.T) {
 }
 
 func TestEachResultOfAListIsMasked(t *testing.T) {
-	lists := redaction.New(leaky{}, mask.New(secret)).(tfprotov6.ListResourceServer)
+	lists := redaction.New(leaky{}, redact.New(secret)).(tfprotov6.ListResourceServer)
 	stream, err := lists.ListResource(context.Background(), nil)
 	if err != nil {
 		t.Fatal(err)

@@ -30,7 +30,7 @@ func secretStore(a *awssim.Account) *secretsmanagerstore.Store {
 }
 
 // increment reads a number and swaps it for the next one; it says whether it was the one to do so.
-func increment(ctx context.Context, t *testing.T, store wireshare.ConditionalStore) bool {
+func increment(ctx context.Context, t *testing.T, store wireshare.Store) bool {
 	t.Helper()
 	body, version, err := store.ReadAuthority(ctx)
 	if err != nil && !errors.Is(err, wireshare.ErrNoAuthority) {
@@ -88,7 +88,7 @@ func TestTheStoresWorkOnTheSimulatedServices(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		account := awssim.New(awssim.Options{})
 		account.Lag(func(awssim.Write) awssim.Lag { return awssim.Lag{Reads: 2, For: time.Second} })
-		stores := map[string]wireshare.ConditionalStore{
+		stores := map[string]wireshare.Store{
 			awssim.SecretsManager: secretStore(account),
 			awssim.SSM: parameterstore.New(simulated(account).parameters,
 				parameterstore.Config{Prefix: "/billet/ca", Region: region}),

@@ -99,28 +99,28 @@ var scripts = map[string]string{
 		billet-a rotate
 		store-file a
 		a apply -replace=authority`,
-	"W1 unknown namespace with delete": `
+	"unknown namespace with delete": `
 		a add secret
 		a set secret deletion_policy delete
 		a set secret namespace kube-system
 		a apply
 		a set secret namespace ?kube-system
 		a apply`,
-	"W1 unknown namespace and the Secret gone": `
+	"unknown namespace and the Secret gone": `
 		a add secret
 		a set secret namespace kube-system
 		a apply
 		east/kube-system delete
 		a set secret namespace ?kube-system
 		a apply`,
-	"W1 unknown deployment, host and store empty": `
+	"unknown deployment, host and store empty": `
 		a add authority
 		a apply
 		billet-a wipe
 		store-file delete
 		a set authority deployment ?0123456789abcdef0123456789abcdef
 		a apply`,
-	"W1 unknown deployment and secret_id with delete_published": `
+	"unknown deployment and secret_id with delete_published": `
 		a add authority
 		a set authority store sm
 		a set authority deletion_policy delete_published
@@ -128,25 +128,25 @@ var scripts = map[string]string{
 		a set authority deployment ?0123456789abcdef0123456789abcdef
 		a set authority store ?sm
 		a apply`,
-	"W2 secret renamed without moved": `
+	"secret renamed without moved": `
 		a add secret
 		a set secret deletion_policy delete
 		a apply
 		a rename secret
 		a apply`,
-	"W2 renamed without moved where the Secret is gone": `
+	"renamed without moved where the Secret is gone": `
 		a add secret
 		a apply
 		a rename secret
 		east/kube-system delete
 		a apply -refresh=false`,
-	"W2 authority renamed without moved": `
+	"authority renamed without moved": `
 		a add authority
 		a set authority deletion_policy delete_published
 		a apply
 		a rename authority
 		a apply`,
-	"W3 tainted by a failing provisioner": `
+	"tainted by a failing provisioner": `
 		a add secret
 		a set secret deletion_policy delete
 		a failing secret
@@ -154,7 +154,7 @@ var scripts = map[string]string{
 		a failing secret
 		a apply
 		a apply`,
-	"W3 tainted, then retain": `
+	"tainted, then retain": `
 		a add secret
 		a set secret deletion_policy delete
 		a failing secret
@@ -163,21 +163,21 @@ var scripts = map[string]string{
 		a failing secret
 		a apply
 		a apply`,
-	"W3 authority tainted, everything gone, and no refresh": `
+	"authority tainted, everything gone, and no refresh": `
 		a add authority
 		a apply
 		a taint authority
 		billet-a wipe
 		store-file delete
 		a apply -refresh=false`,
-	"W4 state_dir changed and the path respelled": `
+	"state_dir changed and the path respelled": `
 		a add authority
 		a set authority deletion_policy delete_published
 		a apply
 		a set authority state_dir b
 		a set authority store file-again
 		a apply`,
-	"W4 state_dir changed and the region spelled out": `
+	"state_dir changed and the region spelled out": `
 		a add authority
 		a set authority store sm
 		a set authority deletion_policy delete_published
@@ -185,10 +185,10 @@ var scripts = map[string]string{
 		a set authority state_dir b
 		a set authority store sm-region
 		a apply`,
-	"W5 a standing consent to a new key": newKey + `
+	"a standing consent to a new key": newKey + `
 		east/kube-system delete
 		a apply`,
-	"W5 a standing consent to publish": `
+	"a standing consent to publish": `
 		a add authority
 		a apply
 		store-file stranger
@@ -198,7 +198,7 @@ var scripts = map[string]string{
 		a apply
 		store-file restore
 		a apply`,
-	"W5 a standing consent to replace the local one": `
+	"a standing consent to replace the local one": `
 		a add authority
 		a apply
 		store-file stranger
@@ -215,23 +215,23 @@ var scripts = map[string]string{
 		a taint authority
 		billet-a start
 		a apply -refresh=false`,
-	"W7 the answer to a rotation and the read after it are lost": `
+	"the answer to a rotation and the read after it are lost": `
 		a add secret
 		a set secret rotate_when_changed 1
 		a apply
 		a set secret rotate_when_changed 2
 		a net PUT:1:lost GET:>PUT:failing
 		a apply`,
-	"W7 the answer to a create and the read after it are lost": `
+	"the answer to a create and the read after it are lost": `
 		a add secret
 		a net POST:1:lost GET:>POST:failing
 		a apply`,
-	"W7 the answer to a publication and the read after it are lost": `
+	"the answer to a publication and the read after it are lost": `
 		a add authority
 		a set authority store ssm
 		a net PutParameter:1:lost GetParameter:>PutParameter:failing
 		a apply`,
-	"W7 the answer to PutSecretValue and the read after it are lost": `
+	"the answer to PutSecretValue and the read after it are lost": `
 		a add authority
 		a set authority store sm
 		a apply
@@ -239,40 +239,40 @@ var scripts = map[string]string{
 		a set authority publish_rotations true
 		a net PutSecretValue:1:lost *:>PutSecretValue:failing
 		a apply`,
-	"W9 a saved plan, and the Secret made again with the same key": `
+	"a saved plan, and the Secret made again with the same key": `
 		east/kube-system create
 		a add secret
 		a save
 		east/kube-system remake
 		a saved`,
-	"W9 a saved plan, and a second key": `
+	"a saved plan, and a second key": `
 		east/kube-system create
 		a add secret
 		a save
 		east/kube-system append
 		a saved`,
-	"W9 a saved plan, and the certificate issued anew": `
+	"a saved plan, and the certificate issued anew": `
 		billet-a start
 		a add authority
 		a save
 		billet-a reissue
 		a saved`,
-	"W9 a saved plan, and a previous pair": `
+	"a saved plan, and a previous pair": `
 		billet-a start
 		a add authority
 		a save
 		billet-a rotate
 		a saved`,
-	"W14 stored, and answered 500": `
+	"stored, and answered 500": `
 		a add secret
 		a net POST:1:lost-500
 		a apply`,
-	"W15 a store that never answers a plan": `
+	"a store that never answers a plan": `
 		a add authority
 		a set authority store sm
 		a net GetSecretValue:1:hang
 		a plan`,
-	"W22 this host still presents what the published copy has retired": `
+	"this host still presents what the published copy has retired": `
 		billet-a start
 		a add authority
 		a set authority publish_rotations true
@@ -284,26 +284,26 @@ var scripts = map[string]string{
 		a apply
 		billet-a restore
 		a plan`,
-	"W22 a previous authority that this host never had": `
+	"a previous authority that this host never had": `
 		billet-a start
 		billet-a rotate
 		store-file a
 		billet-a retire
 		a add authority
 		a apply`,
-	"W22 the directory gone, another authority published": `
+	"the directory gone, another authority published": `
 		a add authority
 		a apply
 		billet-a wipe
 		store-file stranger
 		a apply`,
-	"W32 rotated outside, and destroyed without a refresh": `
+	"rotated outside, and destroyed without a refresh": `
 		a add secret
 		a set secret deletion_policy delete
 		a apply
 		east/kube-system rotate
 		a destroy -refresh=false`,
-	"W23 another writer between the check and PutParameter": `
+	"another writer between the check and PutParameter": `
 		billet-a start
 		a add authority
 		a set authority store ssm

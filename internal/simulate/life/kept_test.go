@@ -157,7 +157,7 @@ var kept = map[string]string{
 		a save
 		billet-a rotate
 		a saved`,
-	// W2 and W3, where no plan could know.
+	// A rename and a taint, where no plan could know.
 	"a tainted Secret is not deleted, also when Terraform dies in between": `
 		a add secret
 		a set secret deletion_policy delete

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 )
@@ -14,7 +14,7 @@ import (
 type memory struct {
 	parsed
 	// known are all keys that ever were in this world.
-	known *mask.Mask
+	known *redact.Redactor
 	// inUse is the primary key that agents of a cluster use, by cluster/namespace: the last one that
 	// was there, until its deletion was accepted.
 	inUse map[string]string
@@ -32,7 +32,7 @@ type spent struct{ who, address, attribute, consent string }
 func newMemory() *memory {
 	return &memory{parsed: parsed{documents: map[string]authoritySight{}, keys: map[string]string{},
 		verdicts: map[string]hostsim.Verdict{}},
-		known: mask.New(), inUse: map[string]string{}, primary: map[string]bool{}, spent: map[spent]bool{},
+		known: redact.New(), inUse: map[string]string{}, primary: map[string]bool{}, spent: map[spent]bool{},
 		retiring: map[string]bool{}}
 }
 

@@ -81,6 +81,13 @@ func plant(t *testing.T, dir, patch string) (how string, took time.Duration, err
 		_, back := command(t.Context(), dir, "git", "apply", "-R", patch)
 		err = errors.Join(err, back)
 	}()
+	content, err := os.ReadFile(patch)
+	if err != nil {
+		return "", 0, err
+	}
+	if named := caughtBy.FindStringSubmatch(string(content)); named != nil {
+		return runNamedTests(t, dir, named[1], named[2])
+	}
 	binary := filepath.Join(dir, "life.test")
 	text, err := command(t.Context(), dir, "go", "test", "-c", "-o", binary,
 		"./internal/simulate/life")
@@ -101,6 +108,24 @@ func plant(t *testing.T, dir, patch string) (how string, took time.Duration, err
 		return "", took, fmt.Errorf("no life tells of it: %s", text)
 	}
 	return match[1] + match[2], took, nil
+}
+
+// caughtBy matches the first line of a mutation that the simulation cannot reach, because the
+// simulation has no real transport or credential plugin: "Caught by: PACKAGE TEST-PATTERN".
+var caughtBy = regexp.MustCompile(`^Caught by: (\S+) (\S+)\n`)
+
+var failedTest = regexp.MustCompile(`(?m)^--- FAIL: (\S+)`)
+
+// runNamedTests returns the test that the mutation made fail.
+func runNamedTests(t *testing.T, dir, pkg, pattern string) (how string, took time.Duration, err error) {
+	t.Helper()
+	began := time.Now()
+	text, _ := command(t.Context(), dir, "go", "test", "-count=1", "-failfast", "-run", pattern, pkg)
+	match := failedTest.FindStringSubmatch(text)
+	if match == nil {
+		return "", 0, fmt.Errorf("no test failed: %s", text)
+	}
+	return match[1], time.Since(began), nil
 }
 
 // copyProject copies what the repository has, as it is in the working tree.

@@ -69,7 +69,7 @@ func TestANewObjectMakesNoAuthorityBesideOneThatAnotherFinds(t *testing.T) {
 	}
 }
 
-// W17: a root variable is not known when the configuration is validated.
+// A root variable is not known when the configuration is validated.
 func TestAVariableMayChooseTheStore(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, t.TempDir())

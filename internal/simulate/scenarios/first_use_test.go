@@ -118,7 +118,7 @@ func TestASpentPromotionIsInNoRotationsWay(t *testing.T) {
 	w.holds("c")
 }
 
-// W3, also where the first apply had the default policy.
+// A taint, also where the first apply had the default policy.
 func TestATaintedSecretIsStillTheOneThatWasCreated(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")

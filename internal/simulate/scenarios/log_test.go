@@ -7,8 +7,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-log/tflogtest"
 
-	"github.com/billetdev/terraform-provider-billet/internal/connect/awsaccount"
-	"github.com/billetdev/terraform-provider-billet/internal/mask"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -28,8 +27,8 @@ func TestTheLogHasEachDecisionWithItsFingerprintsAndEachRequest(t *testing.T) {
 	w.well(said)
 	secret := w.cluster.Secret("kube-system", "antrea-memberlist-keys")
 	document, _ := w.account.Value(awssim.SecretsManager, "eu-west-1", "fleet")
-	known := mask.New(troubledToken, troubledSecret, string(secret.Data["keys"]))
-	awsaccount.LearnValue(known, document)
+	known := redact.New(troubledToken, troubledSecret, string(secret.Data["keys"]))
+	known.AddStoreValue(document)
 	known.Show(wirecerttest.Deployment)
 	w.cluster.Restore(empty)
 	if _, said = w.core.Plan(ctx, config, state, terraform.Options{}); !said.HasErrors() {

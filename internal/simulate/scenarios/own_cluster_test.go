@@ -105,7 +105,7 @@ func TestAConnectionThatNamesNoClusterLeadsToNone(t *testing.T) {
 	}
 }
 
-// W6: also where the keys are made in the same run.
+// Also where the keys are made in the same run.
 func TestAReplacementByKeysThatAreNotKnownYetIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")
@@ -206,7 +206,7 @@ func TestAPlanThatLooksByItselfPromisesOnlyWhatCounts(t *testing.T) {
 	}
 }
 
-// T5: what is not known yet stays open beside a step that is decided.
+// What is not known yet stays open beside a step that is decided.
 func TestARotationBesideAnArgumentThatIsNotKnownYet(t *testing.T) {
 	t.Parallel()
 	for name, values := range map[string]map[string]any{

@@ -96,7 +96,7 @@ func TestEveryFailureOfEveryCallEndsInTimeAndSaysWhy(t *testing.T) {
 	}
 }
 
-// W13: a plan, a refresh and an import are held to timeouts.read, as an apply is to its own.
+// A plan, a refresh and an import are held to timeouts.read, as an apply is to its own.
 func TestTheTimeoutsOfAnObjectHoldForEveryCall(t *testing.T) {
 	t.Parallel()
 	hasty := func(of block) block {
@@ -138,7 +138,7 @@ func TestTheTimeoutsOfAnObjectHoldForEveryCall(t *testing.T) {
 	}
 }
 
-// W12: a policy that warns in place of denying, and one that quotes the credential.
+// A policy that warns in place of denying, and one that quotes the credential.
 func TestWhatAnAPIServerWarnsOfIsAWarning(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, t.TempDir())

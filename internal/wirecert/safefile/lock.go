@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
 
 // Poll times of a lock that somebody else holds.
@@ -36,8 +36,8 @@ type Lock struct {
 }
 
 // LockFile takes the lock at path with the operating system's own calls, see Locker.Lock.
-func LockFile(ctx context.Context, path string, wait time.Duration) (*Lock, error) {
-	return Locker{}.Lock(ctx, path, wait)
+func LockFile(ctx context.Context, path string, delay time.Duration) (*Lock, error) {
+	return Locker{}.Lock(ctx, path, delay)
 }
 
 // Lock takes the lock at path and waits at most wait for whoever holds it, then returns
@@ -45,14 +45,14 @@ func LockFile(ctx context.Context, path string, wait time.Duration) (*Lock, erro
 // replaced, because a second process would then lock another file than the first. It is opened
 // read-only where that is all this user may. Any failure but an interruption is ErrLock: without
 // the lock nothing may be written.
-func (l Locker) Lock(ctx context.Context, path string, wait time.Duration) (*Lock, error) {
-	return l.lock(ctx, path, wait, openLock)
+func (l Locker) Lock(ctx context.Context, path string, delay time.Duration) (*Lock, error) {
+	return l.lock(ctx, path, delay, openLock)
 }
 
 // LockExisting is LockFile for a lock that another program manages: the file is never created and
 // keeps its owner. A missing file is fs.ErrNotExist.
-func LockExisting(ctx context.Context, path string, wait time.Duration) (*Lock, error) {
-	return Locker{}.lock(ctx, path, wait, openExistingLock)
+func LockExisting(ctx context.Context, path string, delay time.Duration) (*Lock, error) {
+	return Locker{}.lock(ctx, path, delay, openExistingLock)
 }
 
 type lockOpener func(path string) (*os.File, error)
@@ -69,13 +69,13 @@ func openExistingLock(path string) (*os.File, error) {
 }
 
 func (l Locker) lock(
-	ctx context.Context, path string, wait time.Duration, open lockOpener,
+	ctx context.Context, path string, delay time.Duration, open lockOpener,
 ) (*Lock, error) {
 	try := l.try
 	if try == nil {
 		try = tryLock
 	}
-	deadline := time.Now().Add(wait)
+	deadline := time.Now().Add(delay)
 	interval := firstPoll
 	for {
 		if err := ctx.Err(); err != nil {
@@ -90,9 +90,9 @@ func (l Locker) lock(
 		}
 		left := time.Until(deadline)
 		if left <= 0 {
-			return nil, pathErr(path, fmt.Errorf("%w: gave up after %s", ErrLockBusy, wait))
+			return nil, pathErr(path, fmt.Errorf("%w: gave up after %s", ErrLockBusy, delay))
 		}
-		if err := pause.For(ctx, min(interval, left)); err != nil {
+		if err := wait.Sleep(ctx, min(interval, left)); err != nil {
 			return nil, pathErr(path, fmt.Errorf("%w: %w", ErrLockBusy, err))
 		}
 		interval = min(2*interval, lastPoll)

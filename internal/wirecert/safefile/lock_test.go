@@ -37,7 +37,6 @@ func inode(t *testing.T, path string) uint64 {
 	return info.Sys().(*syscall.Stat_t).Ino
 }
 
-// C12
 func TestALockSerialisesOneProcessAndKeepsItsFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "ca.lock")
 	first := take(t, path, 0)
@@ -63,7 +62,6 @@ func TestALockSerialisesOneProcessAndKeepsItsFile(t *testing.T) {
 	}
 }
 
-// C12
 func TestPathsSpelledDifferentlyAreOneLock(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Symlink(dir, dir+"-link"); err != nil {

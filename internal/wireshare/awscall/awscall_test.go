@@ -92,7 +92,6 @@ func TestTheWaitingIsBounded(t *testing.T) {
 	}
 }
 
-// T8
 func TestSettlingOutlivesAnInterruptAndNotForLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())

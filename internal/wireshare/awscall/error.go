@@ -13,7 +13,7 @@ import (
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Kind is the sort of failure, told by the service's error code and never by its text.
@@ -54,8 +54,8 @@ type Error struct {
 	// are shown when they may be what is missing.
 	Needs, All string
 
-	sent      sent.State
-	unsettled sent.State
+	sent      failure.Outcome
+	unsettled failure.Outcome
 	err       error
 }
 
@@ -86,48 +86,48 @@ func (e *Error) Unwrap() error { return e.err }
 // Unanswered says that nobody who knows has answered, so that the call may have been carried out.
 func (e *Error) Unanswered() bool { return e.Kind == NoAnswer || e.Kind == Unavailable }
 
-// Sent implements sent.Teller for a call that writes, by the answer to its last attempt.
-func (e *Error) Sent() sent.State { return e.sent }
+// Sent implements failure.OutcomeReporter for a call that writes, by the answer to its last attempt.
+func (e *Error) Sent() failure.Outcome { return e.sent }
 
 // Unsettled is Sent where a later look could not tell either: an earlier attempt, whose answer this
 // is not, may have been carried out.
-func (e *Error) Unsettled() sent.State { return e.unsettled }
+func (e *Error) Unsettled() failure.Outcome { return e.unsettled }
 
 // unsettled is what all attempts came to, as far as the error knows.
-func unsettled(last sent.State, attempts int, err error) sent.State {
-	var all sent.Teller
+func unsettled(last failure.Outcome, attempts int, err error) failure.Outcome {
+	var all failure.OutcomeReporter
 	switch {
 	case errors.As(err, &all):
-		return max(last, all.Sent())
+		return last.Combine(all.Sent())
 	case attempts > 1:
-		return sent.Unknown
+		return failure.Unknown
 	}
 	return last
 }
 
 // state tells what became of a call that writes. Only an answer of the service itself below 500
 // proves that it refused, and only a connection that never came about that nothing left.
-func state(kind Kind, err error) sent.State {
+func state(kind Kind, err error) failure.Outcome {
 	var network *net.OpError
-	var all sent.Teller
+	var all failure.OutcomeReporter
 	var before unasked
 	switch {
 	case errors.As(err, &before):
-		return sent.StateOf(err)
+		return failure.OutcomeOf(err)
 	case kind == NoAnswer && errors.As(err, &all):
 		return all.Sent() // of several attempts, the one that the error tells of may have been refused
 	case kind == NoAnswer && errors.As(err, &network) && network.Op == "dial":
-		return sent.Nothing
+		return failure.NotSent
 	case kind == NoAnswer || kind == Unavailable:
-		return sent.Unknown
+		return failure.Unknown
 	case kind == Throttled:
-		return sent.Refused
+		return failure.Refused
 	}
 	var response *smithyhttp.ResponseError
 	if errors.As(err, &response) && response.HTTPStatusCode() < http.StatusInternalServerError {
-		return sent.Refused
+		return failure.Refused
 	}
-	return sent.Unknown
+	return failure.Unknown
 }
 
 // Site is what the calls of one store are about.
@@ -143,14 +143,14 @@ type Site struct {
 // Fail describes a call that ended with err. What the service repeats of a document is withheld already,
 // by the client.
 func (s Site) Fail(call string, err error) *Error {
-	failure := &Error{
+	failed := &Error{
 		Call: call, Subject: s.Subject, Needs: s.Needs[call], All: s.All,
 		Kind: kind(err), Code: Code(err), Message: message(err),
 		Attempts: attempts(err), err: err,
 	}
-	failure.sent = state(failure.Kind, err)
-	failure.unsettled = unsettled(failure.sent, failure.Attempts, err)
-	return failure
+	failed.sent = state(failed.Kind, err)
+	failed.unsettled = unsettled(failed.sent, failed.Attempts, err)
+	return failed
 }
 
 // unasked is an error of credentials. They are renewed within a call, and whoever refuses them then is

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
 
 // Delays are the pauses between the reads that wait for a write to show: 16 seconds in all,
@@ -22,7 +22,7 @@ const settleLimit = 3 * time.Second
 // Settling is the context of the calls that find out, or clean up, what a failed or interrupted
 // call left behind. A person who pressed Ctrl-C waits, and wants to know all the same.
 func Settling(ctx context.Context) (context.Context, context.CancelFunc) {
-	return pause.Afterwards(ctx, func(error) time.Duration { return settleLimit })
+	return wait.GraceContext(ctx, func(error) time.Duration { return settleLimit })
 }
 
 // WhileLagging repeats a call for as long as the call reports that an earlier write does not show

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -24,7 +24,7 @@ func await[T any](ctx context.Context, path string, do func() (T, error)) (T, er
 		found, err := do()
 		done <- outcome{found, err}
 	}()
-	late, cancel := pause.Afterwards(ctx, func(error) time.Duration { return patience })
+	late, cancel := wait.GraceContext(ctx, func(error) time.Duration { return patience })
 	defer cancel()
 	select {
 	case one := <-done:

@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -19,7 +19,7 @@ import (
 func (s *Store) Delete(ctx context.Context, read wireshare.Version) (wireshare.Deleted, error) {
 	deleted, err := await(ctx, s.path, func() (wireshare.Deleted, error) { return s.remove(ctx, read) })
 	if errors.Is(err, ErrSilent) {
-		err = sent.Wrap(err, sent.Record{{What: "removal of " + s.path, State: sent.Unknown}})
+		err = failure.AppendWrites(err, failure.Writes{{What: "removal of " + s.path, Outcome: failure.Unknown}})
 	}
 	return deleted, err
 }
@@ -43,11 +43,11 @@ func (s *Store) remove(
 		if err := os.Remove(s.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("remove the published authority: %w", err)
 		}
-		deleted.Sent = sent.Record{{What: "removal of " + s.path, State: sent.Written}}
+		deleted.Sent = failure.Writes{{What: "removal of " + s.path, Outcome: failure.Written}}
 		if err := safefile.StepOf(ctx).Before("sync directory"); err != nil {
 			return err
 		}
 		return safefile.SyncDir(filepath.Dir(s.path))
 	})
-	return deleted, sent.Wrap(err, deleted.Sent)
+	return deleted, failure.AppendWrites(err, deleted.Sent)
 }

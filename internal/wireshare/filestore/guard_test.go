@@ -14,7 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
-// W23: only files of this store's own go.
+// Only files of this store's own go.
 func TestPublishingRemovesNoFileButItsOwn(t *testing.T) {
 	store, path := newStore(t)
 	theirs := []string{
@@ -39,7 +39,6 @@ func TestPublishingRemovesNoFileButItsOwn(t *testing.T) {
 	}
 }
 
-// W23
 func TestWhatOthersMayWriteIsRefused(t *testing.T) {
 	store, path := newStore(t)
 	must(t, store.PutAuthority(t.Context(), []byte("A")))
@@ -72,7 +71,7 @@ func TestWhatOthersMayWriteIsRefused(t *testing.T) {
 	}
 }
 
-// W23: where everybody can make files, whoever was first would give the fleet an authority.
+// Where everybody can make files, whoever was first would give the fleet an authority.
 func TestAFileOfAStrangerInASharedDirectoryIsRefused(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can give a file away")
@@ -87,7 +86,7 @@ func TestAFileOfAStrangerInASharedDirectoryIsRefused(t *testing.T) {
 		{0o777 | fs.ModeSticky, 64321, true}, {0o777 | fs.ModeSticky, 0, false}, {0o755, 64321, false},
 	} {
 		must(t, errors.Join(os.Chmod(filepath.Dir(path), c.mode), os.Chown(path, c.uid, -1)))
-		_, err := store.GetAuthority(t.Context())
+		_, _, err := store.ReadAuthority(t.Context())
 		if errors.Is(err, filestore.ErrWritable) != c.refused {
 			t.Errorf("%+v: %v", c, err)
 		}
@@ -108,7 +107,6 @@ func TestAFileOfAStrangerInASharedDirectoryIsRefused(t *testing.T) {
 	}
 }
 
-// W6
 func TestAFileInsideTheStateDirectoryIsRefused(t *testing.T) {
 	root := t.TempDir()
 	state := filepath.Join(root, "state")

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// W30: what a killed run left holds private keys; nothing else beside the file is its business.
+// What a killed run left holds private keys; nothing else beside the file is its business.
 func TestWhatAKilledRunLeftBesideTheFileIsNamedAndTakenAlong(t *testing.T) {
 	store, path := newStore(t)
 	if names := store.Leftovers(t.Context()); names != nil {

@@ -7,7 +7,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -17,7 +17,7 @@ import (
 func (s *Store) publish(
 	ctx context.Context, body []byte, name func(temp, path string) error, may func() error,
 ) error {
-	became, err := await(ctx, s.path, func() (became sent.State, _ error) {
+	became, err := await(ctx, s.path, func() (became failure.Outcome, _ error) {
 		err := s.locked(ctx, func() error {
 			if err := may(); err != nil {
 				return err
@@ -27,13 +27,13 @@ func (s *Store) publish(
 		return became, err
 	})
 	if errors.Is(err, ErrSilent) {
-		became = sent.Unknown
+		became = failure.Unknown
 	}
 	switch {
 	case err == nil:
 		return nil
-	case became != sent.Nothing:
-		return sent.Wrap(err, sent.Record{{What: "replacement of " + s.path, State: became}})
+	case became != failure.NotSent:
+		return failure.AppendWrites(err, failure.Writes{{What: "replacement of " + s.path, Outcome: became}})
 	}
 	return unsent{err}
 }
@@ -41,8 +41,8 @@ func (s *Store) publish(
 // unsent is a failure before the rename.
 type unsent struct{ error }
 
-// Sent implements sent.Teller.
-func (unsent) Sent() sent.State { return sent.Nothing }
+// Sent implements failure.OutcomeReporter.
+func (unsent) Sent() failure.Outcome { return failure.NotSent }
 
 // Unwrap gives the failure.
 func (u unsent) Unwrap() error { return u.error }
@@ -103,7 +103,7 @@ func (s *Store) destination() error {
 // replace writes a new file beside the old one and gives it the name in one step. became is what is
 // known of that step.
 func (s *Store) replace(
-	ctx context.Context, body []byte, name func(temp, path string) error, became *sent.State,
+	ctx context.Context, body []byte, name func(temp, path string) error, became *failure.Outcome,
 ) error {
 	step := safefile.StepOf(ctx)
 	if len(body) > safefile.MaxSize {
@@ -126,13 +126,13 @@ func (s *Store) replace(
 	if err := errors.Join(guarded(temp), step.Before("rename"), ctx.Err()); err != nil {
 		return errors.Join(err, removeOwn(temp))
 	}
-	*became = sent.Written
+	*became = failure.Written
 	if err := name(temp, s.path); err != nil {
 		*became = s.became(body)
-		if errors.Is(err, fs.ErrExist) && *became == sent.Nothing {
+		if errors.Is(err, fs.ErrExist) && *became == failure.NotSent {
 			err = fmt.Errorf("%s: %w", s.path, wireshare.ErrChanged)
 		}
-		if *became != sent.Written {
+		if *became != failure.Written {
 			return errors.Join(err, removeOwn(temp))
 		}
 	}
@@ -147,15 +147,15 @@ func (s *Store) replace(
 
 // became looks what became of a step that failed: the server of a share may have carried out what it
 // gave no answer to.
-func (s *Store) became(body []byte) sent.State {
+func (s *Store) became(body []byte) failure.Outcome {
 	got, _, err := safefile.ReadFile(s.path)
 	switch {
 	case err == nil && versionOf(got) == versionOf(body):
-		return sent.Written
+		return failure.Written
 	case err == nil, errors.Is(err, fs.ErrNotExist):
-		return sent.Nothing
+		return failure.NotSent
 	}
-	return sent.Unknown
+	return failure.Unknown
 }
 
 func (s *Store) verify(body []byte) error {

@@ -65,14 +65,9 @@ func (s *Store) Exposed() string {
 	return s.path
 }
 
-// GetAuthority returns the file's bytes, at most 1 MiB, or ErrNoAuthority when the directory is
+// ReadAuthority returns the file's bytes, at most 1 MiB, or ErrNoAuthority when the directory is
 // there and the file is not.
-func (s *Store) GetAuthority(ctx context.Context) ([]byte, error) {
-	body, _, err := s.ReadAuthority(ctx)
-	return body, err
-}
-
-// ReadAuthority is GetAuthority with the Version, a hash of the bytes.
+// The Version is a hash of the bytes.
 func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, "", err

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -115,8 +115,8 @@ func TestARenameThatNobodyCanLookAfterIsNotCalledUnwritten(t *testing.T) {
 		return nil
 	})
 	err := store.PutAuthority(ctx, []byte("ours"))
-	if err == nil || sent.Of(err).State() != sent.Unknown {
-		t.Errorf("told: %v, %v", sent.Of(err), err)
+	if err == nil || failure.WritesOf(err).Outcome() != failure.Unknown {
+		t.Errorf("told: %v, %v", failure.WritesOf(err), err)
 	}
 }
 
@@ -137,8 +137,8 @@ func TestAShareThatDoesNotAnswerIsGivenUpWithTheContext(t *testing.T) {
 		cancel()
 	}()
 	err := store.PutAuthority(ctx, []byte("ours"))
-	if !errors.Is(err, filestore.ErrSilent) || !errors.Is(err, context.Canceled) || sent.Of(err).State() != sent.Unknown {
-		t.Errorf("told: %v, %v", sent.Of(err), err)
+	if !errors.Is(err, filestore.ErrSilent) || !errors.Is(err, context.Canceled) || failure.WritesOf(err).Outcome() != failure.Unknown {
+		t.Errorf("told: %v, %v", failure.WritesOf(err), err)
 	}
 	// What comes back by then writes nothing any more.
 	close(back)
@@ -202,7 +202,7 @@ func TestReadersNeverSeeAPartOfAFile(t *testing.T) {
 		}
 	})
 	for range 5000 {
-		body, err := store.GetAuthority(t.Context())
+		body, _, err := store.ReadAuthority(t.Context())
 		must(t, err)
 		if string(body) != bodies[0] && string(body) != bodies[1] {
 			t.Fatalf("a part of a file: %d bytes", len(body))
@@ -239,7 +239,7 @@ func TestAMissingDirectoryIsAnErrorAndIsNotMade(t *testing.T) {
 		filepath.Join(root, "missing", "a"), filepath.Join(root, "file", "a"),
 	} {
 		store := filestore.New(path)
-		_, err := store.GetAuthority(t.Context())
+		_, _, err := store.ReadAuthority(t.Context())
 		errSwap := store.SwapAuthority(t.Context(), []byte("x"), "")
 		errPut := store.PutAuthority(t.Context(), []byte("x"))
 		errDelete := errorOf(store.Delete(t.Context(), ""))
@@ -249,7 +249,7 @@ func TestAMissingDirectoryIsAnErrorAndIsNotMade(t *testing.T) {
 			}
 		}
 	}
-	_, err := filestore.New(filepath.Join(root, "missing", "a")).GetAuthority(t.Context())
+	_, _, err := filestore.New(filepath.Join(root, "missing", "a")).ReadAuthority(t.Context())
 	if !errors.Is(err, filestore.ErrNoParent) {
 		t.Errorf("error %v", err)
 	}
@@ -262,7 +262,7 @@ func TestAFileOfMoreThanOneMiBIsNeitherReadNorWritten(t *testing.T) {
 	store, path := newStore(t)
 	limit := bytes.Repeat([]byte("x"), safefile.MaxSize)
 	must(t, store.PutAuthority(t.Context(), limit))
-	_, err := store.GetAuthority(t.Context())
+	_, _, err := store.ReadAuthority(t.Context())
 	must(t, err)
 	if err := store.PutAuthority(t.Context(), append(limit, 'x')); !errors.Is(err,
 		safefile.ErrTooLarge) {
@@ -272,7 +272,7 @@ func TestAFileOfMoreThanOneMiBIsNeitherReadNorWritten(t *testing.T) {
 		t.Errorf("the refused document replaced the old one: %d bytes", len(got))
 	}
 	must(t, os.WriteFile(path, append(limit, 'x'), 0o600))
-	if _, err := store.GetAuthority(t.Context()); !errors.Is(err, safefile.ErrTooLarge) {
+	if _, _, err := store.ReadAuthority(t.Context()); !errors.Is(err, safefile.ErrTooLarge) {
 		t.Errorf("read: %v", err)
 	}
 }
@@ -285,7 +285,7 @@ func TestALockThatSomebodyHoldsIsWaitedForABoundedTime(t *testing.T) {
 	if err := store.PutAuthority(t.Context(), []byte("x")); !errors.Is(err, safefile.ErrLockBusy) {
 		t.Errorf("error %v", err)
 	}
-	if _, err := store.GetAuthority(t.Context()); !errors.Is(err, wireshare.ErrNoAuthority) {
+	if _, _, err := store.ReadAuthority(t.Context()); !errors.Is(err, wireshare.ErrNoAuthority) {
 		t.Errorf("a reader waits for the lock: %v", err)
 	}
 	must(t, lock.Release())
@@ -296,7 +296,7 @@ func TestACancelledCallWritesNothing(t *testing.T) {
 	store, path := newStore(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	_, err := store.GetAuthority(ctx)
+	_, _, err := store.ReadAuthority(ctx)
 	for _, err := range []error{err, store.PutAuthority(ctx, []byte("x")),
 		store.SwapAuthority(ctx, []byte("x"), ""), errorOf(store.Delete(ctx, ""))} {
 		if !errors.Is(err, context.Canceled) {
@@ -310,14 +310,14 @@ func TestACancelledCallWritesNothing(t *testing.T) {
 
 // A step that fails leaves what was published, and the next publish is not in its way.
 func TestAFailureAtAnyStepKeepsTheOldFile(t *testing.T) {
-	failure := errors.New("no space left")
+	failed := errors.New("no space left")
 	for at := 1; ; at++ {
 		count := 0
 		store, path := newStore(t)
 		must(t, os.WriteFile(path, []byte("old"), 0o600))
 		ctx := safefile.WithStep(t.Context(), func(string) error {
 			if count++; count == at {
-				return failure
+				return failed
 			}
 			return nil
 		})
@@ -328,8 +328,8 @@ func TestAFailureAtAnyStepKeepsTheOldFile(t *testing.T) {
 			}
 			return
 		}
-		state := map[string]sent.State{"old": sent.Nothing, "new": sent.Written}[read(t, path)]
-		if record := sent.Of(err); record.State() != state || record == nil && sent.StateOf(err) != state {
+		state := map[string]failure.Outcome{"old": failure.NotSent, "new": failure.Written}[read(t, path)]
+		if record := failure.WritesOf(err); record.Outcome() != state || record == nil && failure.OutcomeOf(err) != state {
 			t.Errorf("step %d: it holds %s, told: %v", at, read(t, path), record)
 		}
 		left, globErr := filepath.Glob(path + ".billet-*")
@@ -339,7 +339,7 @@ func TestAFailureAtAnyStepKeepsTheOldFile(t *testing.T) {
 				t.Errorf("step %d: others may read %s", at, name)
 			}
 		}
-		if got := read(t, path); !errors.Is(err, failure) || got != "old" && got != "new" {
+		if got := read(t, path); !errors.Is(err, failed) || got != "old" && got != "new" {
 			t.Errorf("step %d: %v, it holds %q", at, err, got)
 		}
 		must(t, filestore.New(path).PutAuthority(t.Context(), []byte("next")))

@@ -60,7 +60,7 @@ func TestWhatIsNoRegularFileIsNeitherReadNorReplaced(t *testing.T) {
 			o.make(t, path)
 			before, err := os.Lstat(path)
 			must(t, err)
-			_, err = store.GetAuthority(t.Context())
+			_, _, err = store.ReadAuthority(t.Context())
 			for _, err := range []error{err, store.PutAuthority(t.Context(), []byte("x")),
 				store.SwapAuthority(t.Context(), []byte("x"), ""), errorOf(store.Delete(t.Context(), ""))} {
 				if !errors.Is(err, o.want) {
@@ -79,7 +79,7 @@ func TestWhatIsNoRegularFileIsNeitherReadNorReplaced(t *testing.T) {
 	}
 }
 
-// C12: the lock is no way around that.
+// The lock is no way around that.
 func TestWhatIsInPlaceOfTheLockStopsTheWrite(t *testing.T) {
 	for _, suffix := range []string{".lock"} {
 		for _, o := range obstacles() {
@@ -122,7 +122,7 @@ func TestALinkedDirectoryIsFine(t *testing.T) {
 	}
 }
 
-// C12: the lock is one file for good.
+// The lock is one file for good.
 func TestTheLockIsNeverReplaced(t *testing.T) {
 	store, path := newStore(t)
 	must(t, store.PutAuthority(t.Context(), []byte("one")))
@@ -136,7 +136,7 @@ func TestTheLockIsNeverReplaced(t *testing.T) {
 	}
 }
 
-// C9: a file that others may read is reported, and is private after the next publish.
+// A file that others may read is reported, and is private after the next publish.
 func TestAnOpenFileIsReportedAndClosedByAPublish(t *testing.T) {
 	for _, mode := range []fs.FileMode{0o644, 0o640, 0o604} {
 		store, path := newStore(t)
@@ -157,7 +157,7 @@ func TestAnOpenFileIsReportedAndClosedByAPublish(t *testing.T) {
 	}
 }
 
-// C9: under every umask, over nothing and over a file that others may write, the file is private
+// Under every umask, over nothing and over a file that others may write, the file is private
 // at every step. The mask is the process's, so each case is a process, of an ordinary user.
 func TestTheFileIsPrivateFromItsFirstByteUnderEveryUmask(t *testing.T) {
 	for _, mask := range []string{"000", "022", "077", "277"} {
@@ -219,7 +219,7 @@ func TestUmaskChild(t *testing.T) {
 	}
 }
 
-// C11: what may not be read is an error and never "nothing published", and nothing is written.
+// What may not be read is an error and never "nothing published", and nothing is written.
 func TestAnUnreadableFileIsNotAbsent(t *testing.T) {
 	for _, place := range []string{"file", "directory"} {
 		t.Run(place, func(t *testing.T) {
@@ -244,7 +244,7 @@ func TestUnreadableChild(t *testing.T) {
 	locked := map[string]string{"file": path, "directory": dir}[place]
 	must(t, os.Chmod(locked, 0))
 	store := filestore.New(path)
-	_, err := store.GetAuthority(t.Context())
+	_, _, err := store.ReadAuthority(t.Context())
 	for _, err := range []error{err, store.SwapAuthority(t.Context(), []byte("x"), "")} {
 		if !errors.Is(err, fs.ErrPermission) || errors.Is(err, wireshare.ErrNoAuthority) {
 			t.Errorf("error %v", err)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -47,27 +47,27 @@ func (s *Store) remove(ctx context.Context, read *parameter, requests *awscall.R
 			requests.Add("DeleteParameter", s.site.Subject, nil)
 			return nil
 		}
-		failure := s.site.Fail("DeleteParameter", err)
-		requests.Add("DeleteParameter", s.site.Subject, failure)
+		failed := s.site.Fail("DeleteParameter", err)
+		requests.Add("DeleteParameter", s.site.Subject, failed)
 		settling, cancel := awscall.Settling(ctx)
 		now, looked := s.get(settling, 0)
 		cancel()
 		if looked == nil && read.isGone(now) {
-			requests.Settle(sent.Written)
+			requests.Settle(failure.Written)
 			return nil
 		}
-		requests.Settle(failure.Unsettled()) // what was read may be old
-		if ctx.Err() != nil || !failure.Unanswered() || attempt == attempts {
-			return failure
+		requests.Settle(failed.Unsettled()) // what was read may be old
+		if ctx.Err() != nil || !failed.Unanswered() || attempt == attempts {
+			return failed
 		}
 		if err := s.sleep(ctx, awscall.Delays()[attempt]); err != nil {
-			return errors.Join(failure, err)
+			return errors.Join(failed, err)
 		}
 		switch now, err := s.get(ctx, 0); {
 		case err != nil:
-			return errors.Join(failure, err)
+			return errors.Join(failed, err)
 		case read.isGone(now):
-			requests.Settle(sent.Written)
+			requests.Settle(failure.Written)
 			return nil
 		case now.version() != read.version():
 			return s.changed(now, read.version())

@@ -84,7 +84,6 @@ func retired(t *testing.T, a *wirecert.Authority) *wirecert.Authority {
 	return b
 }
 
-// W23
 func TestALostRaceIsAnErrorOfTheWholeApplyAndIsNotRetried(t *testing.T) {
 	for _, r := range races(t) {
 		t.Run(r.name, func(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -94,10 +94,10 @@ func (e *OverwrittenError) Error() string {
 // Unwrap gives wireshare.ErrOverwritten.
 func (e *OverwrittenError) Unwrap() error { return wireshare.ErrOverwritten }
 
-// Sent implements sent.Teller: the write of this publish did happen.
-func (e *OverwrittenError) Sent() sent.State { return sent.Written }
+// Sent implements failure.OutcomeReporter: the write of this publish did happen.
+func (e *OverwrittenError) Sent() failure.Outcome { return failure.Written }
 
 func isNotFound(err error) bool {
-	var failure *awscall.Error
-	return errors.As(err, &failure) && failure.Code == codeNotFound
+	var failed *awscall.Error
+	return errors.As(err, &failed) && failed.Code == codeNotFound
 }

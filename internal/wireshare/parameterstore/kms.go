@@ -9,7 +9,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
@@ -31,8 +31,8 @@ func (e *keyLookupError) Error() string {
 
 func (e *keyLookupError) Unwrap() error { return e.cause }
 
-// Sent implements sent.Teller: the lookup comes before any write.
-func (e *keyLookupError) Sent() sent.State { return sent.Nothing }
+// Sent implements failure.OutcomeReporter: the lookup comes before any write.
+func (e *keyLookupError) Sent() failure.Outcome { return failure.NotSent }
 
 // KeyLookupDenied reports whether an overwrite fell back to alias/aws/ssm because the role may not
 // look up the parameter's key.
@@ -47,9 +47,9 @@ func (p *publication) keepKey(ctx context.Context) error {
 		return nil
 	}
 	key, err := p.presentKey(ctx)
-	failure, failed := errors.AsType[*awscall.Error](err)
+	callErr, failed := errors.AsType[*awscall.Error](err)
 	switch {
-	case failed && failure.Kind == awscall.Denied:
+	case failed && callErr.Kind == awscall.Denied:
 		p.keyLookupDenied.Store(true)
 	case err != nil:
 		return &keyLookupError{subject: p.site.Subject, cause: err}

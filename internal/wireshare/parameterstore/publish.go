@@ -9,7 +9,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -57,9 +57,9 @@ func (p *publication) put(
 	}
 	output, err := p.client.PutParameter(ctx, input, again)
 	if err != nil {
-		failure := p.site.Fail("PutParameter", err)
-		p.requests.Add("PutParameter", p.site.Subject, failure)
-		return 0, failure
+		failed := p.site.Fail("PutParameter", err)
+		p.requests.Add("PutParameter", p.site.Subject, failed)
+		return 0, failed
 	}
 	p.requests.Add("PutParameter", p.site.Subject, nil)
 	return output.Version, nil
@@ -69,8 +69,8 @@ func (p *publication) put(
 // request sent again after a lost response is refused although it won, so whose value is there
 // decides.
 func (p *publication) first(ctx context.Context) error {
-	number, failure := p.put(ctx, false, retryUpdates)
-	if failure == nil {
+	number, failed := p.put(ctx, false, retryUpdates)
+	if failed == nil {
 		return p.confirm(ctx, number)
 	}
 	settling, cancel := awscall.Settling(ctx)
@@ -79,22 +79,22 @@ func (p *publication) first(ctx context.Context) error {
 	var err error
 	awscall.WhileLagging(settling, p.sleep, func() bool {
 		found, err = p.get(settling, 0)
-		return err == nil && found == nil && failure.Code == "ParameterAlreadyExists"
+		return err == nil && found == nil && failed.Code == "ParameterAlreadyExists"
 	})
 	var plain *TypeError
 	switch {
 	case errors.As(err, &plain):
 		return fmt.Errorf("%w: %w", wireshare.ErrChanged, plain)
 	case err != nil:
-		p.requests.Settle(failure.Unsettled())
-		return fmt.Errorf("%w; could not determine whether the write took effect: %w", failure, err)
+		p.requests.Settle(failed.Unsettled())
+		return fmt.Errorf("%w; could not determine whether the write took effect: %w", failed, err)
 	case found == nil:
-		p.requests.Settle(failure.Unsettled()) // reads may be old
-		return failure
+		p.requests.Settle(failed.Unsettled()) // reads may be old
+		return failed
 	case found.body == p.body:
 		return nil
 	}
-	return p.passed(settling, 0, found, failure, fmt.Errorf(
+	return p.passed(settling, 0, found, failed, fmt.Errorf(
 		"%w: %s was created since it was read, and is at version %d",
 		wireshare.ErrChanged, p.site.Subject, found.number))
 }
@@ -120,21 +120,21 @@ func (p *publication) overwrite(ctx context.Context, read wireshare.Version) err
 	}
 	var lost *awscall.Error
 	for attempt := 1; ; attempt++ {
-		number, failure := p.put(ctx, true, retryRefused)
-		if failure == nil {
+		number, failed := p.put(ctx, true, retryRefused)
+		if failed == nil {
 			return p.compare(ctx, before, number)
 		}
-		done, err := p.settle(ctx, before, failure)
+		done, err := p.settle(ctx, before, failed)
 		if done || err != nil {
 			return withLost(err, lost)
 		}
-		lost = failure
+		lost = failed
 		if attempt == attempts {
-			failure.Attempts = attempt
-			return failure
+			failed.Attempts = attempt
+			return failed
 		}
 		if err := p.sleep(ctx, awscall.Delays()[attempt]); err != nil {
-			return errors.Join(failure, err)
+			return errors.Join(failed, err)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func withLost(err error, lost *awscall.Error) error {
 // settle asks, after a failed overwrite, what the parameter holds. done means that it holds body.
 // Neither an error nor done means that the write was not carried out and may be tried again.
 func (p *publication) settle(
-	ctx context.Context, before *parameter, failure *awscall.Error,
+	ctx context.Context, before *parameter, failed *awscall.Error,
 ) (done bool, err error) {
 	interrupted := ctx.Err() != nil
 	ctx, cancel := awscall.Settling(ctx)
@@ -159,16 +159,16 @@ func (p *publication) settle(
 	found, err := p.get(ctx, 0)
 	switch {
 	case err != nil:
-		p.requests.Settle(failure.Unsettled())
+		p.requests.Settle(failed.Unsettled())
 		return false, fmt.Errorf("%w; could not determine whether the write took effect: %w",
-			failure, err)
+			failed, err)
 	case found != nil && found.body == p.body && found.version() != before.version():
 		return true, p.between(ctx, before, found.number)
 	case found.version() != before.version():
-		return false, p.passed(ctx, before.number, found, failure,
+		return false, p.passed(ctx, before.number, found, failed,
 			p.moved(before.version(), found))
-	case interrupted || !failure.Unanswered():
-		return false, failure
+	case interrupted || !failed.Unanswered():
+		return false, failed
 	}
 	return false, nil
 }
@@ -209,7 +209,7 @@ func (p *publication) between(ctx context.Context, before *parameter, number int
 // passed judges another writer's version found after a failed write. A version of body under it
 // was written by this publish and is lost; without one, nothing was written, and unwritten says so.
 func (p *publication) passed(
-	ctx context.Context, before int64, found *parameter, failure *awscall.Error,
+	ctx context.Context, before int64, found *parameter, failed *awscall.Error,
 	unwritten error,
 ) error {
 	if found == nil {
@@ -222,9 +222,9 @@ func (p *publication) passed(
 		earlier, err := p.get(ctx, number)
 		switch {
 		case err != nil:
-			p.requests.Settle(failure.Unsettled())
+			p.requests.Settle(failed.Unsettled())
 			return fmt.Errorf("%w; could not determine whether the write took effect: %w",
-				failure, err)
+				failed, err)
 		case earlier != nil && earlier.body == p.body:
 			return p.overwritten(number, found.number)
 		}
@@ -233,7 +233,7 @@ func (p *publication) passed(
 }
 
 func (p *publication) overwritten(ours, theirs int64) error {
-	p.requests.Settle(sent.Written)
+	p.requests.Settle(failure.Written)
 	return &OverwrittenError{
 		Parameter: p.name, Region: p.config.Region, KMSKeyID: p.keyID, Ours: ours, Theirs: theirs,
 	}
@@ -278,7 +278,6 @@ func (p *publication) confirm(ctx context.Context, number int64) error {
 }
 
 func (p *publication) unconfirmed(number int64, cause error) error {
-	return fmt.Errorf("%w: version %d of %s was written, and need not be published again; plan "+
-		"and apply again to update the state: %w",
+	return fmt.Errorf("%w: version %d of %s was written, and need not be published again: %w",
 		wireshare.ErrNotConfirmed, number, p.site.Subject, cause)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -17,7 +17,7 @@ func TestOfEightFirstWritersExactlyOneWins(t *testing.T) {
 	for round := range 10 {
 		b := newBench(t)
 		storetest.Atomic(b.Proxy, "PutParameter")
-		stores := make([]wireshare.ConditionalStore, 8)
+		stores := make([]wireshare.Store, 8)
 		for i := range stores {
 			stores[i] = b.store()
 		}
@@ -43,7 +43,6 @@ func TestALostVersionThatCannotBeReadIsTold(t *testing.T) {
 	}
 }
 
-// T8
 func TestAnInterruptReturnsSoonAndTheNextRunConverges(t *testing.T) {
 	for _, first := range []bool{true, false} {
 		b := newBench(t)
@@ -54,7 +53,7 @@ func TestAnInterruptReturnsSoonAndTheNextRunConverges(t *testing.T) {
 		}
 		storetest.Interrupt(t, store, b.Proxy, "PutParameter", document("B"), read)()
 		storetest.WaitFor(t, func() bool { return len(b.history(t)) == versions })
-		body, err := store.GetAuthority(t.Context())
+		body, _, err := store.ReadAuthority(t.Context())
 		if err != nil || string(body) != string(document("B")) {
 			t.Errorf("next run: %v", err)
 		}
@@ -80,8 +79,8 @@ func TestADeletionThatShowsLateIsOne(t *testing.T) {
 		}
 		b.Proxy.Inject(lost, stale)
 		done, err := store.Delete(t.Context(), read)
-		if err != nil || done.Sent.State() != sent.Written || b.Proxy.Count("DeleteParameter") != 1 {
-			t.Errorf("published %v: %d deletions, %s: %v", published, b.Proxy.Count("DeleteParameter"), done.Sent.State(), err)
+		if err != nil || done.Sent.Outcome() != failure.Written || b.Proxy.Count("DeleteParameter") != 1 {
+			t.Errorf("published %v: %d deletions, %s: %v", published, b.Proxy.Count("DeleteParameter"), done.Sent.Outcome(), err)
 		}
 		if published {
 			wantHistory(t, b, document("W"))

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -13,18 +13,17 @@ import (
 
 func first(a *wirecert.Authority, _ []byte) *wirecert.Authority { return a }
 
-// W7
 func TestAFailedPublishTellsWhatBecameOfItsWrites(t *testing.T) {
 	for name, test := range map[string]struct {
 		faults []moto.Fault
-		want   sent.State
+		want   failure.Outcome
 	}{
-		"denied":            {[]moto.Fault{moto.Deny("PutParameter")}, sent.Refused},
-		"throttled":         {[]moto.Fault{moto.Throttle("PutParameter", 0)}, sent.Refused},
-		"lost":              {[]moto.Fault{moto.LoseRequest("PutParameter", 0)}, sent.Unknown},
-		"5xx":               {[]moto.Fault{moto.Unavailable("PutParameter", 0)}, sent.Unknown},
-		"unreadable before": {[]moto.Fault{moto.Deny("GetParameter")}, sent.Nothing},
-		"never shown":       {[]moto.Fault{moto.NotFound("GetParameter", 0)}, sent.Written},
+		"denied":            {[]moto.Fault{moto.Deny("PutParameter")}, failure.Refused},
+		"throttled":         {[]moto.Fault{moto.Throttle("PutParameter", 0)}, failure.Refused},
+		"lost":              {[]moto.Fault{moto.LoseRequest("PutParameter", 0)}, failure.Unknown},
+		"5xx":               {[]moto.Fault{moto.Unavailable("PutParameter", 0)}, failure.Unknown},
+		"unreadable before": {[]moto.Fault{moto.Deny("GetParameter")}, failure.NotSent},
+		"never shown":       {[]moto.Fault{moto.NotFound("GetParameter", 0)}, failure.Written},
 	} {
 		b := newBench(t)
 		b.Proxy.Inject(test.faults...)
@@ -35,8 +34,8 @@ func TestAFailedPublishTellsWhatBecameOfItsWrites(t *testing.T) {
 		}
 		res, err := wireshare.NewEngine(b.store(), dir, wirecerttest.Deployment).Apply(t.Context(),
 			wireshare.Request{Settings: settings})
-		if err == nil || sent.Of(err).State() != test.want || res.Sent.State() != test.want {
-			t.Errorf("%s: %s and %s, %v", name, sent.Of(err).State(), res.Sent.State(), err)
+		if err == nil || failure.WritesOf(err).Outcome() != test.want || res.Sent.Outcome() != test.want {
+			t.Errorf("%s: %s and %s, %v", name, failure.WritesOf(err).Outcome(), res.Sent.Outcome(), err)
 		}
 	}
 }
@@ -48,7 +47,7 @@ func TestARefusalAfterALostAnswerTellsOfBoth(t *testing.T) {
 	read := publish(t, store, document("A"))
 	b.Proxy.Inject(moto.LoseRequest("PutParameter", 1), moto.Deny("PutParameter"))
 	err := store.SwapAuthority(t.Context(), document("B"), read)
-	if err == nil || sent.Of(err).State() != sent.Unknown ||
+	if err == nil || failure.WritesOf(err).Outcome() != failure.Unknown ||
 		!strings.Contains(err.Error(), "AccessDeniedException") ||
 		!strings.Contains(err.Error(), "the previous attempt got no response: ") {
 		t.Error(err)

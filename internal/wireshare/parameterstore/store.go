@@ -22,7 +22,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -41,7 +41,7 @@ type API interface {
 		...func(*ssm.Options)) (*ssm.DeleteParameterOutput, error)
 }
 
-// Store is one parameter. It implements wireshare.ConditionalStore. Its Versions are the parameter
+// Store is one parameter. It implements wireshare.Store. Its Versions are the parameter
 // version and when that was written: a parameter deleted and made anew counts from 1 again.
 type Store struct {
 	client API
@@ -54,19 +54,14 @@ type Store struct {
 	keyLookupDenied atomic.Bool
 }
 
-var _ wireshare.ConditionalStore = (*Store)(nil)
+var _ wireshare.Store = (*Store)(nil)
 
 // New returns the store. It makes no call; a fault of config is what every operation answers.
 func New(client API, config Config) *Store {
 	return &Store{
-		client: client, config: config, name: config.Name(), sleep: pause.For,
+		client: client, config: config, name: config.Name(), sleep: wait.Sleep,
 		site: awscall.Site{Subject: subject(config), Needs: permissions, All: allPermissions},
 	}
-}
-
-// GetAuthority returns the published document, or wireshare.ErrNoAuthority.
-func (s *Store) GetAuthority(ctx context.Context) ([]byte, error) {
-	return awscall.Get(ctx, s)
 }
 
 // ReadAuthority returns the document and its Version, in one call.

@@ -42,7 +42,7 @@ func TestTheCallsOfEachOperation(t *testing.T) {
 	wantHistory(t, b, document("A"), document("B"))
 }
 
-// S8, S9, S10: what billet's own reader and writer expect, and no other tier ever.
+// What billet's own reader and writer expect, and no other tier ever.
 func TestTheParameterIsTheOneThatBilletUses(t *testing.T) {
 	for _, key := range []string{"", "alias/billet"} {
 		b := newBench(t)
@@ -82,7 +82,6 @@ func TestAnswersAboutSomethingElseAreErrors(t *testing.T) {
 	}
 }
 
-// S10
 func TestAParameterMadeElsewhereMeanwhile(t *testing.T) {
 	for _, test := range []struct {
 		name    string
@@ -238,7 +237,7 @@ func TestWhatHappensAroundAWriteIsReported(t *testing.T) {
 	}
 }
 
-// B4: no second version of the same content, on either way to publish, however often the response
+// No second version of the same content, on either way to publish, however often the response
 // is lost.
 func TestALostResponseIsNoticedByNobody(t *testing.T) {
 	for _, first := range []bool{true, false} {
@@ -276,7 +275,6 @@ func TestAnOwnVersionInBetweenIsNoOtherWriter(t *testing.T) {
 	wantHistory(t, b, document("A"), document("B"), document("B"))
 }
 
-// S18
 func TestShortFailuresAreNotNoticed(t *testing.T) {
 	for _, fault := range []moto.Fault{
 		moto.Throttle("PutParameter", 3), moto.TooManyUpdates(3),
@@ -301,7 +299,6 @@ func TestShortFailuresAreNotNoticed(t *testing.T) {
 	}
 }
 
-// S18, K1, S11
 func TestAFailedPublishLeavesTheValue(t *testing.T) {
 	for _, test := range []struct {
 		fault moto.Fault
@@ -340,7 +337,6 @@ func TestAFailedPublishLeavesTheValue(t *testing.T) {
 	}
 }
 
-// B4
 func TestAPublishThatCannotBeSettledFails(t *testing.T) {
 	for _, first := range []bool{true, false} {
 		b := newBench(t)

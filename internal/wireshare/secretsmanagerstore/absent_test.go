@@ -7,7 +7,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// W23: whoever takes it for absence mints a second authority.
+// Whoever takes it for absence mints a second authority.
 func TestAnARNThatIsNotFoundIsNeverAbsence(t *testing.T) {
 	b := newBench(t)
 	store := b.store(func(c *Config) {

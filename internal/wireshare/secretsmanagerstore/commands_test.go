@@ -33,7 +33,7 @@ func TestPrintedCommandsWork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = b.store().GetAuthority(ctx)
+	_, _, err = b.store().ReadAuthority(ctx)
 	storetest.RunPrinted(t, server, fmt.Sprint(err), "restore-secret")
 	if b.current(t) != "document" {
 		t.Error("the secret was not restored")

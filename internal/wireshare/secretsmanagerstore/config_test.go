@@ -47,7 +47,6 @@ func TestTheNameOrARN(t *testing.T) {
 	}
 }
 
-// S11
 func TestAKeyWithoutItsAccountBesideAForeignSecretIsRefused(t *testing.T) {
 	const foreign = "arn:aws:secretsmanager:eu-west-1:210987654321:secret:ca-AbCdE1"
 	const own = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:ca-AbCdE1"
@@ -132,7 +131,7 @@ func TestCheckingASecretThatWasJustDescribedMakesNoCall(t *testing.T) {
 	b.Proxy.Inject(moto.Replica("us-east-1")...)
 	emptySecret(t, b)
 	store := b.store()
-	if _, err := store.GetAuthority(t.Context()); !errors.Is(err, wireshare.ErrNoAuthority) {
+	if _, _, err := store.ReadAuthority(t.Context()); !errors.Is(err, wireshare.ErrNoAuthority) {
 		t.Fatal(err)
 	}
 	var replica *ReplicaError

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -68,8 +68,7 @@ func (p *publication) confirm(ctx context.Context) error {
 }
 
 func (p *publication) unconfirmed(cause error) error {
-	return fmt.Errorf("%w: version %s of %s was written, and need not be published again; plan "+
-		"and apply again to update the state: %w",
+	return fmt.Errorf("%w: version %s of %s was written, and need not be published again: %w",
 		wireshare.ErrNotConfirmed, p.version, p.site.Subject, cause)
 }
 
@@ -89,34 +88,34 @@ func (p *publication) lost(current string) error {
 
 // notPublished is a failure after which AWSCURRENT is known to be where it was, whatever else was
 // written.
-func notPublished(failure error) error {
-	return fmt.Errorf("%w: %w", wireshare.ErrNotPublished, failure)
+func notPublished(failed error) error {
+	return fmt.Errorf("%w: %w", wireshare.ErrNotPublished, failed)
 }
 
 // settle asks, after a failed call, where AWSCURRENT is. It returns the state when that is our
 // version or still the replaced one, and an error when publishing has become impossible.
-func (p *publication) settle(ctx context.Context, failure *awscall.Error) (state, error) {
+func (p *publication) settle(ctx context.Context, failed *awscall.Error) (state, error) {
 	ctx, cancel := awscall.Settling(ctx)
 	defer cancel()
 	var found state
 	var err error
 	awscall.WhileLagging(ctx, p.sleep, func() bool {
 		found, err = p.describe(ctx)
-		return err == nil && !found.exists && failure.Code == codeExists
+		return err == nil && !found.exists && failed.Code == codeExists
 	})
 	switch {
 	case err != nil:
-		p.requests.Settle(failure.Unsettled())
+		p.requests.Settle(failed.Unsettled())
 		return state{}, fmt.Errorf("%w; could not determine whether the write took effect: %w",
-			failure, err)
+			failed, err)
 	case found.current == p.version:
-		p.requests.Settle(sent.Written)
+		p.requests.Settle(failure.Written)
 		return found, nil
 	case found.refusal() != nil:
 		return state{}, found.refusal()
 	case found.current != p.from:
 		return state{}, p.lost(found.current)
 	}
-	p.requests.Settle(failure.Unsettled()) // what was read may be old
+	p.requests.Settle(failed.Unsettled()) // what was read may be old
 	return found, nil
 }

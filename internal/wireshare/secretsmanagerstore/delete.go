@@ -9,7 +9,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -38,10 +38,10 @@ func (s *Store) Delete(
 	var requests awscall.Requests
 	// A destroy that was cut off has marked it already.
 	if !slices.Contains(found.versions[found.current], s.config.withdrawnStage()) {
-		failure := s.markWithdrawn(ctx, found)
-		requests.Add("UpdateSecretVersionStage", s.site.Subject, failure)
-		if failure != nil {
-			return wireshare.Deleted{}, requests.Wrap(failure)
+		failed := s.markWithdrawn(ctx, found)
+		requests.Add("UpdateSecretVersionStage", s.site.Subject, failed)
+		if failed != nil {
+			return wireshare.Deleted{}, requests.Wrap(failed)
 		}
 	}
 	// The service deletes whatever is there: the look comes right before that.
@@ -54,7 +54,7 @@ func (s *Store) Delete(
 	switch {
 	case err == nil:
 		err = s.overtaken(ctx, string(expected))
-	case last.State == sent.Refused: // a deletion that shows later is somebody else's
+	case last.Outcome == failure.Refused: // a deletion that shows later is somebody else's
 		s.unlabel(ctx, s.config.withdrawnStage(), string(expected))
 	}
 	return wireshare.Deleted{Due: due, Sent: requests.Record()}, requests.Wrap(err)
@@ -126,8 +126,8 @@ func (s *Store) schedule(
 		}
 		return expected, nil
 	}
-	failure := s.site.Fail("DeleteSecret", err)
-	requests.Add("DeleteSecret", s.site.Subject, failure)
+	failed := s.site.Fail("DeleteSecret", err)
+	requests.Add("DeleteSecret", s.site.Subject, failed)
 	settling, cancel := awscall.Settling(ctx)
 	defer cancel()
 	// A repeated call whose first answer was lost is refused although it was carried out. The secret
@@ -135,12 +135,12 @@ func (s *Store) schedule(
 	found, err := s.describe(settling)
 	switch {
 	case err == nil && !found.exists:
-		requests.Settle(sent.Written)
+		requests.Settle(failure.Written)
 		return time.Time{}, nil
 	case err == nil && found.scheduled != nil && found.current == current:
-		requests.Settle(sent.Written)
+		requests.Settle(failure.Written)
 		return expected, nil
 	}
-	requests.Settle(failure.Unsettled()) // what was read may be old
-	return time.Time{}, failure
+	requests.Settle(failed.Unsettled()) // what was read may be old
+	return time.Time{}, failed
 }

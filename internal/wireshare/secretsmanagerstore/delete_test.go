@@ -10,7 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -26,7 +26,7 @@ func schedule(t testing.TB, b *bench, days int64) {
 	}
 }
 
-// W29: between the read and the deletion somebody else schedules it, which is not this success.
+// Between the read and the deletion somebody else schedules it, which is not this success.
 func TestADeletionThatSomebodyElseScheduledIsAnError(t *testing.T) {
 	b := newBench(t)
 	store := b.store()
@@ -67,7 +67,7 @@ func TestAPublishThatADeletionTakesAlongIsAnError(t *testing.T) {
 	}))
 	_, err := store.Delete(t.Context(), version)
 	if !errors.Is(err, wireshare.ErrOverwritten) || !strings.Contains(err.Error(), "restore-secret") ||
-		sent.Of(err).State() != sent.Written {
+		failure.WritesOf(err).Outcome() != failure.Written {
 		t.Errorf("%v", err)
 	}
 }
@@ -88,7 +88,7 @@ func TestARefusedDeletionLeavesNoMark(t *testing.T) {
 	}
 }
 
-// W29: the destroy that was cut off, and the next one.
+// The destroy that was cut off, and the next one.
 func TestTheNextDestroyOfWhatWasScheduledHereEndsWell(t *testing.T) {
 	b := newBench(t)
 	store := b.store()
@@ -107,7 +107,7 @@ func TestTheNextDestroyOfWhatWasScheduledHereEndsWell(t *testing.T) {
 		return wireshare.Withdraw(t.Context(), store, wirecerttest.Deployment, a.Info().Fingerprint)
 	}
 	first, err := withdraw()
-	if err == nil || first.Sent.State() != sent.Unknown {
+	if err == nil || first.Sent.Outcome() != failure.Unknown {
 		t.Fatalf("%v, %v", first, err)
 	}
 	b.Proxy.Heal()

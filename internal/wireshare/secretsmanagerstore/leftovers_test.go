@@ -9,7 +9,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
-// W30
 func TestWhatAKilledPublishLeftIsNamedWithoutARequestOfItsOwn(t *testing.T) {
 	b := newBench(t)
 	store := b.store()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -20,14 +20,14 @@ const moves = 4
 // move takes AWSCURRENT from the replaced version to ours. Without a version to take it from, the
 // service refuses if any has it.
 func (p *publication) move(ctx context.Context) error {
-	became := sent.Nothing // all of them
+	became := failure.NotSent // all of them
 	for attempt := 1; ; attempt++ {
-		failure := p.moveOnce(ctx)
-		if failure == nil {
+		failed := p.moveOnce(ctx)
+		if failed == nil {
 			return nil
 		}
-		became = max(became, failure.Unsettled())
-		again, err := p.settleMove(ctx, failure, became)
+		became = became.Combine(failed.Unsettled())
+		again, err := p.settleMove(ctx, failed, became)
 		if !again || attempt == moves {
 			return err
 		}
@@ -45,7 +45,7 @@ func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
 	if p.from != "" {
 		input.RemoveFromVersionId = &p.from
 	}
-	var failure *awscall.Error
+	var failed *awscall.Error
 	var err error
 	awscall.WhileLagging(ctx, p.sleep, func() bool {
 		_, err = p.client.UpdateSecretVersionStage(ctx, input, func(o *secretsmanager.Options) {
@@ -54,41 +54,41 @@ func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
 		return awscall.Code(err) == codeNotFound // The version was put a moment ago.
 	})
 	if err != nil {
-		failure = p.site.Fail("UpdateSecretVersionStage", err)
+		failed = p.site.Fail("UpdateSecretVersionStage", err)
 	}
-	p.requests.Add("UpdateSecretVersionStage", p.site.Subject, failure)
-	return failure
+	p.requests.Add("UpdateSecretVersionStage", p.site.Subject, failed)
+	return failed
 }
 
 // settleMove finds out where AWSCURRENT is after a move that failed: the failure itself decides nothing,
 // since the first of two moves may have been carried out, and the second be refused for it. became is
 // what is known of all of them. again says that none was carried out, and another may be sent.
 func (p *publication) settleMove(
-	ctx context.Context, failure *awscall.Error, became sent.State,
+	ctx context.Context, failed *awscall.Error, became failure.Outcome,
 ) (again bool, _ error) {
-	stays := error(failure)
-	if became <= sent.Refused {
-		stays = notPublished(failure)
+	stays := error(failed)
+	if !became.MayHaveWritten() {
+		stays = notPublished(failed)
 	}
 	// An old answer of DescribeSecret is possible when the service has just refused because AWSCURRENT
 	// moved; ask again then.
 	for _, delay := range append(awscall.Delays()[:visibleAttempts], -1) {
-		found, err := p.settle(ctx, failure)
+		found, err := p.settle(ctx, failed)
 		switch {
-		case err != nil && !errors.Is(err, wireshare.ErrChanged) && became <= sent.Refused:
+		case err != nil && !errors.Is(err, wireshare.ErrChanged) && !became.MayHaveWritten():
 			return false, notPublished(err)
-		case errors.Is(err, wireshare.ErrChanged) && became > sent.Refused:
+		case errors.Is(err, wireshare.ErrChanged) && became.MayHaveWritten():
 			return false, p.mayBeReplaced(became, err.Error())
 		case err != nil:
 			return false, err
 		case found.current == p.version:
 			return false, nil
-		case became > sent.Refused && slices.Contains(found.versions[p.version], previousStage):
+		case became.MayHaveWritten() && slices.Contains(found.versions[p.version], previousStage):
 			return false, p.mayBeReplaced(became, "the new version became AWSCURRENT, but the stage was "+
 				"moved back")
-		case failure.Sent() > sent.Refused:
+		case failed.Sent().MayHaveWritten():
 			return ctx.Err() == nil, stays
-		case failure.Code != codeInvalidParameter || delay < 0:
+		case failed.Code != codeInvalidParameter || delay < 0:
 			return false, stays
 		}
 		if err := p.sleep(ctx, delay); err != nil {
@@ -100,7 +100,7 @@ func (p *publication) settleMove(
 
 // mayBeReplaced is for a document that may have been published, and replaced since: to publish it again
 // would overrule that.
-func (p *publication) mayBeReplaced(became sent.State, why string) error {
+func (p *publication) mayBeReplaced(became failure.Outcome, why string) error {
 	p.requests.Settle(became)
 	return fmt.Errorf("%w: %s", wireshare.ErrPublishUnknown, why)
 }

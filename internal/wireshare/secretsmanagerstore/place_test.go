@@ -19,7 +19,6 @@ func TestANameAndItsARNAreOnePlace(t *testing.T) {
 	}
 }
 
-// W23
 func TestAnARNThatTheServiceDoesNotFindIsNeverAbsence(t *testing.T) {
 	b := newBench(t)
 	store := b.store(func(c *Config) {

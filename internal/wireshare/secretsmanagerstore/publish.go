@@ -7,7 +7,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -17,7 +17,7 @@ import (
 func (p *publication) replace(ctx context.Context) error {
 	if err := p.ensureKey(ctx); err != nil {
 		// An error without a record would count as a write with an unknown outcome.
-		return notPublished(sent.Whole(err, sent.Record{}))
+		return notPublished(failure.SetWrites(err, failure.Writes{}))
 	}
 	stages, err := p.put(ctx)
 	switch {
@@ -51,20 +51,20 @@ func (p *publication) put(ctx context.Context) ([]string, error) {
 		p.requests.Add("PutSecretValue", p.site.Subject, nil)
 		return output.VersionStages, nil
 	}
-	failure := p.site.Fail("PutSecretValue", err)
-	p.requests.Add("PutSecretValue", p.site.Subject, failure)
-	found, err := p.settle(ctx, failure)
+	failed := p.site.Fail("PutSecretValue", err)
+	p.requests.Add("PutSecretValue", p.site.Subject, failed)
+	found, err := p.settle(ctx, failed)
 	if err != nil {
 		return nil, err
 	}
 	// The put may have been carried out although its answer was lost. Go on only if the caller
 	// still waits: the move is the step that counts.
 	if stages, stored := found.versions[p.version]; stored && ctx.Err() == nil {
-		p.requests.Settle(sent.Written)
+		p.requests.Settle(failure.Written)
 		return stages, nil
 	}
 	p.unlabelIfStored(ctx, found)
-	return nil, failure
+	return nil, failed
 }
 
 // unlabel takes a stage of this package's own from a version. By naming the version it cannot take

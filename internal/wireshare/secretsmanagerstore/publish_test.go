@@ -13,7 +13,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -27,7 +26,7 @@ func TestTheCallsOfAPublish(t *testing.T) {
 	}{
 		{"absent", func(*testing.T, *bench) {},
 			[]string{"CreateSecret", "GetSecretValue"}},
-		{"empty", func(t *testing.T, b *bench) { emptySecret(t, b) }, // S3
+		{"empty", func(t *testing.T, b *bench) { emptySecret(t, b) },
 			[]string{"PutSecretValue", "UpdateSecretVersionStage", "GetSecretValue"}},
 		{"published", func(t *testing.T, b *bench) { publish(t, b.store(), document("A")) },
 			[]string{"PutSecretValue", "UpdateSecretVersionStage", "UpdateSecretVersionStage",
@@ -109,7 +108,7 @@ func TestAPublishFromAnOldReadWritesNothingThatCounts(t *testing.T) {
 	}
 }
 
-// Each call of each way to publish loses its response once, after the server acted. B4: no
+// Each call of each way to publish loses its response once, after the server acted. No
 // second version.
 func TestALostResponseIsNoticedByNobody(t *testing.T) {
 	for _, way := range []string{"absent", "empty", "published"} {
@@ -167,7 +166,7 @@ func TestResponsesLostForEverAreSettledByDescribeSecret(t *testing.T) {
 	}
 }
 
-// B4: what became of the request is not known, so nothing is claimed.
+// What became of the request is not known, so nothing is claimed.
 func TestAPublishThatCannotBeSettledFails(t *testing.T) {
 	b := newBench(t)
 	store := b.store()
@@ -175,8 +174,8 @@ func TestAPublishThatCannotBeSettledFails(t *testing.T) {
 	b.Proxy.Inject(moto.LoseResponse("UpdateSecretVersionStage", 0),
 		moto.Unavailable("DescribeSecret", 0))
 	err := store.SwapAuthority(t.Context(), document("B"), read)
-	var failure *awscall.Error
-	if !errors.As(err, &failure) || errors.Is(err, wireshare.ErrChanged) {
+	var failed *awscall.Error
+	if !errors.As(err, &failed) || errors.Is(err, wireshare.ErrChanged) {
 		t.Fatalf("got %v", err)
 	}
 	for _, call := range []string{"UpdateSecretVersionStage", "DescribeSecret"} {
@@ -186,7 +185,7 @@ func TestAPublishThatCannotBeSettledFails(t *testing.T) {
 	}
 }
 
-// K1, S11, S18: a publish that fails leaves what is published as it was.
+// A publish that fails leaves what is published as it was.
 func TestAFailedPublishLeavesTheValue(t *testing.T) {
 	for _, operation := range []string{"PutSecretValue", "UpdateSecretVersionStage"} {
 		for _, fault := range []moto.Fault{
@@ -198,15 +197,15 @@ func TestAFailedPublishLeavesTheValue(t *testing.T) {
 			read := publish(t, store, document("A"))
 			b.Proxy.Inject(fault)
 			err := store.SwapAuthority(t.Context(), document("B"), read)
-			var failure *awscall.Error
-			if !errors.As(err, &failure) || failure.Call != operation {
+			var failed *awscall.Error
+			if !errors.As(err, &failed) || failed.Call != operation {
 				t.Errorf("%s: %v", operation, err)
 			}
 			if b.current(t) != string(document("A")) {
 				t.Errorf("%s: the value changed", operation)
 			}
 			// A move without an answer may still be carried out.
-			known := operation == "PutSecretValue" || failure.Unsettled() <= sent.Refused
+			known := operation == "PutSecretValue" || !failed.Unsettled().MayHaveWritten()
 			if errors.Is(err, wireshare.ErrNotPublished) != known {
 				t.Errorf("%s: known that nothing is published: %v, %v", operation, known, err)
 			}
@@ -293,7 +292,6 @@ func TestTwoWritersOfTheSameBytesBothSucceed(t *testing.T) {
 	}
 }
 
-// S13
 func TestAReplicaIsReadAndNotWritten(t *testing.T) {
 	b := newBench(t)
 	const replicaRegion = "us-west-2"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/sent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -23,7 +23,7 @@ func TestOfEightWritersExactlyOneWinsEachRound(t *testing.T) {
 	}
 	b := newBench(t)
 	storetest.Atomic(b.Proxy, "CreateSecret", "UpdateSecretVersionStage")
-	stores := make([]wireshare.ConditionalStore, writers)
+	stores := make([]wireshare.Store, writers)
 	for i := range stores {
 		stores[i] = b.store()
 	}
@@ -58,7 +58,7 @@ func TestOfEightWritersIntoAnEmptySecretOneWins(t *testing.T) {
 		b := newBench(t)
 		emptySecret(t, b)
 		storetest.Atomic(b.Proxy, "PutSecretValue", "UpdateSecretVersionStage")
-		stores := make([]wireshare.ConditionalStore, 8)
+		stores := make([]wireshare.Store, 8)
 		for i := range stores {
 			stores[i] = b.store()
 		}
@@ -87,8 +87,8 @@ func TestAPublishThatMayHaveBeenReplacedIsNotRepeated(t *testing.T) {
 		}})
 		err := store.SwapAuthority(t.Context(), document("B"), read)
 		if !errors.Is(err, wireshare.ErrPublishUnknown) || errors.Is(err, wireshare.ErrChanged) ||
-			sent.Of(err).State() != sent.Unknown || b.current(t) != string(document("W")) {
-			t.Errorf("carried out %v: %v, %v", carried, sent.Of(err), err)
+			failure.WritesOf(err).Outcome() != failure.Unknown || b.current(t) != string(document("W")) {
+			t.Errorf("carried out %v: %v, %v", carried, failure.WritesOf(err), err)
 		}
 	}
 }
@@ -110,9 +110,9 @@ func TestAMoveThatWasUndoneIsNotRepeated(t *testing.T) {
 		return moto.Answer{}
 	}})
 	err := store.SwapAuthority(t.Context(), document("B"), read)
-	if !errors.Is(err, wireshare.ErrPublishUnknown) || sent.Of(err).State() != sent.Unknown ||
+	if !errors.Is(err, wireshare.ErrPublishUnknown) || failure.WritesOf(err).Outcome() != failure.Unknown ||
 		b.current(t) != string(document("A")) {
-		t.Errorf("%v, %v", sent.Of(err), err)
+		t.Errorf("%v, %v", failure.WritesOf(err), err)
 	}
 }
 
@@ -150,7 +150,7 @@ func TestCreatingTheNameIsLostToAnotherWriter(t *testing.T) {
 	}
 }
 
-// T8: interrupted while the server holds the call that counts.
+// Interrupted while the server holds the call that counts.
 func TestAnInterruptReturnsSoonAndTheNextRunConverges(t *testing.T) {
 	for _, operation := range []string{
 		"CreateSecret", "PutSecretValue", "UpdateSecretVersionStage",
@@ -193,8 +193,8 @@ func TestAnInterruptAfterTheMoveIsSettled(t *testing.T) {
 			return answer
 		}})
 	err := store.SwapAuthority(ctx, document("B"), read)
-	if !errors.Is(err, wireshare.ErrNotConfirmed) || sent.Of(err).State() != sent.Written {
-		t.Errorf("got %v, %v", err, sent.Of(err))
+	if !errors.Is(err, wireshare.ErrNotConfirmed) || failure.WritesOf(err).Outcome() != failure.Written {
+		t.Errorf("got %v, %v", err, failure.WritesOf(err))
 	}
 	if b.current(t) != string(document("B")) || b.holder(t, pendingStage) != "" {
 		t.Errorf("stages: %v", b.versions(t))
@@ -231,7 +231,7 @@ func (s *serviceStages) GetSecretValue(ctx context.Context,
 	}, options...)
 }
 
-// S3: the pending version of somebody's rotation is untouched.
+// The pending version of somebody's rotation is untouched.
 func TestPublishingBesideAPendingVersionLeavesItAlone(t *testing.T) {
 	b := newBench(t)
 	pending := pendingOnly(t, b)

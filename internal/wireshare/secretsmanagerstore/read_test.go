@@ -26,7 +26,6 @@ func TestARefreshIsOneGetSecretValue(t *testing.T) {
 	storetest.WantCalls(t, b.Proxy, "GetSecretValue")
 }
 
-// S3, K1
 func TestNothingPublishedIsTheAnswerOnlyForThese(t *testing.T) {
 	for _, test := range []struct {
 		name    string
@@ -44,9 +43,9 @@ func TestNothingPublishedIsTheAnswerOnlyForThese(t *testing.T) {
 				t.Errorf("got %d bytes, %q, %v", len(body), version, err)
 			}
 			storetest.WantCalls(t, b.Proxy, "GetSecretValue", "DescribeSecret")
-			if _, err := b.store().GetAuthority(t.Context()); !errors.Is(err,
+			if _, _, err := b.store().ReadAuthority(t.Context()); !errors.Is(err,
 				wireshare.ErrNoAuthority) {
-				t.Errorf("GetAuthority: %v", err)
+				t.Errorf("ReadAuthority: %v", err)
 			}
 		})
 	}
@@ -72,7 +71,6 @@ func pendingOnly(t testing.TB, b *bench) string {
 	return *put.VersionId
 }
 
-// S18
 func TestShortThrottlingIsNotNoticed(t *testing.T) {
 	b := newBench(t)
 	store := b.store()
@@ -87,7 +85,7 @@ func TestShortThrottlingIsNotNoticed(t *testing.T) {
 	}
 }
 
-// S1: in both of the service's wordings, and in moto's.
+// In both of the service's wordings, and in moto's.
 func TestARecoveryWindowIsNeitherAbsenceNorAPlaceToWrite(t *testing.T) {
 	date := time.Date(2031, 2, 3, 4, 5, 6, 0, time.UTC)
 	for _, wording := range []string{moto.MarkedDeleted, moto.AlreadyScheduled} {
@@ -145,7 +143,6 @@ func TestASecretThatMotoScheduledIsRefused(t *testing.T) {
 	}
 }
 
-// S7
 func TestABinaryValueIsRefusedAndKept(t *testing.T) {
 	for _, value := range [][]byte{document("A"), {0, 255, 1, 254}} {
 		b := newBench(t)
@@ -172,7 +169,6 @@ func TestABinaryValueIsRefusedAndKept(t *testing.T) {
 	}
 }
 
-// S6
 func TestAStageMovedByHandIsFollowed(t *testing.T) {
 	b := newBench(t)
 	store := b.store()

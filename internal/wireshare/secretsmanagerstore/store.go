@@ -21,7 +21,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
-	"github.com/billetdev/terraform-provider-billet/internal/pause"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -108,12 +108,7 @@ type state struct {
 
 // New returns the store. It makes no call; a fault of config is what every operation answers.
 func New(client API, config Config) *Store {
-	return &Store{client: client, config: config, sleep: pause.For, site: awscall.Site{
+	return &Store{client: client, config: config, sleep: wait.Sleep, site: awscall.Site{
 		Subject: subject(config), Needs: permissions, All: allPermissions,
 	}}
-}
-
-// GetAuthority returns the published document, or wireshare.ErrNoAuthority.
-func (s *Store) GetAuthority(ctx context.Context) ([]byte, error) {
-	return awscall.Get(ctx, s)
 }

@@ -1,0 +1,63 @@
+package awsclient
+
+import (
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+// resolveEndpoints finds the address of each service that has one set, by service name, and
+// limits the guard to them. cfg is loaded, with the environment and the profile in it.
+func (o *opening) resolveEndpoints(cfg aws.Config) (map[string]string, error) {
+	addresses := map[string]string{}
+	for _, service := range services {
+		address := service.attribute(o.settings.Endpoints)
+		if address == "" {
+			address = aws.ToString(service.configured(cfg))
+			if _, found := setting.ParseAddress(address); address != "" && found.Found() {
+				return nil, &setting.Error{
+					Attribute: "endpoints." + service.name,
+					Variable:  o.firstSet(service.variable, "AWS_ENDPOINT_URL"),
+					Problem:   found.Problem, Cure: found.Cure,
+				}
+			}
+		}
+		if address != "" {
+			addresses[service.name] = address
+			o.guard.allow(address)
+		}
+	}
+	if !o.guard.active() {
+		return addresses, nil
+	}
+	// Sources of credentials that the environment names by address are set as well.
+	for _, variable := range []string{
+		"AWS_EC2_METADATA_SERVICE_ENDPOINT", "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+	} {
+		if address := o.env.Get(variable); address != "" {
+			o.guard.allow(address)
+		}
+	}
+	if o.env.Get("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") != "" {
+		o.guard.allow("http://169.254.170.2") // where ECS answers, whatever the path
+	}
+	return addresses, nil
+}
+
+// configureSTS applies to every STS client, including the SDK's clients for a profile's roles.
+func (o *opening) configureSTS(options *sts.Options) {
+	options.Credentials = o.replaceProcess(options.Credentials)
+	direct(o.endpoints["sts"], &options.BaseEndpoint, &options.EndpointOptions.UseFIPSEndpoint,
+		&options.EndpointOptions.UseDualStackEndpoint)
+}
+
+// direct sends a client to the address; "" leaves it where it goes. The SDK refuses an address beside
+// FIPS or dual stack, which a machine may have switched on for all else.
+func direct(
+	address string, base **string, fips *aws.FIPSEndpointState, dual *aws.DualStackEndpointState,
+) {
+	if address != "" {
+		*base, *fips, *dual = &address, aws.FIPSEndpointStateDisabled, aws.DualStackEndpointStateDisabled
+	}
+}

@@ -1,0 +1,135 @@
+package awsclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/credentials/ssocreds"
+	"github.com/aws/smithy-go"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// endedBy puts what was waited for in place of the bare end of the context.
+func endedBy(ctx context.Context, err error) error {
+	var silent *WaitError
+	if errors.As(err, &silent) || !errors.As(context.Cause(ctx), &silent) {
+		return err
+	}
+	return errors.Join(silent, err)
+}
+
+// The host commands print these errors too, so a remedy names a flag or an environment variable
+// beside each provider attribute.
+const (
+	noCredentials     = "no AWS credentials"
+	credentialsRemedy = "Set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or attach " +
+		"an IAM role to this machine. In Terraform, you can also set aws.profile"
+	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
+)
+
+// credentialsError explains a failure to assume the role of an attribute or, if role is empty, to
+// retrieve the initial credentials.
+func (o *opening) credentialsError(attribute, role string, err error) *CredentialsError {
+	text := o.redactor.Clean(err.Error())
+	if timeout, ok := errors.AsType[*WaitError](err); ok {
+		text = timeout.Error() + ". Check the network and proxy settings"
+	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(err) {
+		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
+			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
+	} else if process, ok := errors.AsType[*ProcessError](err); ok {
+		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
+	} else if role == "" {
+		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " +
+			cmp.Or(o.sudoRemedy(), credentialsRemedy)
+	} else if failure.CauseOf(err) == failure.Unauthorised {
+		text = strings.TrimSuffix(text, ".") + ". Check that the role's trust policy allows the caller"
+	}
+	if role != "" {
+		text = attribute + ": cannot assume role " + role + ": " + text
+	}
+	return &CredentialsError{Problem: text, cause: err}
+}
+
+// needsSSOLogin classifies the error of an SSO profile. The SDK has no error type for a session
+// that cannot be renewed, so an unclassified error counts too.
+func needsSSOLogin(err error) bool {
+	var (
+		invalid  *ssocreds.InvalidTokenError
+		blocked  *EndpointError
+		response smithy.APIError
+	)
+	return errors.As(err, &invalid) || errors.Is(err, fs.ErrNotExist) ||
+		failure.CauseOf(err) == failure.Unauthenticated ||
+		failure.CauseOf(err) == failure.Anonymous && !errors.As(err, &blocked) && !errors.As(err, &response)
+}
+
+// identityError distinguishes rejected credentials from an STS that did not respond.
+func (o *opening) identityError(err error) *CredentialsError {
+	text := strings.TrimSuffix(o.redactor.Clean(err.Error()), ".")
+	if timeout, ok := errors.AsType[*WaitError](err); ok {
+		text = timeout.Error()
+	}
+	switch failure.CauseOf(err) {
+	case failure.Unauthenticated, failure.Unauthorised:
+		text = "STS does not accept the credentials: " + text + ". Renew or replace the credentials"
+	case failure.Unreachable, failure.Intercepted, failure.Untrusted, failure.Slow, failure.Busy:
+		text = "cannot validate the credentials because STS is " + failure.CauseOf(err).String() + ": " + text
+		if len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) == 0 {
+			text += ". If this network has no access to STS, set aws.skip_credentials_validation"
+		}
+	default:
+		text = "cannot validate the credentials: " + text
+	}
+	return &CredentialsError{Problem: text, cause: err}
+}
+
+// loadError explains an error of the SDK's configuration loader.
+func (o *opening) loadError(err error) error {
+	var (
+		missing config.SharedConfigProfileNotExistError
+		source  config.SharedConfigAssumeRoleError
+		mfa     config.AssumeRoleTokenProviderNotSetError
+		broken  config.SharedConfigLoadError
+	)
+	switch {
+	case errors.As(err, &source):
+		return o.profileFault(err, fmt.Sprintf("source_profile %q for role %s is missing, has no "+
+			"credentials or forms a cycle", source.Profile, source.RoleARN),
+			"Correct source_profile in the AWS config file")
+	case errors.As(err, &missing):
+		return o.missingProfile(err)
+	case errors.As(err, &mfa):
+		return o.profileFault(err,
+			fmt.Sprintf("%q uses mfa_serial, but MFA prompts are not supported", o.profile()),
+			exportRemedy(o.profile()))
+	case errors.As(err, &broken):
+		return o.profileFault(err, "cannot load "+broken.Filename,
+			"Check the file's syntax and permissions")
+	}
+	// The SDK's text names the profile's key or the variable, such as retry_mode or AWS_MAX_ATTEMPTS.
+	fault := &setting.Error{
+		Problem: "the AWS SDK for Go cannot load the AWS configuration: " + o.redactor.Clean(err.Error()),
+		Cure:    "Correct or remove that setting in the profile or the environment", Cause: err,
+	}
+	if strings.Contains(fault.Problem, "RetryMode") {
+		fault.Cure = `Unlike the AWS CLI, the SDK has no "legacy" mode. Set retry_mode in the profile, ` +
+			`or AWS_RETRY_MODE, to "standard" or "adaptive", or remove the setting`
+	}
+	return fault
+}
+
+// exportRemedy is for a profile that only the AWS CLI can resolve. The eval keeps the credentials
+// off the screen. The aws.profile attribute would take precedence over them.
+func exportRemedy(profile string) string {
+	return "Export the credentials with AWS CLI v2 and, in Terraform, leave aws.profile unset:" +
+		paste.Block(`eval "$(aws configure export-credentials --format env --profile `+
+			paste.Quote(profile)+`)"`)
+}

@@ -1,0 +1,100 @@
+package awsclient
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// EndpointError says that a request would have gone to a host that is not one of the endpoints
+// set. It was not sent, and no name was looked up.
+type EndpointError struct {
+	Host    string
+	Allowed []string
+
+	profile string
+}
+
+// Error names the blocked host, the allowed hosts and the remedy.
+func (e *EndpointError) Error() string {
+	remedy := "Set this service's endpoint too, in AWS_ENDPOINT_URL_<SERVICE> or, in Terraform, " +
+		"aws.endpoints"
+	switch service, _, _ := strings.Cut(e.Host, "."); {
+	case strings.HasPrefix(e.Host, machineRole):
+		remedy = "To use the EC2 instance role, run:" +
+			paste.Block("export AWS_EC2_METADATA_SERVICE_ENDPOINT=http://"+machineRole)
+	case slices.Contains([]string{"portal", "oidc", "signin"}, service): // not in aws.endpoints
+		remedy = exportRemedy(e.profile)
+	}
+	return fmt.Sprintf("the request to %s was blocked because custom endpoints allow only %s. %s",
+		e.Host, strings.Join(e.Allowed, ", "), remedy)
+}
+
+// machineRole is where a virtual machine of EC2 is told the credentials of its role.
+const machineRole = "169.254.169.254"
+
+// RetryableError tells the SDK not to send the request again.
+func (e *EndpointError) RetryableError() bool { return false }
+
+// Sent implements failure.OutcomeReporter.
+func (e *EndpointError) Sent() failure.Outcome { return failure.NotSent }
+
+// hostGuard refuses requests to other hosts than those given, once any is given.
+type hostGuard struct {
+	profile string // for the remedy
+
+	mu    sync.Mutex
+	hosts map[string]bool
+}
+
+// allow adds the host of an address.
+func (g *hostGuard) allow(address string) {
+	parsed, err := url.Parse(address)
+	if err != nil {
+		return
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.hosts == nil {
+		g.hosts = map[string]bool{}
+	}
+	g.hosts[hostPort(parsed)] = true
+}
+
+// active reports whether the guard limits anything.
+func (g *hostGuard) active() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.hosts != nil
+}
+
+func (g *hostGuard) check(request *http.Request) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.hosts == nil || g.hosts[hostPort(request.URL)] {
+		return nil
+	}
+	return &EndpointError{
+		Host: request.URL.Host, Allowed: slices.Sorted(maps.Keys(g.hosts)), profile: g.profile,
+	}
+}
+
+func hostPort(address *url.URL) string {
+	port := address.Port()
+	switch {
+	case port != "":
+	case address.Scheme == "https":
+		port = "443"
+	default:
+		port = "80"
+	}
+	return net.JoinHostPort(strings.ToLower(address.Hostname()), port)
+}

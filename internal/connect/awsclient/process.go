@@ -1,0 +1,157 @@
+package awsclient
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"runtime"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/credentials/processcreds"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// replaceProcess replaces the SDK's credential_process provider, and returns any other unchanged.
+// The SDK would put secrets into logs and diagnostics: it passes the program's standard error to
+// Terraform unredacted, and quotes output that it cannot parse.
+func (o *opening) replaceProcess(provider aws.CredentialsProvider) aws.CredentialsProvider {
+	if !aws.IsCredentialsProvider(provider, (*processcreds.Provider)(nil)) {
+		return provider
+	}
+	source := o.sourceProfile()
+	return aws.NewCredentialsCache(&process{
+		o: o, command: restoreQuotes(source.CredentialProcess), profile: source.Profile,
+	})
+}
+
+// strippedQuotes matches a command whose first quote closes a word and whose last quote opens one.
+var strippedQuotes = regexp.MustCompile(`^[^"']*[^\s"'=\\](?:(")\s(?:.*[\s=])?"[^"]*|` +
+	`(')\s(?:.*[\s=])?'[^']*)$`)
+
+// restoreQuotes undoes the SDK's removal of a value's outer quotes where the command needs them, as
+// in "tool" "argument" and "/path with spaces/tool". The AWS CLI runs both.
+func restoreQuotes(command string) string {
+	if match := strippedQuotes.FindStringSubmatch(command); match != nil {
+		quote := match[1] + match[2]
+		return quote + command + quote
+	}
+	if _, err := exec.LookPath(command); err == nil && runtime.GOOS != "windows" {
+		return paste.Quote(command)
+	}
+	return command
+}
+
+var errOutputTooLarge = &setting.TooLargeError{Limit: credproc.MaxReply}
+
+// outputLimit fails once the output is too large, which stops the SDK's unlimited copy of it.
+type outputLimit struct{ output *credproc.Output }
+
+func (l outputLimit) Write(p []byte) (int, error) {
+	if _, over := l.output.Printed(); over {
+		return 0, errOutputTooLarge
+	}
+	return len(p), nil
+}
+
+// process is the program of a profile that prints credentials.
+type process struct {
+	o                *opening
+	command, profile string
+}
+
+// Retrieve implements aws.CredentialsProvider. Its errors are *ProcessError.
+func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
+	output := new(credproc.Output)
+	found, err := processcreds.NewProviderCommand(processcreds.NewCommandBuilderFunc(
+		func(ctx context.Context) (*exec.Cmd, error) {
+			cmd, err := processcreds.DefaultNewCommandBuilder{Args: []string{p.command}}.NewCommand(ctx)
+			if err != nil {
+				return nil, err
+			}
+			output = credproc.Prepare(cmd)
+			cmd.Stdout = io.MultiWriter(cmd.Stdout, outputLimit{output})
+			return cmd, nil
+		})).Retrieve(ctx)
+	p.registerSecrets(output)
+	if err == nil {
+		return found, nil
+	}
+	failure := p.failed(ctx, err, output)
+	if failure.Problem == "" {
+		printed, _ := output.Printed()
+		if found, err = parseReply(printed); err == nil {
+			return found, nil
+		}
+		failure.Problem = err.Error()
+	}
+	return aws.Credentials{}, failure
+}
+
+// registerSecrets makes known what the program was given and what it printed.
+func (p *process) registerSecrets(output *credproc.Output) {
+	p.o.redactor.AddScript(p.command)
+	p.o.redactor.AddVariables(os.Environ())
+	printed, _ := output.Printed()
+	var reply struct{ SecretAccessKey, SessionToken string }
+	if json.Unmarshal(printed, &reply) == nil && reply.SecretAccessKey != "" {
+		p.o.redactor.Add(reply.SecretAccessKey, reply.SessionToken)
+		return
+	}
+	p.o.redactor.AddOutput(printed)
+}
+
+// failed says what went wrong without the text of the SDK, which quotes the output. Problem is
+// empty if the program ran to its end.
+func (p *process) failed(ctx context.Context, err error, output *credproc.Output) *ProcessError {
+	failure := &ProcessError{Profile: p.profile}
+	var exit *exec.ExitError
+	switch _, over := output.Printed(); {
+	case over:
+		failure.Problem = "standard output " + errOutputTooLarge.Error()
+	case ctx.Err() != nil:
+		failure.Problem, failure.cause = "interrupted before returning credentials", ctx.Err()
+	case errors.As(err, &exit) && exit.ExitCode() < 0:
+		failure.Problem = "killed by a signal, or timed out after " + processcreds.DefaultTimeout.String()
+	case errors.As(err, &exit) && (exit.ExitCode() == 2 || exit.ExitCode() == 127): // as sh exits
+		failure.Problem = exit.ProcessState.String() + ". Check the command's path and quoting: it " +
+			`must be one line of shell syntax, and " ;" or " #" ends it`
+	case errors.As(err, &exit):
+		failure.Problem = exit.ProcessState.String()
+	case errors.Is(err, exec.ErrNotFound):
+		failure.Problem = "the shell that runs the command is not on PATH"
+	}
+	failure.Stderr = output.Said(func(text string) string {
+		p.o.redactor.AddTrace(text)
+		return p.o.redactor.Clean(text)
+	})
+	return failure
+}
+
+// ProcessError is a credential_process that gave no credentials.
+type ProcessError struct {
+	Profile string
+	Problem string
+	Stderr  string // the end of it, without what the mask knows
+
+	cause error
+}
+
+// Error shows the program's standard error, never its standard output.
+func (e *ProcessError) Error() string {
+	text := fmt.Sprintf("the credential_process of profile %q failed: %s", e.Profile, e.Problem)
+	if e.Stderr != "" {
+		text += "\nIts standard error: " + e.Stderr
+	}
+	return text
+}
+
+// Unwrap gives the error of the context, if that ended the program.
+func (e *ProcessError) Unwrap() error { return e.cause }

@@ -1,0 +1,87 @@
+package awsclient
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/config"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+// ownCredentials are the ones of the configuration itself, nil to let the SDK look for some. A web
+// identity needs none to begin with, so nothing is looked for then.
+func (o *opening) ownCredentials() aws.CredentialsProvider {
+	switch {
+	case o.settings.AccessKey != "":
+		return credentials.NewStaticCredentialsProvider(o.settings.AccessKey,
+			o.settings.SecretKey.Reveal(), o.settings.Token.Reveal())
+	case o.settings.AssumeRoleWithWebIdentity != nil:
+		return aws.AnonymousCredentials{}
+	}
+	return nil
+}
+
+// profile is the one in force.
+func (o *opening) profile() string {
+	return cmp.Or(o.settings.Profile, o.sdkEnv.SharedConfigProfile, config.DefaultSharedConfigProfile)
+}
+
+// usesProfile reports whether no other credentials take precedence over the profile's.
+func (o *opening) usesProfile() bool {
+	return o.ownCredentials() == nil && (o.settings.Profile != "" ||
+		!o.sdkEnv.Credentials.HasKeys() && o.sdkEnv.WebIdentityTokenFilePath == "")
+}
+
+// sourceProfile returns the end of the source_profile chain, which supplies the first credentials.
+func (o *opening) sourceProfile() *config.SharedConfig {
+	profile := &o.shared
+	for profile.Source != nil {
+		profile = profile.Source
+	}
+	return profile
+}
+
+// profileFault is a fault of the profile in force.
+func (o *opening) profileFault(err error, problem, cure string) error {
+	var variable string
+	if o.settings.Profile == "" {
+		variable = o.firstSet("AWS_PROFILE", "AWS_DEFAULT_PROFILE")
+	}
+	return &setting.Error{Attribute: "profile", Variable: variable, Cause: err,
+		Problem: problem, Cure: cure}
+}
+
+func (o *opening) missingProfile(err error) error {
+	return o.withSudoRemedy(o.profileFault(err,
+		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
+		"Check the profile name and the paths of those files"))
+}
+
+// checkFallback refuses the machine's role in place of a named profile or credentials file. The SDK
+// falls back silently, and the role may belong to another account, whose store would look empty.
+func (o *opening) checkFallback(cfg aws.Config) error {
+	switch {
+	case from(cfg.Credentials, aws.CredentialSourceIMDS) && o.shared.Profile == "" &&
+		o.profile() != config.DefaultSharedConfigProfile: // named by AWS_DEFAULT_PROFILE
+		return o.missingProfile(nil)
+	case from(cfg.Credentials, aws.CredentialSourceIMDS, aws.CredentialSourceHTTP) &&
+		o.sourceProfile().CredentialSource == "" &&
+		(o.settings.Profile != "" || len(o.settings.SharedCredentialsFiles) > 0):
+		return o.profileFault(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
+			"Add credentials to the profile. To use this machine's IAM role instead, remove "+
+				"aws.profile and aws.shared_credentials_files")
+	}
+	return nil
+}
+
+// from says whether the credentials come from any of the sources.
+func from(provider aws.CredentialsProvider, sources ...aws.CredentialSource) bool {
+	told, ok := provider.(aws.CredentialProviderSource)
+	return ok && slices.ContainsFunc(told.ProviderSources(), func(source aws.CredentialSource) bool {
+		return slices.Contains(sources, source)
+	})
+}

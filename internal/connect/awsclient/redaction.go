@@ -1,0 +1,104 @@
+package awsclient
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"strings"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/aws-sdk-go-v2/service/ssm"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
+	ststypes "github.com/aws/aws-sdk-go-v2/service/sts/types"
+)
+
+// registerSettings makes known the credentials of the configuration and of the environment.
+func (o *opening) registerSettings() {
+	credentials := []string{o.settings.SecretKey.Reveal(), o.settings.Token.Reveal()}
+	for _, variable := range []string{
+		"AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY", "AWS_SESSION_TOKEN",
+		"AWS_CONTAINER_AUTHORIZATION_TOKEN",
+	} {
+		credentials = append(credentials, o.env.Get(variable))
+	}
+	o.redactor.AddAWSCredentials(credentials...)
+	for _, id := range []string{o.settings.AccessKey, o.env.Get("AWS_ACCESS_KEY_ID"), o.env.Get("AWS_ACCESS_KEY")} {
+		o.redactor.AddAccessKeyID(id)
+	}
+	for _, name := range []string{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI"} {
+		if at, err := url.Parse(o.env.Get(name)); err == nil {
+			o.redactor.AddText(strings.ReplaceAll(at.Path, "/", " ") + " " + at.RawQuery)
+		}
+	}
+	for _, role := range o.settings.AssumeRole {
+		o.redactor.AddText(role.ExternalID.Reveal()) // it may be a word
+	}
+	if web := o.settings.AssumeRoleWithWebIdentity; web != nil {
+		o.redactor.Add(web.Token.Reveal())
+	}
+	for _, address := range []string{
+		o.settings.HTTPProxy, o.settings.HTTPSProxy, o.env.Get("HTTP_PROXY"), o.env.Get("http_proxy"),
+		o.env.Get("HTTPS_PROXY"), o.env.Get("https_proxy"),
+	} {
+		o.redactor.AddProxy(address)
+	}
+}
+
+// registering makes known every credential that inner gives, now and at each renewal.
+func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProvider {
+	if inner == nil || aws.IsCredentialsProvider(inner, aws.AnonymousCredentials{}) {
+		return inner
+	}
+	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
+		found, err := inner.Retrieve(ctx)
+		o.redactor.AddAWSCredentials(found.SecretAccessKey, found.SessionToken)
+		if process, ok := errors.AsType[*ProcessError](err); ok { // its standard error is redacted
+			err = &CredentialsError{Problem: process.Error(), cause: err}
+		} else if err != nil {
+			err = &CredentialsError{Problem: o.redactor.Clean(err.Error()), cause: err}
+		}
+		return found, err
+	})
+}
+
+// registerInput makes known the secrets that a call sends.
+func (o *opening) registerInput(parameters any) {
+	switch in := parameters.(type) {
+	case *sts.AssumeRoleWithWebIdentityInput:
+		o.redactor.Add(aws.ToString(in.WebIdentityToken))
+	case *secretsmanager.CreateSecretInput:
+		o.registerValue(in.SecretString, in.SecretBinary)
+	case *secretsmanager.PutSecretValueInput:
+		o.registerValue(in.SecretString, in.SecretBinary)
+	case *ssm.PutParameterInput:
+		o.registerValue(in.Value, nil)
+	}
+}
+
+// registerOutput makes known the secrets that an answer brings.
+func (o *opening) registerOutput(result any) {
+	switch out := result.(type) {
+	case *sts.AssumeRoleOutput:
+		o.registerSession(out.Credentials)
+	case *sts.AssumeRoleWithWebIdentityOutput:
+		o.registerSession(out.Credentials)
+	case *secretsmanager.GetSecretValueOutput:
+		o.registerValue(out.SecretString, out.SecretBinary)
+	case *ssm.GetParameterOutput:
+		if out.Parameter != nil {
+			o.registerValue(out.Parameter.Value, nil)
+		}
+	}
+}
+
+func (o *opening) registerSession(found *ststypes.Credentials) {
+	if found != nil {
+		o.redactor.Add(aws.ToString(found.SecretAccessKey), aws.ToString(found.SessionToken))
+	}
+}
+
+func (o *opening) registerValue(text *string, binary []byte) {
+	o.redactor.AddStoreValue(aws.ToString(text))
+	o.redactor.AddStoreValue(string(binary))
+}

@@ -1,0 +1,50 @@
+package awsclient
+
+import (
+	"context"
+	"errors"
+
+	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+var errNoRegion = errors.New("no region is configured")
+
+// regionSource supplies the region when the settings, the environment and the profile name none.
+type regionSource func(context.Context, *imds.Client) (string, error)
+
+// OpenFor opens the account for a store. If no region is configured, OpenFor uses storeRegion, for
+// STS too. If storeRegion is empty as well, OpenFor asks the EC2 instance metadata service.
+func (l *Lazy) OpenFor(ctx context.Context, storeRegion string) (*Account, error) {
+	account, err := l.Open(ctx)
+	if !errors.Is(err, errNoRegion) {
+		return account, err
+	}
+	return l.withFallback(storeRegion).Open(ctx)
+}
+
+func (l *Lazy) withFallback(storeRegion string) *Lazy {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.byStoreRegion[storeRegion] == nil {
+		fallback := NewLazy(l.settings, l.process)
+		fallback.region = instanceRegion
+		if storeRegion != "" {
+			fallback.region = func(context.Context, *imds.Client) (string, error) {
+				return storeRegion, nil
+			}
+		}
+		l.byStoreRegion[storeRegion] = fallback
+	}
+	return l.byStoreRegion[storeRegion]
+}
+
+func instanceRegion(ctx context.Context, metadata *imds.Client) (string, error) {
+	output, err := metadata.GetRegion(ctx, nil)
+	if err == nil && IsRegion(output.Region) {
+		return output.Region, nil
+	}
+	return "", &setting.Error{Attribute: "region", Cause: err,
+		Problem: "no region is configured or available from EC2 instance metadata", Cure: regionRemedy}
+}

@@ -1,0 +1,40 @@
+package awsclient
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+// aws configure asks for both, and a person pastes them the wrong way round. A secret key with a slash in
+// it, as half of them have, is what STS then quotes.
+func TestASecretInPlaceOfTheAccessKeyInASharedFile(t *testing.T) {
+	const secret = "Yk3vQ8mTx1Wp9rLc2yHdZn/5bVg7JsRf4KqEaUo1"
+	for name, file := range map[string]string{
+		"keys":    "[profile x]\naws_access_key_id = " + secret + "\naws_secret_access_key = AKIATERRAFORM0000000\n",
+		"process": "[profile x]\ncredential_process = echo '{\"Version\":1,\"AccessKeyId\":\"" + secret + "\",\"SecretAccessKey\":\"AKIATERRAFORM0000000\"}'\n",
+		"source": "[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n[profile y]\naws_access_key_id = " +
+			secret + "\naws_secret_access_key = AKIATERRAFORM0000000\n",
+	} {
+		home := bareMachine(t)
+		sharedFile(t, home, "config", file)
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			_, rest, _ := strings.Cut(r.Header.Get("Authorization"), "Credential=")
+			credential, _, _ := strings.Cut(rest, ",")
+			w.Header().Set("Content-Type", "text/xml")
+			w.WriteHeader(http.StatusBadRequest)
+			_, _ = io.WriteString(w, "<ErrorResponse><Error><Code>IncompleteSignature</Code><Message>Credential must have "+
+				"exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, got '"+credential+
+				"'</Message></Error></ErrorResponse>")
+		}))
+		t.Cleanup(server.Close)
+		_, err := opened(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
+		if err == nil || !strings.Contains(err.Error(), "slash-delimited") {
+			t.Errorf("%s: another error: %v", name, err)
+		} else if strings.Contains(err.Error(), secret[2:20]) {
+			t.Errorf("%s: SHOWN: %v", name, err)
+		}
+	}
+}

@@ -1,0 +1,87 @@
+package awsclient
+
+import (
+	"context"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	awsmiddleware "github.com/aws/aws-sdk-go-v2/aws/middleware"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/aws-sdk-go-v2/service/ssm"
+	"github.com/aws/aws-sdk-go-v2/service/sts"
+	"github.com/aws/smithy-go/middleware"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+// traced is what the attempts of one call have in common.
+type traced struct {
+	object   string
+	attempts int
+}
+
+type tracedKey struct{}
+
+// addTrace reports each attempt of each call.
+func (o *opening) addTrace(stack *middleware.Stack) error {
+	if o.trace == nil {
+		return nil
+	}
+	whole := middleware.InitializeMiddlewareFunc("BilletTraced", func(
+		ctx context.Context, in middleware.InitializeInput, next middleware.InitializeHandler,
+	) (middleware.InitializeOutput, middleware.Metadata, error) {
+		return next.HandleInitialize(
+			context.WithValue(ctx, tracedKey{}, &traced{object: objectOf(in.Parameters)}), in)
+	})
+	if err := stack.Initialize.Add(whole, middleware.Before); err != nil {
+		return err
+	}
+	return stack.Deserialize.Add(middleware.DeserializeMiddlewareFunc("BilletTrace", func(
+		ctx context.Context, in middleware.DeserializeInput, next middleware.DeserializeHandler,
+	) (middleware.DeserializeOutput, middleware.Metadata, error) {
+		start := time.Now()
+		out, metadata, err := next.HandleDeserialize(ctx, in)
+		event := setting.Event{
+			Where: o.redactor.Text(awsmiddleware.GetServiceID(ctx) + " in " + awsmiddleware.GetRegion(ctx)),
+			Verb:  awsmiddleware.GetOperationName(ctx), Took: time.Since(start), Attempt: 1,
+		}
+		if call, ok := ctx.Value(tracedKey{}).(*traced); ok {
+			call.attempts++
+			event.Object, event.Attempt = o.redactor.Text(call.object), call.attempts
+		}
+		if answer, ok := out.RawResponse.(*smithyhttp.Response); ok && answer != nil &&
+			answer.Response != nil {
+			event.Status = answer.StatusCode
+		}
+		o.trace(ctx, event)
+		return out, metadata, err
+	}), middleware.Before)
+}
+
+// objectOf names what a call is about: a name, an ARN or a role, never a value.
+func objectOf(parameters any) string {
+	switch in := parameters.(type) {
+	case *secretsmanager.GetSecretValueInput:
+		return aws.ToString(in.SecretId)
+	case *secretsmanager.DescribeSecretInput:
+		return aws.ToString(in.SecretId)
+	case *secretsmanager.CreateSecretInput:
+		return aws.ToString(in.Name)
+	case *secretsmanager.PutSecretValueInput:
+		return aws.ToString(in.SecretId)
+	case *secretsmanager.DeleteSecretInput:
+		return aws.ToString(in.SecretId)
+	case *ssm.GetParameterInput:
+		return aws.ToString(in.Name)
+	case *ssm.PutParameterInput:
+		return aws.ToString(in.Name)
+	case *ssm.DeleteParameterInput:
+		return aws.ToString(in.Name)
+	case *sts.AssumeRoleInput:
+		return aws.ToString(in.RoleArn)
+	case *sts.AssumeRoleWithWebIdentityInput:
+		return aws.ToString(in.RoleArn)
+	}
+	return ""
+}

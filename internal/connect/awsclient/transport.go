@@ -1,0 +1,132 @@
+package awsclient
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"io"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
+	"golang.org/x/net/http/httpproxy"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+)
+
+// httpClient builds the client that every call goes through, those for credentials too.
+func (o *opening) httpClient() aws.HTTPClient {
+	if o.instead != nil {
+		return &http.Client{Transport: guarded{o.guard, o.instead}}
+	}
+	return awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
+		if t.TLSClientConfig == nil {
+			t.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
+		}
+		t.TLSClientConfig.InsecureSkipVerify = o.settings.Insecure
+		// The transport asks for the proxy before it looks up or dials anything, so this is the
+		// one place that no request gets around.
+		t.Proxy = func(request *http.Request) (*url.URL, error) {
+			if err := o.guard.check(request); err != nil {
+				return nil, err
+			}
+			return o.via(request.URL)
+		}
+		t.IdleConnTimeout = idleTimeout
+		t.OnProxyConnectResponse = failure.OnProxyConnectResponse
+		if o.tune != nil {
+			o.tune(t)
+		}
+	})
+}
+
+// via is the proxy for the address; nil for none.
+func (o *opening) via(address *url.URL) (*url.URL, error) {
+	if linkLocal(address) {
+		return nil, nil
+	}
+	return o.settings.proxies(o.env).ProxyFunc()(address)
+}
+
+// idleTimeout closes connections that nobody uses: a run with hundreds of accounts and clusters would
+// otherwise run out of descriptors.
+const idleTimeout = 15 * time.Second
+
+// guarded is a transport behind the guard against other addresses than those of the endpoints.
+type guarded struct {
+	guard *hostGuard
+	next  http.RoundTripper
+}
+
+func (g guarded) RoundTrip(request *http.Request) (*http.Response, error) {
+	if err := g.guard.check(request); err != nil {
+		return nil, err
+	}
+	return g.next.RoundTrip(request)
+}
+
+// linkLocal reports whether the address is a metadata service of this machine: its answers are
+// credentials, which no proxy may see.
+func linkLocal(address *url.URL) bool {
+	host, err := netip.ParseAddr(address.Hostname())
+	return err == nil && (host.IsLinkLocalUnicast() || host.IsPrivate() && host.Is6())
+}
+
+// proxies are the attributes, and the usual variables for each that is not set.
+func (a Settings) proxies(env setting.Environment) *httpproxy.Config {
+	return &httpproxy.Config{
+		HTTPProxy:  cmp.Or(a.HTTPProxy, env.Get("HTTP_PROXY"), env.Get("http_proxy")),
+		HTTPSProxy: cmp.Or(a.HTTPSProxy, env.Get("HTTPS_PROXY"), env.Get("https_proxy")),
+		NoProxy:    cmp.Or(a.NoProxy, env.Get("NO_PROXY"), env.Get("no_proxy")),
+	}
+}
+
+// HTTPProxyUnused reports whether http_proxy is the only proxy although no endpoint uses plain HTTP.
+func (a Settings) HTTPProxyUnused(env setting.Environment) bool {
+	return a.HTTPProxy != "" && len(a.Unknown) == 0 && a.proxies(env).HTTPSProxy == "" &&
+		!slices.ContainsFunc(services[:], func(s service) bool {
+			address, err := url.Parse(
+				cmp.Or(s.attribute(a.Endpoints), env.Get(s.variable), env.Get("AWS_ENDPOINT_URL")))
+			return err == nil && address.Scheme == "http"
+		})
+}
+
+// caBundle returns the PEM of the authorities, nil if none are configured. The SDK would read
+// AWS_CA_BUNDLE by itself, with an error that names neither the variable nor the file.
+func (o *opening) caBundle() (io.Reader, error) {
+	path, variable := o.settings.CustomCABundle, ""
+	if path == "" && !o.settings.Insecure {
+		variable = "AWS_CA_BUNDLE"
+		path = o.env.Get(variable)
+	}
+	if path == "" {
+		return nil, nil
+	}
+	wrong := func(problem string, cause error) error {
+		return &setting.Error{
+			Attribute: "custom_ca_bundle", Variable: variable, Problem: problem,
+			Cure: "Use the path of a PEM file of CA certificates", Cause: cause,
+		}
+	}
+	if found := setting.CheckPath(path); found.Found() {
+		return nil, wrong(found.Problem, nil)
+	}
+	path, found := setting.ExpandHome(path, o.env)
+	if found.Found() {
+		return nil, wrong(found.Problem, nil)
+	}
+	bundle, err := setting.ReadLimited(path, setting.MaxFileSize)
+	if err != nil {
+		return nil, wrong("cannot be read: "+err.Error(), err)
+	}
+	if !x509.NewCertPool().AppendCertsFromPEM(bundle) {
+		return nil, wrong(path+" contains no certificate", nil)
+	}
+	return bytes.NewReader(bundle), nil
+}

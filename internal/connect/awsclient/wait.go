@@ -1,0 +1,135 @@
+package awsclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptrace"
+	"sync"
+	"time"
+
+	"github.com/aws/smithy-go/middleware"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+)
+
+// WaitError says what did not come, and after how long it was given up.
+type WaitError struct {
+	For   string // such as "a connection to 10.0.0.1:443 (through the proxy p:1080)"
+	After time.Duration
+
+	connected bool
+	ended     error // of the context, when the whole operation had no more time
+}
+
+// Error names both.
+func (e *WaitError) Error() string {
+	return fmt.Sprintf("timed out after %s waiting for %s", e.After, e.For)
+}
+
+// Unwrap gives the error of the context, if that ended the wait.
+func (e *WaitError) Unwrap() error { return e.ended }
+
+// RetryableError tells the SDK not to wait again: a peer that is silent stays silent.
+func (e *WaitError) RetryableError() bool { return false }
+
+// Timeout says, as net.Error has it, that this is one.
+func (e *WaitError) Timeout() bool { return true }
+
+// Sent implements failure.OutcomeReporter.
+func (e *WaitError) Sent() failure.Outcome {
+	if e.connected {
+		return failure.Unknown
+	}
+	return failure.NotSent
+}
+
+// Cause implements failure.CauseReporter.
+func (e *WaitError) Cause() failure.Cause {
+	if e.connected || e.ended != nil {
+		return failure.Slow
+	}
+	return failure.Unreachable
+}
+
+// addWaits puts those limits around each attempt of each call, also of the calls that the SDK makes
+// for credentials: it takes no client of HTTP in which they could stand.
+func (o *opening) addWaits(stack *middleware.Stack) error {
+	return stack.Deserialize.Add(middleware.DeserializeMiddlewareFunc("BilletWait", func(
+		ctx context.Context, in middleware.DeserializeInput, next middleware.DeserializeHandler,
+	) (middleware.DeserializeOutput, middleware.Metadata, error) {
+		request, ok := in.Request.(*smithyhttp.Request)
+		if !ok {
+			return next.HandleDeserialize(ctx, in)
+		}
+		way := o.way(request.Request)
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		w := &waiting{cancel: cancel}
+		defer w.stop()
+		w.next(o.waits.connect, &WaitError{For: "a connection to " + way})
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+			GotConn: func(httptrace.GotConnInfo) {
+				w.next(o.waits.answer, &WaitError{For: "a response from " + way, connected: true})
+			},
+		})
+		out, metadata, err := next.HandleDeserialize(ctx, in)
+		var silent *WaitError
+		switch {
+		case err == nil:
+		case errors.As(context.Cause(ctx), &silent):
+			err = silent
+		case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
+			err = w.cutShort(context.Cause(ctx))
+		}
+		return out, metadata, err
+	}), middleware.Before)
+}
+
+// way names the host, and the proxy if there is one.
+func (o *opening) way(request *http.Request) string {
+	if proxy, err := o.via(request.URL); err == nil && proxy != nil {
+		return request.URL.Host + " (through the proxy " + proxy.Host + ")"
+	}
+	return request.URL.Host
+}
+
+// waiting is one timer, for one thing at a time.
+type waiting struct {
+	cancel context.CancelCauseFunc
+
+	mu    sync.Mutex
+	timer *time.Timer
+	thing *WaitError
+	since time.Time
+	ended bool
+}
+
+// cutShort is for a wait that somebody else's limit ended.
+func (w *waiting) cutShort(why error) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return &WaitError{For: w.thing.For, After: time.Since(w.since).Round(time.Millisecond),
+		connected: w.thing.connected, ended: why}
+}
+
+func (w *waiting) next(after time.Duration, silent *WaitError) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.timer != nil {
+		w.timer.Stop()
+	}
+	if !w.ended {
+		silent.After, w.thing, w.since = after, silent, time.Now()
+		w.timer = time.AfterFunc(after, func() { w.cancel(silent) })
+	}
+}
+
+func (w *waiting) stop() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.ended = true
+	w.timer.Stop()
+}

@@ -1,0 +1,308 @@
+package awsclient
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/aws-sdk-go-v2/service/ssm"
+	"github.com/aws/smithy-go"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+// opened is Open with short waits.
+func opened(t *testing.T, settings Settings) (*Account, error) {
+	t.Helper()
+	return (&opening{
+		settings: settings, env: os.LookupEnv,
+		userAgent: testUserAgent, waits: waits{
+			connect: 300 * time.Millisecond, answer: 400 * time.Millisecond, whole: 5 * time.Second,
+		},
+	}).open(t.Context())
+}
+
+func TestASilentPeerIsGivenUpAndNamedWithWhatWasWaitedFor(t *testing.T) {
+	bareMachine(t)
+	address := connecttest.Silent(t)
+	proxied := static("http://198.51.100.7")
+	proxied.HTTPProxy = "socks5://" + address
+	tls := static("https://" + address)
+	for name, c := range map[string]struct {
+		settings Settings
+		waited   string
+		became   failure.Outcome
+	}{
+		"plain":       {static("http://" + address), "a response from " + address, failure.Unknown},
+		"tls":         {tls, "a connection to " + address, failure.NotSent},
+		"socks proxy": {proxied, "through the proxy " + address, failure.NotSent},
+	} {
+		t.Run(name, func(t *testing.T) {
+			start := time.Now()
+			_, err := opened(t, c.settings)
+			if err == nil || !strings.Contains(err.Error(), c.waited) ||
+				!strings.Contains(err.Error(), "cannot validate the credentials because STS is ") {
+				t.Errorf("opening: %v", err)
+			}
+			c.settings.SkipCredentialsValidation = true
+			account, err := opened(t, c.settings)
+			if err != nil {
+				t.Fatal(err)
+			}
+			name, text := "n", "text"
+			_, err = account.SecretsManager("").CreateSecret(t.Context(),
+				&secretsmanager.CreateSecretInput{Name: &name, SecretString: &text})
+			if err == nil || !strings.Contains(err.Error(), c.waited) || failure.OutcomeOf(err) != c.became {
+				t.Errorf("%v: %v", failure.OutcomeOf(err), err)
+			}
+			if failure.CauseOf(err) != failure.Slow && failure.CauseOf(err) != failure.Unreachable {
+				t.Errorf("cause %v", failure.CauseOf(err))
+			}
+			if took := time.Since(start); took > 10*time.Second {
+				t.Errorf("it took %s", took)
+			}
+		})
+	}
+}
+
+func TestAnInterruptEndsACallToASilentPeer(t *testing.T) {
+	bareMachine(t)
+	settings := static("http://" + connecttest.Silent(t))
+	settings.SkipCredentialsValidation = true
+	account, _ := mustOpenAWS(t, settings)
+	ctx, cancel := context.WithCancel(t.Context())
+	time.AfterFunc(100*time.Millisecond, cancel)
+	start := time.Now()
+	name := "/p"
+	_, err := account.SSM("").GetParameter(ctx, &ssm.GetParameterInput{Name: &name})
+	if took := time.Since(start); !errors.Is(err, context.Canceled) || took > 2*time.Second {
+		t.Errorf("after %s: %v", took, err)
+	}
+	if failure.CauseOf(err) != failure.Cancelled {
+		t.Errorf("cause %v", failure.CauseOf(err))
+	}
+}
+
+func TestAnSTSThatIsNotReachedIsNotOneThatRefuses(t *testing.T) {
+	bareMachine(t)
+	gateway := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadGateway)
+	}))
+	t.Cleanup(gateway.Close)
+	closed := httptest.NewServer(http.NotFoundHandler())
+	closed.Close()
+	proxied := static("https://198.51.100.7")
+	proxied.HTTPSProxy = gateway.URL
+	for name, settings := range map[string]Settings{
+		"502": static(gateway.URL), "nothing listens": static(closed.URL), "proxy's 502": proxied,
+	} {
+		settings.MaxRetries = new(int)
+		_, err := opened(t, settings)
+		if err == nil || !strings.Contains(err.Error(), "cannot validate the credentials because STS "+
+			"is not reachable") || strings.Contains(err.Error(), "accept") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestWhatIsWrongWithAProfileIsSaidWithItsCure(t *testing.T) {
+	for name, c := range map[string]struct{ config, problem, cure string }{
+		"source_profile missing": {
+			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = absent\n",
+			`source_profile "absent" for role`, "Correct source_profile"},
+		"circular": {
+			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
+				"[profile y]\nrole_arn = arn:aws:iam::123456789012:role/s\nsource_profile = x\n",
+			"forms a cycle", "Correct source_profile"},
+		"mfa": {
+			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
+				"mfa_serial = arn:aws:iam::123456789012:mfa/u\n" +
+				"[profile y]\naws_access_key_id = AKIDY\naws_secret_access_key = Zk3vQ8mTx1Wp9rLc2yHd\n",
+			"mfa_serial", "export-credentials --format env --profile x"},
+		"sso": {
+			"[profile x]\nsso_session = s\nsso_account_id = 123456789012\nsso_role_name = r\n" +
+				"[sso-session s]\nsso_region = eu-west-1\nsso_start_url = https://example.test/start\n",
+			"the SSO session of profile \"x\"", "aws sso login --profile x"},
+		"process fails": {
+			"[profile x]\ncredential_process = sh -c 'echo please log in >&2; exit 3'\n",
+			"exit status 3\nIts standard error: please log in", "by hand"},
+		"process prints garbage": {
+			"[profile x]\ncredential_process = echo 'key Zk3vQ8mTx1Wp9rLc2yHd'\n",
+			"standard output is not a JSON object", "by hand"},
+		"process of another profile prints garbage": {
+			"[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n" +
+				"[profile y]\ncredential_process = echo 'key Zk3vQ8mTx1Wp9rLc2yHd'\n",
+			`profile "y" failed: standard output is not a JSON object`, "by hand"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			home := bareMachine(t)
+			sharedFile(t, home, "config", c.config)
+			_, err := opened(t, Settings{Region: "eu-west-1", Profile: "x"})
+			if err == nil || !strings.Contains(err.Error(), c.problem) ||
+				!strings.Contains(err.Error(), c.cure) {
+				t.Errorf("want %q and %q: %v", c.problem, c.cure, err)
+			}
+			for ; err != nil; err = errors.Unwrap(err) {
+				if strings.Contains(err.Error(), "Zk3vQ8") {
+					t.Errorf("a secret is shown: %v", err)
+				}
+			}
+		})
+	}
+}
+
+// What a program traces, and what a service quotes of a value that it was sent or gave.
+func TestNoErrorQuotesACredentialOrAValue(t *testing.T) {
+	const key, value = "Zk3vQ8mTx1Wp9rLc2yHd", "Bf6nXs4kGjQe7tRw1uIo5pAs9dFg3hJk"
+	bareMachine(t)
+	answer := ""
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/x-amz-json-1.1")
+		if strings.HasSuffix(r.Header.Get("X-Amz-Target"), ".GetSecretValue") && answer == "" {
+			_, _ = io.WriteString(w, `{"SecretString":"`+value+`"}`)
+			return
+		}
+		w.WriteHeader(http.StatusBadRequest)
+		_, _ = io.WriteString(w, `{"__type":"InvalidRequestException","message":"bad: `+answer+`"}`)
+	}))
+	t.Cleanup(server.Close)
+	settings := static(server.URL)
+	settings.SecretKey, settings.SkipCredentialsValidation = setting.NewSecret(key), true
+	account, _ := mustOpenAWS(t, settings)
+	name := "n"
+	if err := getSecret(t, account); err != nil {
+		t.Fatal(err)
+	}
+	written := "Nm4cVb8xZl2qWe6rTy0uPk5jHg1fDs3a"
+	for _, answer = range []string{value[:20], value[3:], written[:12], key[4:],
+		base64.StdEncoding.EncodeToString([]byte(value))[:30]} {
+		_, ofPut := account.SecretsManager("").PutSecretValue(t.Context(),
+			&secretsmanager.PutSecretValueInput{SecretId: &name, SecretString: &written})
+		for _, err := range []error{getSecret(t, account), ofPut, getParameter(t, account)} {
+			if !answered(err, "InvalidRequestException") {
+				t.Errorf("the answer is lost: %v", err)
+			}
+			for ; err != nil; err = errors.Unwrap(err) {
+				if strings.Contains(err.Error(), answer[:6]) ||
+					strings.Contains(err.Error(), answer[len(answer)-6:]) {
+					t.Errorf("%q is in: %v", answer, err)
+				}
+			}
+		}
+	}
+}
+
+// Nobody hands the credentials that a profile's role is taken with to this package.
+func TestTheTokenOfASourceProfileIsWithheld(t *testing.T) {
+	const token = "FwoGZXIvYXdzEJr1Qw7Lk3Nv9Xs2Tb5Mz8"
+	home := bareMachine(t)
+	sharedFile(t, home, "config", "[profile x]\nrole_arn = arn:aws:iam::123456789012:role/r\nsource_profile = y\n"+
+		"[profile y]\naws_access_key_id = AKIDY\naws_secret_access_key = x\naws_session_token = "+token+"\n")
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusForbidden)
+		_, _ = io.WriteString(w, "<ErrorResponse><Error><Code>SignatureDoesNotMatch</Code><Message>x-amz-security-token:"+
+			r.Header.Get("X-Amz-Security-Token")+"</Message></Error></ErrorResponse>")
+	}))
+	t.Cleanup(server.Close)
+	_, err := opened(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
+	if err == nil || !strings.Contains(err.Error(), "x-amz-security-token:") || strings.Contains(err.Error(), token) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// The first read of a run is refused in words that quote the value, which nobody knows yet.
+func TestAKeyInTheRefusalOfAReadIsWithheldThoughNobodyKnewIt(t *testing.T) {
+	const body = "MHcCAQEEIFq3vXo8Yt2ZrLk5nPw7sBd1uGh9jKm4cRe6xTzWvQaAoGCCqGSM49"
+	key := "-----BEGIN EC PRIVATE KEY-----\n" + body + "\n-----END EC PRIVATE KEY-----\n"
+	for before := range 3 {
+		file := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("\n", before) + key))
+		for _, quoted := range []string{file, key, strings.ReplaceAll(key, "\n", `\n`)} {
+			o := &opening{redactor: redact.New()}
+			err := o.clean(&smithy.GenericAPIError{Code: "X", Message: "secret n of 123456789012: " +
+				`{"files":{"ca.key":"` + quoted + `"}} is refused`})
+			for ; err != nil; err = errors.Unwrap(err) {
+				if strings.Contains(err.Error(), body[20:30]) || strings.Contains(err.Error(), file[50:60]) ||
+					!strings.Contains(err.Error(), "secret n of 123456789012") {
+					t.Errorf("%v", err)
+				}
+			}
+		}
+	}
+}
+
+func TestOfAPublishedAuthorityOnlyTheKeysAreWithheld(t *testing.T) {
+	const body = "MHcCAQEEIFq3vXo8Yt2ZrLk5nPw7sBd1uGh9jKm4cRe6xTzWvQaAoGCCqGSM49"
+	key := "-----BEGIN EC PRIVATE KEY-----\n" + body + "\n-----END EC PRIVATE KEY-----\n"
+	certificate := "-----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIUfT\n-----END CERTIFICATE-----\n"
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	known := redact.New()
+	known.AddStoreValue(`{"deployment":"d-1234567","fingerprint":"SHA256:abcdefghij","files":{"ca.key":"` +
+		encode(key) + `","ca.crt":"` + encode(certificate) + `"}}`)
+	for _, text := range []string{body[10:30], encode(key)[60:90]} {
+		if !known.Holds(text) {
+			t.Errorf("%q is shown", text)
+		}
+	}
+	for _, text := range []string{"d-1234567", "SHA256:abcdefghij", certificate} {
+		if known.Holds(text) {
+			t.Errorf("%q is withheld: %s", text, known.Clean(text))
+		}
+	}
+	known.AddStoreValue("any other text 8Qm3TzVbK5rYh7N")
+	if !known.Holds("3TzVbK5r") {
+		t.Error("a value that is no such document is shown")
+	}
+}
+
+// The message about a damaged document has to stay readable, and names the fingerprint of this host.
+func TestOfADamagedDocumentTheFilesAreWithheldAndNoWords(t *testing.T) {
+	const body = "MHcCAQEEIFq3vXo8Yt2ZrLk5nPw7sBd1uGh9jKm4cRe6xTzWvQaAoGCCqGSM49"
+	const print = "SHA256:Yrf14lUZTYX9kZBkXK3RyGZQ5cGxeV8ZsQzVyDX9sKM"
+	key := base64.StdEncoding.EncodeToString([]byte("-----BEGIN EC PRIVATE KEY-----\n" + body + "\n"))
+	known := redact.New()
+	known.AddStoreValue(`{"deployment":"0123456789abcdef0123456789abcdef","fingerprint":"` + print +
+		`","published_at":"2026-01-01T00:00:00Z","files":{"ca.key":"` + key)
+	for _, text := range []string{key[60:90], body[10:30]} {
+		if !known.Holds(text) {
+			t.Errorf("%q is shown", text)
+		}
+	}
+	text := "The published authority cannot be read: deployment 0123456789abcdef0123456789abcdef, " + print
+	if clean := known.Clean(text); clean != text {
+		t.Errorf("became %q", clean)
+	}
+}
+
+// Somebody makes the secret before the authority is published, with a sentence in it.
+func TestOfAPlaceholderNoWordIsWithheld(t *testing.T) {
+	known := redact.New()
+	for _, value := range []string{
+		"Managed by Terraform: the published authority goes here", "placeholder", "CHANGE_ME_LATER",
+		`{"note": "the published authority goes here", "region": "eu-central-1"}`,
+		"made for eu-central-1 by terraform/live/prod on 2026-01-01T00:00:00Z, see https://wiki.test/p/123",
+		"arn:aws:kms:eu-central-1:123456789012:key/abc",
+	} {
+		known.AddStoreValue(value)
+	}
+	const text = "The published authority cannot be read: Terraform placeholder, eu-central-1, https://x, " +
+		"2026-01-01T00:00:00Z, 123456789012, CHANGE_ME_LATER"
+	if clean := known.Clean(text); clean != text {
+		t.Errorf("became %q", clean)
+	}
+	known.AddStoreValue(`{"username": "terraform", "password": "Zk3vQ8mTx1"}`)
+	known.AddStoreValue("\xffZk3v\x01binary-key")
+	if !known.Holds("Zk3vQ8mTx1") || !known.Holds("binary-key") || known.Holds("username terraform") {
+		t.Error("a credential in another document is shown, or its words are withheld")
+	}
+}

@@ -1,0 +1,96 @@
+package credproc
+
+import (
+	"bytes"
+	"io"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+const (
+	// MaxReply bounds what is kept of the standard output, in bytes.
+	MaxReply = 1 << 20
+	// maxStderr bounds what is kept of the standard error, maxShown what a message shows of it. More
+	// is kept than shown, so that no half of a credential is left by the cut.
+	maxStderr = 64 << 10
+	maxShown  = 4 << 10
+	// grace is how long the descendants of a program that has ended may hold its output open.
+	grace = 2 * time.Second
+)
+
+// Output is what a program prints, bounded.
+type Output struct {
+	stdout capped
+	stderr tail
+}
+
+// Prepare gives cmd an Output to print to, no standard input and no terminal. Ending the program ends
+// its children, too. cmd must come from exec.CommandContext.
+func Prepare(cmd *exec.Cmd) *Output {
+	o := &Output{stdout: capped{limit: MaxReply}, stderr: tail{limit: maxStderr}}
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = nil, &o.stdout, &o.stderr
+	cmd.WaitDelay = grace
+	detach(cmd)
+	o.stdout.kill = cmd.Cancel
+	return o
+}
+
+// Printed is the standard output: credentials, which no message may show. over says that there was
+// more than MaxReply.
+func (o *Output) Printed() (text []byte, over bool) { return o.stdout.kept.Bytes(), o.stdout.over }
+
+// Said is the end of the standard error, fit for a terminal, after clean has taken the secrets out.
+func (o *Output) Said(clean func(string) string) string {
+	text := clean(strings.TrimSpace(Printable(o.stderr.String())))
+	if over := len(text) - maxShown; over > 0 {
+		text = "... " + strings.ToValidUTF8(text[over:], "")
+	}
+	return text
+}
+
+// capped keeps the first bytes and kills a program that prints more. The buffer is not embedded: its
+// ReadFrom, which io.Copy prefers to Write, knows no limit.
+type capped struct {
+	kept  bytes.Buffer
+	limit int
+	over  bool
+	kill  func() error
+}
+
+func (c *capped) Write(p []byte) (int, error) {
+	if c.over || c.kept.Len()+len(p) > c.limit {
+		c.over = true
+		_ = c.kill() // the program may have exited already
+		return 0, io.ErrShortWrite
+	}
+	return c.kept.Write(p)
+}
+
+// tail keeps the last bytes: what a program says last is why it failed.
+type tail struct {
+	kept  []byte
+	limit int
+}
+
+func (t *tail) Write(p []byte) (int, error) {
+	t.kept = append(t.kept, p...)
+	if over := len(t.kept) - t.limit; over > 0 {
+		t.kept = append([]byte(nil), t.kept[over:]...)
+	}
+	return len(p), nil
+}
+
+func (t *tail) String() string {
+	return strings.ToValidUTF8(string(t.kept), "")
+}
+
+// Printable takes out what would drive a terminal.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && r != '\t' && (r < ' ' || (r >= 0x7f && r < 0xa0)) {
+			return -1
+		}
+		return r
+	}, text)
+}

@@ -1,0 +1,28 @@
+package kube
+
+import (
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+)
+
+// unparsable is a block whose content is base64 and no certificate that Go can parse.
+const unparsable = "-----BEGIN CERTIFICATE-----\nMAMCAQE=\n-----END CERTIFICATE-----\n"
+
+func TestACertificateThatCannotBeParsedBesideAGoodOneStopsNothing(t *testing.T) {
+	server := newServer(t, answerSecret)
+	for name, bundle := range map[string]string{
+		"before": unparsable + server.ca.PEM, "after": server.ca.PEM + unparsable,
+	} {
+		k := server.settings()
+		k.ClusterCACertificate = bundle
+		if _, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{}))); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	k := server.settings()
+	k.ClusterCACertificate = unparsable + unparsable
+	if _, err := openerIn(connecttest.Variables{}).open(k); err == nil {
+		t.Error("a bundle of which nothing is left is no error")
+	}
+}

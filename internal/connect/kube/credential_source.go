@@ -1,0 +1,42 @@
+package kube
+
+import (
+	"encoding/base64"
+	"strings"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+// newCredentialSource gives the credentials of requests to the endpoint. A program that prints them has
+// execTimeout for each run, and runs again when its credential has expired by the clock now. known
+// learns each credential before it is used.
+func newCredentialSource(
+	c *kubeconfig.Credential, e *kubeconfig.Endpoint, known *redact.Redactor, execTimeout time.Duration,
+	now func() time.Time,
+) credentialSource {
+	var certificateExpiry time.Time
+	if c.Pair != nil && c.Pair.Leaf != nil {
+		certificateExpiry = c.Pair.Leaf.NotAfter
+	}
+	switch {
+	case c.Exec != nil:
+		return newExecSource(execPlugin{c.Exec, known}, e, execTimeout, now)
+	case c.TokenFile != "":
+		return fileToken{c.TokenFile, known}
+	case c.Token.IsSet():
+		token := strings.TrimSpace(c.Token.Reveal())
+		known.AddToken(token)
+		return staticCredential{credential{
+			authorization: setting.NewSecret("Bearer " + token), expires: tokenExpiry(token),
+		}}
+	case c.Username != "":
+		both := c.Username + ":" + c.Password.Reveal()
+		encoded := base64.StdEncoding.EncodeToString([]byte(both))
+		known.Add(c.Password.Reveal(), encoded)
+		return staticCredential{credential{authorization: setting.NewSecret("Basic " + encoded), expires: certificateExpiry}}
+	}
+	return staticCredential{credential{expires: certificateExpiry}}
+}

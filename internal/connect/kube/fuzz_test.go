@@ -1,0 +1,155 @@
+package kube
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+// temporary is a directory of a test: its number may be in a key that is written as numbers.
+var temporary = regexp.MustCompile(`/\S*/\d{3}/`)
+
+// spelled is the piece of a secret from one place to another, in one of the ways to write it.
+func spelled(secret string, way, from, to uint8) string {
+	raw, err := base64.StdEncoding.DecodeString(strings.TrimSpace(secret))
+	if err != nil {
+		raw = []byte(secret)
+	}
+	all := []string{
+		secret, strings.TrimSpace(secret), hex.EncodeToString(raw),
+		strings.ToUpper(hex.EncodeToString(raw)), base64.StdEncoding.EncodeToString([]byte(secret)),
+		fmt.Sprint(raw), strings.ReplaceAll(secret, "\n", `\n`),
+	}
+	text := all[int(way)%len(all)]
+	start := int(from) % len(text)
+	return text[start : start+min(int(to), len(text)-start)]
+}
+
+// FuzzNoErrorHoldsAPieceOfASecret plants keys and tokens, whole and in pieces, in every text that a
+// cluster, a program or a file gives, and looks for six characters of them in what comes out.
+func FuzzNoErrorHoldsAPieceOfASecret(f *testing.F) {
+	for place := range uint8(8) {
+		for secret := range uint8(3) {
+			f.Add(place, secret, uint8(0), uint8(0), uint8(60), "denied: ", " by policy")
+			f.Add(place, secret, uint8(1), uint8(4), uint8(16), "", `"}`)
+			f.Add(place, secret, uint8(2), uint8(3), uint8(24), "x=", "\n")
+			f.Add(place, secret, uint8(4), uint8(7), uint8(20), "'", "'")
+		}
+	}
+	secrets := []string{testKeys, newKeys, "Zk3vQ8mTx1Wp-9rLc2yHd.7Bf6nXs4"}
+	f.Fuzz(func(t *testing.T, place, secret, way, from, to uint8, before, after string) {
+		chosen := secrets[int(secret)%len(secrets)]
+		piece := spelled(chosen, way, from, to)
+		if len(before)+len(after) > 500 || strings.ContainsRune(before+after, 0) {
+			return
+		}
+		known := knowing(secrets)
+		for _, err := range planted(t, place, before+piece+after, secrets[2]) {
+			if known.Holds(temporary.ReplaceAllString(err.Error(), "")) {
+				t.Errorf("place %d: %q of a secret is in: %s", place%8, piece, err)
+			}
+		}
+	})
+}
+
+// knowing is a mask of the secrets and of the bytes that they are base64 of.
+func knowing(secrets []string) *redact.Redactor {
+	known := redact.New(secrets...)
+	for _, secret := range secrets {
+		if raw, err := base64.StdEncoding.DecodeString(strings.TrimSpace(secret)); err == nil {
+			known.Add(string(raw))
+		}
+	}
+	return known
+}
+
+// planted are the errors of a connection with token, to which one place says text.
+func planted(t *testing.T, place uint8, text, token string) []error {
+	server := newServer(t, func(w http.ResponseWriter, r *http.Request, nth int) {
+		if r.Method == http.MethodGet && nth == 1 && place%8 < 5 {
+			answerSecret(w, r, nth)
+			return
+		}
+		answerPlanted(w, place%8, text)
+	})
+	k := kubeconfig.Settings{Host: server.URL, ClusterCACertificate: server.ca.PEM}
+	k.Token = setting.NewSecret(token)
+	switch place % 8 {
+	case 5: // a program's standard error
+		k.Token = setting.NewSecret("")
+		script := connecttest.WriteFile(t, t.TempDir(), "said", text)
+		k.Exec = &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c",
+			`printf '%s' "` + token + " " + strings.TrimSpace(testKeys) + " " + strings.TrimSpace(newKeys) +
+				`"; cat "$0" >&2; exit 1`, script}}
+	case 6: // a file that the parsers cannot read
+		k = kubeconfig.Settings{ConfigPath: connecttest.WriteFile(t, t.TempDir(), "config",
+			"users:\n- name: u\n  user: {token: "+token+"}\n- "+text)}
+	case 7: // the name of a file
+		name := filepath.Join(t.TempDir(), strings.NewReplacer("/", "", "\n", "").Replace(text))
+		k = kubeconfig.Settings{ConfigPath: name}
+		if os.WriteFile(name, []byte("["), 0o600) != nil {
+			return nil
+		}
+		known := openerIn(connecttest.Variables{})
+		known.machine.Redactor = knowing([]string{token, testKeys, newKeys})
+		_, err := known.open(k)
+		return nonNil(err)
+	}
+	c, err := openerIn(connecttest.Variables{}).open(k)
+	if err != nil {
+		return nonNil(err)
+	}
+	written := theSecret()
+	written.Data["keys"] = []byte(newKeys)
+	_, first := get(t, c)
+	s := c.Secrets(testNamespace)
+	_, ofCreate := s.Create(t.Context(), written, metav1.CreateOptions{})
+	_, ofGet := s.Get(t.Context(), testName, metav1.GetOptions{})
+	ofDelete := s.Delete(t.Context(), testName, metav1.DeleteOptions{})
+	return nonNil(first, ofCreate, ofGet, ofDelete)
+}
+
+func answerPlanted(w http.ResponseWriter, place uint8, text string) {
+	failure := status(403, metav1.StatusReasonForbidden, text)
+	switch place {
+	case 1: // a webhook, with causes
+		failure.Details.Causes = []metav1.StatusCause{{Message: text, Field: text}}
+		failure.Reason = metav1.StatusReason(text)
+	case 2:
+		failure = status(401, metav1.StatusReasonUnauthorized, text)
+	case 3: // no Status at all
+		w.WriteHeader(http.StatusBadGateway)
+		_, _ = w.Write([]byte(text))
+		return
+	case 4: // a body that the JSON parser stops in
+		w.Header().Set("Content-Type", "application/json")
+		quoted, _ := json.Marshal(text)
+		_, _ = w.Write([]byte(`{"kind":"Secret","apiVersion":"v1","data":{"k":` + string(quoted) + `}`))
+		return
+	}
+	connecttest.WriteJSON(w, int(failure.Code), failure)
+}
+
+func nonNil(all ...error) []error {
+	var some []error
+	for _, err := range all {
+		if err != nil {
+			some = append(some, err)
+		}
+	}
+	return some
+}

@@ -1,0 +1,90 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
+)
+
+// guardNamespace is the namespace whose UID stands for the cluster: each cluster has it, and no
+// two have it with the same UID.
+const guardNamespace = "kube-system"
+
+// RefusedError says that this is none of the clusters in allowed_cluster_uids. Nothing was
+// written.
+type RefusedError struct {
+	Found   string   // the UID of this cluster's kube-system namespace
+	Allowed []string // those of the configuration
+	Target  string   // as Cluster.Target
+}
+
+// Error names the UID that was found, those that are allowed, and what led to this cluster.
+func (e *RefusedError) Error() string {
+	return fmt.Sprintf("%s has cluster UID %s, but allowed_cluster_uids allows only %s",
+		e.Target, e.Found, strings.Join(e.Allowed, ", "))
+}
+
+// Sent implements failure.OutcomeReporter.
+func (e *RefusedError) Sent() failure.Outcome { return failure.NotSent }
+
+// readGuard is the one operation of the guard.
+var readGuard = operation{verb: "get", resource: "namespaces", name: guardNamespace, read: true}
+
+// CheckAllowed compares the cluster with allowed_cluster_uids. Without that setting it does nothing
+// and sends nothing. With it, it reads the namespace kube-system once for all who ask, and again only
+// after a failure. Every method that writes calls it first: no caller can forget the guard.
+func (c *Cluster) CheckAllowed(ctx context.Context) error {
+	if len(c.guard.allowed) == 0 {
+		return nil
+	}
+	_, err := c.guard.shared.Do(ctx,
+		func() (struct{}, bool) { return struct{}{}, c.guard.passed.Load() }, c.compare)
+	var left *wait.AbandonedError
+	if errors.As(err, &left) {
+		return c.fail(readGuard, nil, left.Err)
+	}
+	return err
+}
+
+func (c *Cluster) compare(ctx context.Context) (struct{}, error) {
+	uid, err := c.UID(ctx)
+	switch {
+	case err != nil:
+		return struct{}{}, err
+	case !slices.Contains(c.guard.allowed, uid):
+		return struct{}{}, &RefusedError{
+			Found: uid, Allowed: slices.Clone(c.guard.allowed), Target: c.target,
+		}
+	}
+	c.guard.passed.Store(true)
+	return struct{}{}, nil
+}
+
+// UID reads the UID of kube-system. It is not cached, because an apply can rebuild the cluster.
+func (c *Cluster) UID(ctx context.Context) (string, error) {
+	var found corev1.Namespace
+	err := c.do(ctx, readGuard, func(ctx context.Context, x *exchange) error {
+		body, err := x.success(c.request(http.MethodGet, readGuard.resource).Name(guardNamespace).Do(ctx))
+		if err != nil {
+			return err
+		}
+		found = corev1.Namespace{}
+		if err := x.decode(body, "Namespace", "", guardNamespace, &found); err != nil {
+			return err
+		}
+		if found.UID == "" {
+			return x.answerError("the Namespace has no UID")
+		}
+		return nil
+	})
+	c.redactor.Show(string(found.UID)) // users copy the UID from diagnostics
+	return string(found.UID), err
+}

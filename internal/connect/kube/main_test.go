@@ -1,0 +1,173 @@
+package kube
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+)
+
+const (
+	testNamespace = "kube-system"
+	testName      = "antrea-memberlist-keys"
+	testKeys      = "cGxlYXNlLWRvLW5vdC1wcmludC10aGVzZS1rZXlzISE=\n"
+	testToken     = "token-which-no-text-may-show"
+	testAgent     = "terraform-provider-billet/test Terraform/1.11.4"
+)
+
+// TestMain turns the test binary into a credential program when the environment asks for it.
+func TestMain(m *testing.M) {
+	if script := os.Getenv("BILLET_TEST_PROGRAM"); script != "" {
+		os.Exit(playProgram(script))
+	}
+	os.Exit(m.Run())
+}
+
+func openerIn(v connecttest.Variables) opener {
+	return opener{
+		machine:   kubeconfig.Machine{Env: v.Lookup, PodDirectory: "/nonexistent/pod"},
+		userAgent: testAgent, now: time.Now,
+		execTimeout: 20 * time.Second,
+		pause:       func(ctx context.Context, _ time.Duration) error { return ctx.Err() },
+	}
+}
+
+// call is one request that arrived.
+type call struct {
+	method, path, query string
+	header              http.Header
+	body                string
+	protocol            string
+	peer                string // the common name of the client certificate
+	serverName          string
+}
+
+// apiServer is an HTTPS server that records what arrives and lets answer write the answers.
+type apiServer struct {
+	*httptest.Server
+	ca *connecttest.Authority
+
+	mu     sync.Mutex
+	calls  []call
+	answer func(w http.ResponseWriter, r *http.Request, nth int)
+}
+
+func newServer(
+	t testing.TB, answer func(w http.ResponseWriter, r *http.Request, nth int), names ...string,
+) *apiServer {
+	t.Helper()
+	if len(names) == 0 {
+		names = []string{"127.0.0.1"}
+	}
+	s := &apiServer{ca: connecttest.NewAuthority(t), answer: answer}
+	cert, key := s.ca.Issue(t, time.Now().Add(time.Hour), names...)
+	pair, err := tls.X509KeyPair([]byte(cert), []byte(key))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(s.serve))
+	s.Config.ErrorLog = log.New(io.Discard, "", 0)
+	s.EnableHTTP2 = true
+	// An API server lists who issues its clients' certificates, and asks for others all the same.
+	listed := x509.NewCertPool()
+	listed.AddCert(&x509.Certificate{Raw: []byte("another"), RawSubject: []byte{0x30, 0}})
+	s.TLS = &tls.Config{Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequestClientCert, ClientCAs: listed}
+	s.StartTLS()
+	t.Cleanup(s.CloseClientConnections)
+	t.Cleanup(s.Close)
+	return s
+}
+
+func (s *apiServer) serve(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	got := call{
+		method: r.Method, path: r.URL.Path, query: r.URL.RawQuery, header: r.Header.Clone(),
+		body: string(body), protocol: r.Proto,
+	}
+	if r.TLS != nil {
+		got.serverName = r.TLS.ServerName
+		if len(r.TLS.PeerCertificates) > 0 {
+			got.peer = r.TLS.PeerCertificates[0].Subject.CommonName
+		}
+	}
+	s.mu.Lock()
+	s.calls = append(s.calls, got)
+	nth := len(s.calls)
+	s.mu.Unlock()
+	s.answer(w, r, nth)
+}
+
+func (s *apiServer) seen() []call {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return append([]call(nil), s.calls...)
+}
+
+// settings reach the server with a token.
+func (s *apiServer) settings() kubeconfig.Settings {
+	return kubeconfig.Settings{
+		Host: s.URL, Token: setting.NewSecret(testToken), ClusterCACertificate: s.ca.PEM,
+	}
+}
+
+func mustOpen(t testing.TB, k kubeconfig.Settings, o opener) *Cluster {
+	t.Helper()
+	c, err := o.open(k)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func theSecret() *corev1.Secret {
+	return &corev1.Secret{
+		TypeMeta: metav1.TypeMeta{Kind: "Secret", APIVersion: "v1"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: testNamespace, Name: testName, UID: "uid-1", ResourceVersion: "7",
+		},
+		Data: map[string][]byte{"keys": []byte(testKeys)},
+	}
+}
+
+// status is an answer of the API server that is no success.
+func status(code int, reason metav1.StatusReason, message string) metav1.Status {
+	return metav1.Status{
+		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
+		Status:   metav1.StatusFailure, Reason: reason, Code: int32(code), Message: message,
+		Details: &metav1.StatusDetails{Name: testName, Kind: "secrets"},
+	}
+}
+
+func answerSecret(w http.ResponseWriter, _ *http.Request, _ int) {
+	connecttest.WriteJSON(w, 200, theSecret())
+}
+
+func get(t testing.TB, c *Cluster) (*corev1.Secret, error) {
+	t.Helper()
+	return c.Secrets(testNamespace).Get(t.Context(), testName, metav1.GetOptions{})
+}
+
+func authorizations(calls []call) string {
+	var all []string
+	for _, c := range calls {
+		all = append(all, strings.TrimPrefix(c.header.Get("Authorization"), "Bearer "))
+	}
+	return strings.Join(all, " ")
+}

@@ -1,0 +1,110 @@
+package kube
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	"k8s.io/client-go/rest"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+// Open builds the client that the settings and the environment of the process come to. It reads the
+// files that the settings name and dials nothing. If nothing says which cluster is meant the error is
+// kubeconfig.ErrNotConfigured. All other faults are *setting.Error as well; errors.As finds the first
+// one.
+func Open(k kubeconfig.Settings, process setting.Process) (*Cluster, error) {
+	o := opener{
+		machine: kubeconfig.Machine{
+			Env: process.Env, Redactor: process.Redactor,
+			PodDirectory: cmp.Or(process.PodDirectory, kubeconfig.PodDirectory),
+		},
+		userAgent: process.UserAgent, execTimeout: ExecTimeout,
+		now: time.Now, pause: sleepBeforeDeadline,
+	}
+	o.trace = process.Trace
+	if process.Transport != nil {
+		o.wrap = func(http.RoundTripper) http.RoundTripper { return process.Transport }
+	}
+	return o.open(k)
+}
+
+// opener is Open with what tests replace.
+type opener struct {
+	machine     kubeconfig.Machine
+	userAgent   string
+	execTimeout time.Duration
+	now         func() time.Time // of the expiry of a program's credential
+	pause       func(context.Context, time.Duration) error
+	// trace gets each attempt; nil for nobody.
+	trace func(context.Context, setting.Event)
+	// wrap, if not nil, stands around each transport, inside the part that adds the credential.
+	wrap func(http.RoundTripper) http.RoundTripper
+}
+
+func (o opener) open(k kubeconfig.Settings) (*Cluster, error) {
+	Silence()
+	if o.machine.Redactor == nil {
+		o.machine.Redactor = redact.New() // its own texts are clean, whoever opens it
+	}
+	e, credential, err := k.Resolve(o.machine)
+	if err != nil {
+		return nil, setting.CleanMessage(err, o.machine.Redactor)
+	}
+	cluster, err := newCluster(k, e, credential, o)
+	return cluster, setting.CleanMessage(err, o.machine.Redactor)
+}
+
+func newCluster(
+	k kubeconfig.Settings, e *kubeconfig.Endpoint, c *kubeconfig.Credential, o opener,
+) (*Cluster, error) {
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypes(corev1.SchemeGroupVersion,
+		&corev1.Secret{}, &corev1.SecretList{}, &corev1.Namespace{})
+	metav1.AddToGroupVersion(scheme, corev1.SchemeGroupVersion)
+	codecs := serializer.NewCodecFactory(scheme).WithoutConversion()
+	client, err := rest.NewRESTClient(e.Server, "/api/v1", rest.ClientContentConfig{
+		ContentType: runtime.ContentTypeJSON, AcceptContentTypes: runtime.ContentTypeJSON,
+		GroupVersion: corev1.SchemeGroupVersion,
+		Negotiator:   runtime.NewClientNegotiator(codecs, corev1.SchemeGroupVersion),
+		// No rate limiter: 30 resources at once are 30 requests at once, and the server is the
+		// one who knows whether that is too many.
+	}, nil, &http.Client{
+		Transport: newSender(e, c, o.userAgent, o.wrap),
+		// A redirect would carry the credential to wherever the answer says.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	})
+	if err != nil {
+		return nil, err
+	}
+	cluster := &Cluster{
+		rest: client, params: runtime.NewParameterCodec(scheme),
+		source: newCredentialSource(c, e, o.machine.Redactor, o.execTimeout, o.now),
+		target: e.Target, address: e.Server.Redacted() + " " + e.ServerName,
+		identity: c.Describe, remedy: c.Remedy, usesExec: c.Exec != nil,
+		timeout: k.RequestTimeout, pause: o.pause,
+		redactor: o.machine.Redactor, trace: o.trace,
+	}
+	cluster.guard.allowed = slices.Clone(k.AllowedClusterUIDs)
+	if e.Via != nil {
+		cluster.proxy = e.Via.Host
+		cluster.address += " through " + e.Via.Host
+	}
+	if len(k.AllowedClusterUIDs) > 0 { // one proxy serves many clusters, and the credential chooses
+		cluster.address += " to " + strings.Join(slices.Sorted(slices.Values(k.AllowedClusterUIDs)), " ")
+	}
+	if cluster.timeout == 0 {
+		cluster.timeout = kubeconfig.DefaultRequestTimeout
+	}
+	return cluster, nil
+}

@@ -1,0 +1,77 @@
+package kube
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	clientauthv1 "k8s.io/client-go/pkg/apis/clientauthentication/v1"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+const (
+	// ExecTimeout bounds one run of a credential program. It is not a part of request_timeout:
+	// a program that asks an identity provider over the network may need longer than a request.
+	ExecTimeout  = time.Minute
+	execKind     = "ExecCredential"
+	execInfoName = "KUBERNETES_EXEC_INFO"
+)
+
+// ExecError is a credential program that gave no credential.
+type ExecError struct {
+	Command string
+	Problem string
+	Stderr  string // the end of it, without control characters; values of exec.env are taken out
+	Hint    string // the installHint of the kubeconfig
+	Err     error  // may be nil
+}
+
+// Error shows the program's standard error, never its standard output.
+func (e *ExecError) Error() string {
+	text := fmt.Sprintf("credential plugin %q: %s", e.Command, e.Problem)
+	if e.Stderr != "" {
+		text += "\nIts standard error: " + e.Stderr
+	}
+	if e.Hint != "" {
+		text += "\n" + e.Hint
+	}
+	return text
+}
+
+// Unwrap gives the error of os/exec or of the context.
+func (e *ExecError) Unwrap() error { return e.Err }
+
+// info is the text of KUBERNETES_EXEC_INFO.
+func (p execPlugin) info(e *kubeconfig.Endpoint) (string, error) {
+	request := clientauthv1.ExecCredential{
+		TypeMeta: metav1.TypeMeta{Kind: execKind, APIVersion: p.APIVersion},
+	}
+	if p.ProvideClusterInfo {
+		cluster := &clientauthv1.Cluster{
+			Server: e.Server.String(), TLSServerName: e.ServerName,
+			InsecureSkipTLSVerify: e.Insecure, CertificateAuthorityData: e.CA,
+			DisableCompression: e.NoCompression,
+		}
+		if e.Proxy != nil {
+			cluster.ProxyURL = e.Proxy.String()
+		}
+		if unknown, ok := p.Config.(*runtime.Unknown); ok {
+			cluster.Config.Raw = unknown.Raw
+		}
+		request.Spec.Cluster = cluster
+	}
+	text, err := json.Marshal(request)
+	return string(text), err
+}
+
+// execPlugin is a credential program that can be run.
+type execPlugin struct {
+	*clientcmdapi.ExecConfig
+
+	redactor *redact.Redactor
+}

@@ -1,0 +1,67 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
+)
+
+// execSource keeps the credential of a program until it expires or is refused. However many
+// requests ask at once, the program runs once, and all of them get its credential or its error.
+type execSource struct {
+	run func(ctx context.Context) (*credential, error)
+	now func() time.Time
+	// command is how messages call the program.
+	command string
+
+	current atomic.Pointer[credential] // nil: none yet
+	shared  wait.Singleflight[*credential]
+}
+
+func newExecSource(
+	p execPlugin, e *kubeconfig.Endpoint, timeout time.Duration, now func() time.Time,
+) *execSource {
+	return &execSource{
+		run: func(ctx context.Context) (*credential, error) { return p.run(ctx, e, timeout) },
+		now: now, command: p.Command,
+	}
+}
+
+func (x *execSource) Renews() bool { return true }
+
+func (x *execSource) Next(ctx context.Context, refused *credential) (*credential, error) {
+	found, err := x.shared.Do(ctx, func() (*credential, bool) { return x.usable(refused) }, x.renew)
+	var failure *ExecError
+	if err != nil && !errors.As(err, &failure) { // ctx ended while the plugin was still running
+		return nil, &ExecError{Command: x.command, Err: err,
+			Problem: "no reply before the operation timed out or was cancelled"}
+	}
+	return found, err
+}
+
+// usable: there is a credential, it has not expired, and it is newer than the refused one. The
+// last makes 30 requests that were refused together run the program once.
+func (x *execSource) usable(refused *credential) (*credential, bool) {
+	found := x.current.Load()
+	if found == nil || refused != nil && found.generation <= refused.generation {
+		return nil, false
+	}
+	return found, found.expires.IsZero() || x.now().Before(found.expires)
+}
+
+func (x *execSource) renew(ctx context.Context) (*credential, error) {
+	found, err := x.run(ctx)
+	if err != nil {
+		return nil, err
+	}
+	found.generation = 1
+	if before := x.current.Load(); before != nil {
+		found.generation += before.generation
+	}
+	x.current.Store(found)
+	return found, nil
+}

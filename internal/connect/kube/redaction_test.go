@@ -1,0 +1,59 @@
+package kube
+
+import (
+	"encoding/base64"
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+// The bubble does not end while a goroutine in it waits.
+func TestAWatchThatIsStoppedWithAnEventOnTheWayLeavesNothingRunning(t *testing.T) {
+	synctest.Test(t, func(*testing.T) {
+		stream := watch.NewFakeWithChanSize(1, false)
+		events := (&Cluster{redactor: redact.New()}).redactingWatch(stream)
+		stream.Add(&corev1.Secret{})
+		synctest.Wait()
+		events.Stop()
+	})
+}
+
+func TestAShortValueOfASecretIsAWordAndNoKey(t *testing.T) {
+	c := &Cluster{redactor: redact.New()}
+	c.registerSecret(&corev1.Secret{Data: map[string][]byte{"keys": []byte("antrea"), "other": []byte("8Qm3TzVbK5rYh7NpXw2L4s==\n")}})
+	if c.redactor.Holds("the Secret kube-system/antrea-memberlist-keys") || !c.redactor.Holds("3TzVbK5r") {
+		t.Error("the name of the Secret is withheld, or the key is shown")
+	}
+}
+
+// Whoever writes a sentence into a Secret does not take its words from every message.
+func TestASentenceInASecretIsNoKey(t *testing.T) {
+	c := &Cluster{redactor: redact.New()}
+	c.registerSecret(&corev1.Secret{Data: map[string][]byte{
+		"note": []byte("this Secret is managed by the platform team"), "keys": []byte("key: 8Qm3TzVbK5rYh7NpXw2L4s==")}})
+	if c.redactor.Holds("it is managed by another Secret") || !c.redactor.Holds("3TzVbK5r") {
+		t.Error("the words are withheld, or the key is shown")
+	}
+}
+
+// A refusal may quote a key before anybody was allowed to read it.
+func TestAKeyThatARefusalQuotesIsWithheld(t *testing.T) {
+	const fingerprint = "SHA256:2SDgjOzK9yDMCHuQnzZ2rX1TmHzuqr4hb4X6Lkr70xs"
+	for _, size := range []int{16, 24, 32} {
+		key := base64.StdEncoding.EncodeToString([]byte("0123456789abcdefghijklmnopqrstuv")[:size])
+		for _, quoted := range []string{key, base64.StdEncoding.EncodeToString([]byte(key + "\n"))} {
+			c := &Cluster{redactor: redact.New()}
+			err := c.fail(operation{verb: "get", resource: "secrets"}, nil, errors.New(
+				`the value "`+quoted+`" of `+fingerprint+" is not allowed"))
+			if text := err.Error(); strings.Contains(text, quoted[:6]) || !strings.Contains(text, fingerprint) {
+				t.Errorf("%d bytes: %s", size, text)
+			}
+		}
+	}
+}

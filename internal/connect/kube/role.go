@@ -1,0 +1,80 @@
+package kube
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// Role returns a paste.Block with a Role or ClusterRole that grants the denied request. needs are
+// the other verbs that the resource uses on its Secret, so that one manifest is enough. Rules are
+// limited by resourceNames, except for create, which RBAC cannot limit by name. Two blocks cannot be
+// joined into one YAML stream, because an indented "---" is not a separator.
+func (e *RequestError) Role(needs ...string) string {
+	if e.Resource == "namespaces" {
+		return role("ClusterRole", "", "billet-memberlist", rule("namespaces", e.Name, e.Verb))
+	}
+	watches := e.Verb == "list" || e.Verb == "watch"
+	if len(needs) == 0 && watches {
+		// Who waits needs both. A role of its own: pasting it takes nothing away. A list without a
+		// namespace is one of all.
+		kind := "Role"
+		if e.Namespace == "" {
+			kind = "ClusterRole"
+		}
+		return role(kind, e.Namespace, e.roleName("-watch"),
+			rule(secretsResource, e.Name, "get", "list", "watch"))
+	}
+	if len(needs) == 0 {
+		needs = []string{"get", "update"}
+	}
+	if watches || slices.Contains(needs, "watch") {
+		needs = slices.Concat(needs, []string{"list", "watch"})
+	}
+	needs = append(slices.Clone(needs), e.Verb)
+	var named []string
+	for _, verb := range []string{"get", "update", "delete", "list", "watch"} {
+		if slices.Contains(needs, verb) {
+			named = append(named, verb)
+		}
+	}
+	rules := ""
+	if e.Name != "" {
+		rules += rule(secretsResource, e.Name, named...)
+	}
+	if e.Name == "" && e.Verb != "create" {
+		rules += rule(secretsResource, "", e.Verb)
+	}
+	if slices.Contains(needs, "create") {
+		rules += rule(secretsResource, "", "create")
+	}
+	return role("Role", e.Namespace, e.roleName(""), rules)
+}
+
+// roleName is that of one Secret: two of them in a namespace do not take each other's Role.
+func (e *RequestError) roleName(suffix string) string {
+	if e.Name == "" {
+		return "billet-memberlist" + suffix
+	}
+	return "billet-" + e.Name + suffix
+}
+
+func role(kind, namespace, name, rules string) string {
+	head := "apiVersion: rbac.authorization.k8s.io/v1\nkind: " + kind + "\nmetadata:\n" +
+		"  name: " + name + "\n"
+	if namespace != "" {
+		head += fmt.Sprintf("  namespace: %q\n", namespace)
+	}
+	return paste.Block("# Apply as its own file, then bind to the user with a "+kind+"Binding.",
+		head+"rules:", rules)
+}
+
+func rule(resource, name string, verbs ...string) string {
+	text := "- apiGroups: [\"\"]\n  resources: [" + resource + "]\n"
+	if name != "" {
+		text += fmt.Sprintf("  resourceNames: [%q]\n", name)
+	}
+	return text + "  verbs: [" + strings.Join(verbs, ", ") + "]\n"
+}

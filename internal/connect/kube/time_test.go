@@ -1,0 +1,194 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+)
+
+func TestASilentServerOrProxyIsGivenUpAndNamed(t *testing.T) {
+	address := connecttest.Silent(t)
+	plain := kubeconfig.Settings{Host: "http://" + address}
+	overTLS := kubeconfig.Settings{Host: "https://" + address}
+	proxied := kubeconfig.Settings{Host: "https://198.51.100.7", ProxyURL: "socks5://" + address}
+	for name, c := range map[string]struct {
+		settings kubeconfig.Settings
+		waited   string
+	}{
+		"plain": {plain, "for the API server's response"},
+		"tls":   {overTLS, "for a connection to the API server"},
+		"socks": {proxied, "a connection to the API server (through the proxy " + address + ")"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.settings.Token = setting.NewSecret(testToken)
+			c.settings.RequestTimeout = 200 * time.Millisecond
+			s := mustOpen(t, c.settings, openerIn(connecttest.Variables{})).Secrets(testNamespace)
+			start := time.Now()
+			_, ofGet := s.Get(t.Context(), testName, metav1.GetOptions{})
+			_, ofWatch := s.Watch(t.Context(), metav1.ListOptions{})
+			for _, err := range []error{ofGet, ofWatch} {
+				if err == nil || !strings.Contains(err.Error(), "Waited 200ms") ||
+					!strings.Contains(err.Error(), c.waited) || failure.CauseOf(err) != failure.Slow {
+					t.Errorf("%v: %v", failure.CauseOf(err), err)
+				}
+			}
+			if took := time.Since(start); took > 5*time.Second {
+				t.Errorf("it took %s", took)
+			}
+		})
+	}
+}
+
+func TestTheWordsOfAProgramAreShownWhenTheTimeOrTheRunIsOver(t *testing.T) {
+	server := newServer(t, answerSecret)
+	for name, c := range map[string]struct {
+		end     func(context.Context) (context.Context, context.CancelFunc)
+		problem string
+		cause   error
+	}{
+		"time": {func(ctx context.Context) (context.Context, context.CancelFunc) {
+			return context.WithTimeout(ctx, 700*time.Millisecond)
+		}, "no reply before the operation timed out", context.DeadlineExceeded},
+		"interrupt": {func(ctx context.Context) (context.Context, context.CancelFunc) {
+			ctx, cancel := context.WithCancel(ctx)
+			time.AfterFunc(700*time.Millisecond, cancel)
+			return ctx, cancel
+		}, "the run was cancelled", context.Canceled},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k := server.execSettings(&kubeconfig.Exec{
+				APIVersion: testGroup + "v1", Command: "sh",
+				Args: []string{"-c", "echo 'Enter the code:' >&2; sleep 60"},
+			})
+			ctx, cancel := c.end(t.Context())
+			defer cancel()
+			start := time.Now()
+			_, err := mustOpen(t, k, openerIn(connecttest.Variables{})).Secrets(testNamespace).
+				Get(ctx, testName, metav1.GetOptions{})
+			var failed *ExecError
+			if !errors.As(err, &failed) || failed.Stderr != "Enter the code:" ||
+				!strings.Contains(failed.Problem, c.problem) || !errors.Is(err, c.cause) {
+				t.Errorf("error: %v", err)
+			}
+			if took := time.Since(start); took > 2700*time.Millisecond {
+				t.Errorf("it took %s", took)
+			}
+		})
+	}
+}
+
+func TestRunningOutOfDescriptorsIsNamedAsThat(t *testing.T) {
+	server := newServer(t, answerSecret)
+	o := openerIn(connecttest.Variables{})
+	o.wrap = func(http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(*http.Request) (*http.Response, error) {
+			return nil, &net.OpError{Op: "dial", Net: "tcp",
+				Err: os.NewSyscallError("socket", syscall.EMFILE)}
+		})
+	}
+	_, err := get(t, mustOpen(t, server.settings(), o))
+	if failure.CauseOf(err) != failure.Exhausted || !strings.Contains(err.Error(), "ulimit -n") {
+		t.Errorf("%v: %v", failure.CauseOf(err), err)
+	}
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func TestARefusalHasItsCauseAndTheServersOwnWords(t *testing.T) {
+	for name, c := range map[string]struct {
+		code   int
+		reason metav1.StatusReason
+		words  string
+		want   failure.Cause
+	}{
+		"policy": {422, metav1.StatusReasonInvalid,
+			"ValidatingAdmissionPolicy 'short' with binding 'b' denied request: too long", failure.Rejected},
+		"quota": {403, metav1.StatusReasonForbidden, "secrets \"" + testName +
+			"\" is forbidden: exceeded quota: q, requested: secrets=1", failure.Rejected},
+		"webhook": {403, metav1.StatusReasonForbidden, `admission webhook "w" denied the request: no`,
+			failure.Rejected},
+		"broken webhook": {500, metav1.StatusReasonInternalError, `admission webhook "w" denied the request: boom`,
+			failure.Rejected},
+		"slow webhook": {504, metav1.StatusReasonTimeout, "Timeout: request did not complete in time", failure.Slow},
+		"size":         {413, metav1.StatusReasonRequestEntityTooLarge, "limit is 3145728", failure.Rejected},
+		"rights": {403, metav1.StatusReasonForbidden, "secrets is forbidden: User \"u\" cannot create " +
+			"resource \"secrets\" in API group", failure.Unauthorised},
+		"token":    {401, metav1.StatusReasonUnauthorized, "Unauthorized", failure.Unauthenticated},
+		"conflict": {409, metav1.StatusReasonConflict, "the object has been modified", failure.Changed},
+	} {
+		server := newServer(t, func(w http.ResponseWriter, _ *http.Request, _ int) {
+			connecttest.WriteJSON(w, c.code, status(c.code, c.reason, c.words))
+		})
+		_, err := mustOpen(t, server.settings(), openerIn(connecttest.Variables{})).
+			Secrets(testNamespace).Create(t.Context(), theSecret(), metav1.CreateOptions{})
+		if failure.CauseOf(err) != c.want || !strings.Contains(err.Error(), c.words) {
+			t.Errorf("%s: %v: %v", name, failure.CauseOf(err), err)
+		}
+		if c.want == failure.Rejected && failure.OutcomeOf(err) != failure.Refused {
+			t.Errorf("%s: %v", name, failure.OutcomeOf(err))
+		}
+	}
+}
+
+func TestWarningsOfTheServerReachWhoeverCollectsThem(t *testing.T) {
+	server := newServer(t, func(w http.ResponseWriter, r *http.Request, nth int) {
+		w.Header().Add("Warning", `299 - "policy 'p' would deny this"`)
+		w.Header().Add("Warning", `299 - "it quotes `+testToken+`"`)
+		answerSecret(w, r, nth)
+	})
+	s := mustOpen(t, server.settings(), openerIn(connecttest.Variables{})).Secrets(testNamespace)
+	ctx, warnings := WithWarnings(t.Context())
+	for range 2 {
+		if _, err := s.Create(ctx, theSecret(), metav1.CreateOptions{}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got := warnings.Texts()
+	if len(got) != 2 || !strings.HasPrefix(got[0], "policy 'p' would deny this\n") ||
+		!strings.Contains(got[0], server.URL) || strings.Contains(got[1], "which-no") {
+		t.Errorf("warnings: %q", got)
+	}
+	// Nobody has to collect them.
+	if _, err := s.Create(t.Context(), theSecret(), metav1.CreateOptions{}); err != nil {
+		t.Error(err)
+	}
+}
+
+// A proxy's 502.
+func TestAProxyThatRefusesIsNamed(t *testing.T) {
+	proxy := newPlainServer(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadGateway)
+	})
+	k := kubeconfig.Settings{
+		Host: "https://198.51.100.7", ProxyURL: proxy, Token: setting.NewSecret(testToken),
+	}
+	_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
+	want := "the proxy " + strings.TrimPrefix(proxy, "http://") + " did not connect to 198.51.100.7:443: " +
+		"HTTP 502 Bad Gateway"
+	if err == nil || !strings.Contains(err.Error(), want) || failure.CauseOf(err) != failure.Unreachable {
+		t.Errorf("%v: %v", failure.CauseOf(err), err)
+	}
+}
+
+func newPlainServer(t *testing.T, answer http.HandlerFunc) (address string) {
+	t.Helper()
+	server := httptest.NewServer(answer)
+	t.Cleanup(server.Close)
+	return server.URL
+}

@@ -1,8 +1,0 @@
-//go:build !unix
-
-package program
-
-import "os/exec"
-
-// detach does nothing here: without a standard input the program has nothing to ask through.
-func detach(*exec.Cmd) {}

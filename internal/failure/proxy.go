@@ -1,0 +1,42 @@
+package failure
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+)
+
+// ProxyError is a proxy that did not make the connection. The error of net/http in its place is the
+// bare text of the status, which names nobody.
+type ProxyError struct {
+	Proxy  string // host and port
+	Host   string // that it was asked for
+	Status int    // of its answer
+}
+
+// Error names the proxy and its answer.
+func (e *ProxyError) Error() string {
+	text := fmt.Sprintf("the proxy %s did not connect to %s: HTTP %d %s", e.Proxy, e.Host,
+		e.Status, http.StatusText(e.Status))
+	if e.Status == http.StatusProxyAuthRequired {
+		text += ". Put the proxy's credentials in the proxy URL"
+	}
+	return text
+}
+
+// Cause implements Teller.
+func (e *ProxyError) Cause() Cause { return Unreachable }
+
+// Sent implements failure.OutcomeReporter: there was no connection.
+func (e *ProxyError) Sent() Outcome { return NotSent }
+
+// OnProxyConnectResponse is a Transport's OnProxyConnectResponse that makes a ProxyError of a refusal.
+func OnProxyConnectResponse(
+	_ context.Context, proxy *url.URL, asked *http.Request, answer *http.Response,
+) error {
+	if answer.StatusCode == http.StatusOK {
+		return nil
+	}
+	return &ProxyError{Proxy: proxy.Host, Host: asked.Host, Status: answer.StatusCode}
+}

@@ -1,0 +1,26 @@
+package redact
+
+import "regexp"
+
+// shortestAWSCredential is in bytes. Real credentials have 40 or more, but emulators accept words
+// such as "test", which messages need.
+const shortestAWSCredential = 16
+
+var accessKeyID = regexp.MustCompile(`^[A-Z0-9]*$`)
+
+// AddAWSCredentials registers secret access keys and session tokens.
+func (r *Redactor) AddAWSCredentials(credentials ...string) {
+	for _, credential := range credentials {
+		if len(credential) >= shortestAWSCredential {
+			r.Add(credential)
+		}
+	}
+}
+
+// AddAccessKeyID registers a secret that was put where the access key ID belongs. The ID itself is
+// public.
+func (r *Redactor) AddAccessKeyID(id string) {
+	if !accessKeyID.MatchString(id) {
+		r.AddAWSCredentials(id)
+	}
+}

@@ -1,0 +1,159 @@
+package redact
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// looksSecret are the words by which a variable or a flag says that its value is nobody's business.
+var looksSecret = []string{
+	"TOKEN", "SECRET", "PASSWORD", "PASSWD", "PASSPHRASE", "CREDENTIAL", "APIKEY", "PRIVATE",
+	"KEY_DATA", "KEYDATA",
+}
+
+// partsSecret are words that say so only between two underscores.
+var partsSecret = []string{"AUTH", "AUTHORIZATION", "PAT", "JWT", "PASS", "SSHPASS"}
+
+// shortestValue is the length, in bytes, below which the value of a variable or a flag is not learned: "1"
+// and "true" among them would make every message unreadable.
+const shortestValue = 6
+
+// notSecret are the ends of names that hold where a credential is, its kind, or what it is called.
+var notSecret = []string{
+	"_FILE", "_PATH", "_DIR", "_URL", "_URI", "_ENDPOINT", "_SOCK", "_TYPE", "_NAME",
+	"_ARN", "_INFO", "_METHOD", "_MODE", "_EXPIRATION", "_EXPIRES_AT", "_NAMESPACE", "_HOST", "_PORT",
+	"_ADDR", "_ADDRESS", "_REGION", "_IP", "_IPS", "_CIDR", "_CIDRS", "_SUBNET", "_SUBNETS", "_ZONE", "_DOMAIN",
+	"_MANAGER", "_ROLE", "_SERVER",
+}
+
+// keyName is what an object in a store may be named by as well.
+var keyName = regexp.MustCompile(`(?i)^[^=]*key$`)
+
+// object is the key of an object in a store, such as that of Terraform's state.
+var object = regexp.MustCompile(`^[A-Za-z0-9_-]+([/.][A-Za-z0-9_-]+)+$`)
+
+// secretID is what AWS calls the name of a secret, and Vault the password of a role.
+var secretID = regexp.MustCompile(`(?i)secret[-_.]?id$`)
+
+// storeName is a name in a store with the id of a deployment in it, which has the digits of a key.
+var storeName = regexp.MustCompile(`^[a-z][a-z-]*/[0-9a-f]{32}(/[a-z-]+)*$`)
+
+// CredentialName reports whether a variable or flag of this name looks like one that holds a
+// credential. One that holds the path or the address of one does not, nor does a text of several
+// words, such as the beginning of a script.
+func CredentialName(name string) bool {
+	if strings.ContainsAny(name, " \t\r\n;") {
+		return false
+	}
+	name = strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(name))
+	if tellsWhere(name) {
+		return false
+	}
+	for _, word := range looksSecret {
+		if strings.Contains(name, word) {
+			return true
+		}
+	}
+	for part := range strings.SplitSeq(name, "_") {
+		if slices.Contains(partsSecret, part) {
+			return true
+		}
+	}
+	return strings.HasSuffix(name, "KEY") || strings.HasSuffix(name, "_PWD")
+}
+
+func tellsWhere(name string) bool {
+	return slices.ContainsFunc(notSecret, func(end string) bool { return strings.HasSuffix(name, end) })
+}
+
+// AddVariables adds the values of "NAME=VALUE" whose names look like those of credentials, and the
+// passwords of addresses under any name: HTTPS_PROXY and DATABASE_URL have them.
+func (r *Redactor) AddVariables(variables []string) {
+	for _, variable := range variables {
+		name, text, _ := strings.Cut(variable, "=")
+		if strings.HasSuffix(strings.ToUpper(name), "_PROXY") {
+			r.AddProxy(text)
+		}
+		r.addPasswords(text)
+		if CredentialName(name) && !isFile(text) {
+			r.addCredential(name, text)
+		} else if strings.Contains(name, "_SESSION") && !tellsWhere(name) && opaque(text) {
+			r.Add(text) // those of a desktop are words
+		}
+	}
+}
+
+func (r *Redactor) addUnlessShort(text string) {
+	if len(text) >= shortestValue {
+		r.Add(text)
+	}
+}
+
+// addCredential adds the credential of that name. Of one that is a JSON document, such as the key
+// of a service account, only some fields are secret; the others have words that messages need.
+func (r *Redactor) addCredential(name, text string) {
+	var value any
+	switch {
+	case secretID.MatchString(name) && (!opaque(text) || storeName.MatchString(text)), strings.HasPrefix(text, "SHA256:"):
+	case keyName.MatchString(name) && object.MatchString(text) && readable.MatchString(text):
+	case strings.ContainsAny(text, "{[") && json.Unmarshal([]byte(text), &value) == nil:
+		if !r.AddFields(value) {
+			r.addTexts(value)
+		}
+	case len(text) >= shortestValue:
+		r.AddPEM(text)
+		if basic, err := base64.StdEncoding.DecodeString(text); err == nil {
+			r.addUser(string(basic))
+		}
+	}
+}
+
+// AddFields adds the fields of a JSON value whose names look like those of credentials. It reports
+// whether there are any.
+func (r *Redactor) AddFields(value any) (found bool) {
+	switch is := value.(type) {
+	case []any:
+		for _, element := range is {
+			found = r.AddFields(element) || found
+		}
+	case map[string]any:
+		for name, element := range is {
+			if text, ok := element.(string); ok && CredentialName(name) {
+				r.addCredential(name, text)
+				found = true
+				continue
+			}
+			found = r.AddFields(element) || found
+		}
+	}
+	return found
+}
+
+// isFile says that the text is the path of a file, or of one that is missing from a directory. A key
+// in base64 can begin with a slash as well.
+func isFile(text string) bool {
+	if _, err := os.Stat(text); err == nil {
+		return true
+	}
+	directory := filepath.Dir(text)
+	if directory == "." || directory == filepath.Dir(directory) {
+		return false
+	}
+	_, err := os.Stat(directory)
+	return err == nil
+}
+
+// addUser adds the password of "NAME:PASSWORD". A short one, or the name again, may be a group.
+func (r *Redactor) addUser(user string) {
+	if strings.Contains(user, "://") || strings.HasPrefix(user, "arn:") {
+		return // "-u" is an address elsewhere
+	}
+	if name, password, _ := strings.Cut(user, ":"); password != name {
+		r.addUnlessShort(password)
+	}
+}

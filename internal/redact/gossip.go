@@ -1,0 +1,50 @@
+package redact
+
+import (
+	"encoding/base64"
+	"regexp"
+	"strings"
+)
+
+// shortestLine is in bytes. The shortest gossip key takes 24; a shorter line is probably a word,
+// which messages would lose wherever they use it.
+const shortestLine = 16
+
+// AddSecretData registers one value of a Kubernetes Secret. A server may quote a key's bytes instead
+// of its text, so each line is also decoded.
+func (r *Redactor) AddSecretData(data []byte) {
+	text := truncate(string(data))
+	if strings.ContainsAny(strings.TrimSpace(text), " \t") {
+		r.AddText(text) // perhaps a sentence, whose words messages need
+		return
+	}
+	if len(text) >= shortestLine {
+		r.Add(text)
+	}
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); len(line) < shortestLine {
+			continue
+		}
+		r.Add(line)
+		for _, encoding := range []*base64.Encoding{base64.StdEncoding, base64.RawURLEncoding} {
+			if raw, err := encoding.DecodeString(line); err == nil {
+				r.Add(string(raw))
+			}
+		}
+	}
+}
+
+// encodedGossipKey matches a key in base64, and the API's base64 of that text.
+var encodedGossipKey = regexp.MustCompile(`[A-Za-z0-9+/]{22,}={0,2}`)
+
+// AddQuotedGossipKeys registers a key that an API server's error quotes before the Secret was read.
+// A fingerprint is excluded by its length, because it has no padding. IDs and paths are excluded
+// because they lack digits or one case of letters.
+func (r *Redactor) AddQuotedGossipKeys(text string) {
+	for _, word := range encodedGossipKey.FindAllString(text, -1) {
+		if len(word)%4 == 0 && strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != word &&
+			strings.ToUpper(word) != word {
+			r.Add(word)
+		}
+	}
+}

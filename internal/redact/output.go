@@ -1,0 +1,113 @@
+package redact
+
+import (
+	"encoding/json"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+)
+
+// maxRegistered bounds how much of one value is registered, in bytes. Every key fits, and the
+// encodings of a Secret of the greatest size would take gigabytes.
+const maxRegistered = 16 << 10
+
+func truncate(text string) string { return text[:min(len(text), maxRegistered)] }
+
+// AddOutput adds what a program printed in place of a credential, since nobody knows which part of
+// it is the secret: the long texts of a JSON value, else the long words.
+func (r *Redactor) AddOutput(printed []byte) {
+	r = r.Suspected()
+	printed = printed[:min(len(printed), maxRegistered)]
+	var value any
+	if json.Unmarshal(printed, &value) == nil {
+		r.addTexts(value)
+		return
+	}
+	for _, word := range words(string(printed)) {
+		r.addEncoded(strings.Trim(word, "{}[],:"))
+	}
+}
+
+// named is a name and its value, as in a header, an address, a JSON or XML text, or what Python prints.
+var named = regexp.MustCompile(
+	`([A-Za-z][A-Za-z0-9_-]*)["']?\s*[:=>]\s*(?:b?["'])?(?:(?i:bearer|basic|token)\s+)?([^\s"',;&?]+)`)
+
+// webToken is a JSON Web Token, which needs no name to be r.
+var webToken = regexp.MustCompile(`eyJ[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+`)
+
+// AddTrace adds what a shell with "set -x" shows of its commands, and curl of its headers: tokens
+// that a program has fetched itself. Other lines are sentences, whose words messages need, but for what
+// looks like a key and stands behind the name of a credential.
+func (r *Redactor) AddTrace(text string) {
+	if pemMark.MatchString(text) {
+		r.AddPEM(text)
+	}
+	r.Add(webToken.FindAllString(text, -1)...)
+	r.addPasswords(text)
+	r.Suspected().addLikelySecrets(text)
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(line, "+") || strings.HasPrefix(line, ">") {
+			r.AddScript(strings.TrimSpace(strings.TrimLeft(line, "+>")))
+			continue
+		}
+		for found := named.FindStringSubmatchIndex(line); found != nil; found = named.FindStringSubmatchIndex(line) {
+			value, _, _ := strings.Cut(line[found[4]:found[5]], "</")
+			if CredentialName(line[found[2]:found[3]]) && opaque(value) {
+				r.Add(value)
+			}
+			line = line[found[4]:] // the value may be a name with another one
+		}
+	}
+}
+
+var (
+	// assigned matches name=value, "name": "value" and --name value. Unlike in "token: expired", the
+	// value is not part of a sentence.
+	assigned = regexp.MustCompile(`(?:([\w-]+)(?:=|["']:\s*)|--([\w-]+)["',\s]+)["']?([^\s"',;&]+)`)
+	// unbroken is longer than the parts of names and paths. Nearly every random key has such a run.
+	unbroken = regexp.MustCompile(`[A-Za-z0-9+]{12}`)
+)
+
+// shortestToken is the length of 15 bytes in base64.
+const shortestToken = 20
+
+// addLikelySecrets registers the credentials that a plugin obtained by itself, as far as their
+// names or shapes reveal them.
+func (r *Redactor) addLikelySecrets(text string) {
+	for rest := text; ; {
+		at := assigned.FindStringSubmatchIndex(rest)
+		if at == nil {
+			break
+		}
+		name := string(assigned.ExpandString(nil, "$1$2", rest, at))
+		if value := rest[at[6]:at[7]]; CredentialName(name) && !isFile(value) {
+			r.addCredential(name, value)
+		}
+		rest = rest[at[6]:] // the value may be the next flag
+	}
+	for _, word := range words(text) {
+		for _, part := range side.FindAllString(strings.Trim(word, "{}[],:."), -1) {
+			if len(part) >= shortestToken && opaque(part) && unbroken.MatchString(part) &&
+				!strings.ContainsAny(part, "<>") && !isFile(part) {
+				r.Add(part)
+			}
+		}
+	}
+}
+
+// AddText adds what is secret in a text that somebody wrote for a purpose of their own: PEM bodies,
+// fields with telling names, and words that look like keys. It may be a sentence, whose words messages
+// need. Bytes that are no text are added whole.
+func (r *Redactor) AddText(text string) {
+	var value any
+	switch {
+	case !utf8.ValidString(text):
+		r.Add(text)
+	case pemMark.MatchString(text):
+		r.AddPEM(text)
+	case json.Unmarshal([]byte(text), &value) == nil && r.AddFields(value):
+	default:
+		r.addPasswords(text)
+		r.addOpaque(text)
+	}
+}

@@ -1,0 +1,93 @@
+package redact
+
+import "strings"
+
+// packed is a text without what its writer put between the characters of a secret, and where each
+// character begins and ends in the text.
+type packed struct {
+	text     []byte
+	from, to []int
+}
+
+func (p *packed) add(character byte, from, to int) {
+	p.text = append(p.text, character)
+	p.from = append(p.from, from)
+	p.to = append(p.to, to)
+}
+
+// withoutBlanks is for lines that were folded, and for bytes in hex with colons or blanks between.
+func withoutBlanks(text string) packed {
+	if strings.IndexFunc(text, between) < 0 {
+		return packed{}
+	}
+	p := packed{
+		text: make([]byte, 0, len(text)), from: make([]int, 0, len(text)), to: make([]int, 0, len(text)),
+	}
+	for i := range len(text) {
+		if !between(rune(text[i])) {
+			p.add(text[i], i, i+1)
+		}
+	}
+	return p
+}
+
+func between(r rune) bool {
+	return r == ' ' || r == '\n' || r == '\r' || r == '\t' || r == ':' || r == '-' || r == ','
+}
+
+// asHex is for bytes that are each spelled as a number or an escape: their digits in hex, without all
+// else. What stands between two that follow each other is a sign or two, as in "{0x5a, 0x6b}".
+func asHex(text string) packed {
+	var p packed
+	if !strings.ContainsAny(text, `\%`) && !strings.Contains(text, "0x") && !strings.Contains(text, "0X") {
+		return p
+	}
+	for i := 0; i < len(text); {
+		high, low, length := spelledByte(text[i:])
+		if length == 0 {
+			if end := len(p.to); end > 0 && i-p.to[end-1] == maxBetween {
+				p.add(' ', i, i+1) // too far apart to belong together
+			}
+			i++
+			continue
+		}
+		p.add(high, i, i+length)
+		p.add(low, i, i+length)
+		i += length
+	}
+	return p
+}
+
+// maxBetween is how many characters may stand between two bytes of a list.
+const maxBetween = 4
+
+// spelledByte reads a byte that the text begins with: "0x5a" and "0x5" as Go prints them, "\x5a",
+// "%5A", or "\132" in octal. It returns the digits in hex and the length of all; 0 for none.
+func spelledByte(text string) (high, low byte, length int) {
+	at := func(i int) byte {
+		if i < len(text) {
+			return text[i]
+		}
+		return 0
+	}
+	switch {
+	case at(0) == '%' && isHex(at(1)) && isHex(at(2)):
+		return at(1), at(2), 3
+	case (at(0) == '0' || at(0) == '\\') && (at(1) == 'x' || at(1) == 'X') && isHex(at(2)):
+		if isHex(at(3)) {
+			return at(2), at(3), 4
+		}
+		return '0', at(2), 3
+	case at(0) == '\\' && isOctal(at(1)) && at(1) < '4' && isOctal(at(2)) && isOctal(at(3)):
+		const digits = "0123456789abcdef"
+		value := (at(1)-'0')<<6 | (at(2)-'0')<<3 | (at(3) - '0')
+		return digits[value>>4], digits[value&15], 4
+	}
+	return 0, 0, 0
+}
+
+func isHex(c byte) bool {
+	return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F'
+}
+
+func isOctal(c byte) bool { return c >= '0' && c <= '7' }

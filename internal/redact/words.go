@@ -1,0 +1,141 @@
+package redact
+
+import (
+	"encoding/base64"
+	"regexp"
+	"strings"
+)
+
+// shortestWord is learned of a text that is no credential, in bytes. A shorter one may be a word of any
+// text.
+const shortestWord = 12
+
+// readable is what has a digit or a slash and is no key: regions, names, paths, versions, addresses,
+// ARNs, fingerprints and times.
+var readable = regexp.MustCompile(`^([~./]*[A-Za-z]+([-_./]+([A-Za-z]+|[0-9]{1,4}))*|[a-z]+://.*|arn:.*|` +
+	`SHA256:.*|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z?)$`)
+
+// opaque says that a word looks like a key or a token and not like one of a sentence.
+func opaque(word string) bool {
+	return len(word) >= shortestWord && strings.ContainsAny(word, "0123456789+/=") &&
+		!readable.MatchString(word)
+}
+
+// side is a name or a value of "NAME=VALUE", with the padding of base64.
+var side = regexp.MustCompile(`[^=]+(=+$)?`)
+
+// addOpaque adds the words of a text that look like keys.
+func (r *Redactor) addOpaque(text string) {
+	for _, word := range words(text) {
+		for _, part := range side.FindAllString(strings.Trim(word, "{}[],:."), -1) {
+			if opaque(part) {
+				r.addEncoded(part)
+			}
+		}
+	}
+}
+
+// AddRandom adds the words of a text that no person would choose: letters and digits that change places
+// all the time. Names of clusters, regions and profiles do not, and neither do numbers of accounts.
+func (r *Redactor) AddRandom(text string) {
+	for _, word := range words(text) {
+		for _, part := range side.FindAllString(word, -1) {
+			if random(part) {
+				r.Add(part)
+			}
+		}
+	}
+}
+
+// random says that at least two of five characters are of another kind than the one before.
+func random(word string) bool {
+	changes, last := 0, rune(0)
+	for _, r := range word {
+		kind := r
+		switch {
+		case r >= 'a' && r <= 'z':
+			kind = 'a'
+		case r >= 'A' && r <= 'Z':
+			kind = 'A'
+		case r >= '0' && r <= '9':
+			kind = '0'
+		case !strings.ContainsRune("+=_", r):
+			return false
+		}
+		if kind != last {
+			changes, last = changes+1, kind
+		}
+	}
+	return len(word) >= shortestWord && changes*5 >= len(word)*2
+}
+
+// addEncoded adds a long text, and what it is base64 of.
+func (r *Redactor) addEncoded(text string) {
+	if len(text) < shortestWord {
+		return
+	}
+	r.Add(text)
+	if raw, err := base64.StdEncoding.DecodeString(text); err == nil {
+		r.Add(string(raw))
+	}
+}
+
+// addTexts adds the texts of a JSON value but for those that say what it is.
+func (r *Redactor) addTexts(value any) {
+	switch is := value.(type) {
+	case string:
+		r.addEncoded(is)
+	case []any:
+		for _, element := range is {
+			r.addTexts(element)
+		}
+	case map[string]any:
+		for name, element := range is {
+			if name != "kind" && name != "apiVersion" {
+				r.addTexts(element)
+			}
+		}
+	}
+}
+
+// words are those of a script or a JSON text, without quotes.
+func words(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool {
+		return strings.ContainsRune(" \t\r\n;&|()?'\"`", r)
+	})
+}
+
+// pemMark begins or ends a block, also one whose lines were joined.
+var pemMark = regexp.MustCompile(`-----(BEGIN|END) ([A-Z0-9 ]*)-----`)
+
+// AddPEM adds what is between the marks of PEM blocks and the bytes that it encodes: the marks
+// themselves, "-----BEGIN EC PRIVATE KEY-----", are words of many a message, and so may be what stands
+// around the blocks. A text without blocks is added whole.
+func (r *Redactor) AddPEM(text string) {
+	marks := pemMark.FindAllStringSubmatchIndex(text, -1)
+	if len(marks) == 0 {
+		r.Add(text)
+		return
+	}
+	r.addOpaque(text[:marks[0][0]])
+	var body strings.Builder
+	for i, mark := range marks {
+		end := len(text)
+		if i+1 < len(marks) {
+			end = marks[i+1][0]
+		}
+		part := text[mark[1]:end]
+		switch {
+		case text[mark[2]:mark[3]] == "END":
+			r.addOpaque(part)
+		case text[mark[4]:mark[5]] != "CERTIFICATE":
+			// A variable or a JSON text may have a backslash and an "n" at the end of each line.
+			part = strings.ReplaceAll(part, `\n`, "\n")
+			body.WriteString(strings.Join(strings.Fields(part), ""))
+		}
+	}
+	r.Add(body.String())
+	if raw, err := base64.StdEncoding.DecodeString(body.String()); err == nil {
+		r.Add(string(raw))
+	}
+}
