@@ -3,6 +3,7 @@ package redact
 import (
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -34,6 +35,20 @@ var named = regexp.MustCompile(
 
 // webToken is a JSON Web Token, which needs no name to be r.
 var webToken = regexp.MustCompile(`eyJ[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+`)
+
+// CleanStderr redacts the standard error of a credential plugin, which may show credentials that
+// only the plugin knew. values are replaced without being registered: they may be the names of
+// regions and profiles, which other messages need.
+func (r *Redactor) CleanStderr(text string, values []string) string {
+	r.AddTrace(text)
+	// The longest value goes first, or a value inside it would leave the rest behind.
+	for _, value := range slices.SortedFunc(slices.Values(values), func(a, b string) int { return len(b) - len(a) }) {
+		if len(value) >= shortestValue {
+			text = strings.ReplaceAll(text, value, Placeholder)
+		}
+	}
+	return r.Clean(text)
+}
 
 // AddTrace adds what a shell with "set -x" shows of its commands, and curl of its headers: tokens
 // that a program has fetched itself. Other lines are sentences, whose words messages need, but for what

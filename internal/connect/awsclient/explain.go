@@ -12,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials/ssocreds"
 	"github.com/aws/smithy-go"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -44,7 +45,7 @@ func (o *opening) credentialsError(attribute, role string, err error) *Credentia
 	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(err) {
 		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
-	} else if process, ok := errors.AsType[*ProcessError](err); ok {
+	} else if process, ok := errors.AsType[*credproc.Error](err); ok {
 		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 	} else if role == "" {
 		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " +

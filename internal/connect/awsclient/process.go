@@ -67,7 +67,7 @@ type process struct {
 	command, profile string
 }
 
-// Retrieve implements aws.CredentialsProvider. Its errors are *ProcessError.
+// Retrieve implements aws.CredentialsProvider. Its errors are *credproc.Error.
 func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
 	output := new(credproc.Output)
 	found, err := processcreds.NewProviderCommand(processcreds.NewCommandBuilderFunc(
@@ -110,14 +110,14 @@ func (p *process) registerSecrets(output *credproc.Output) {
 
 // failed says what went wrong without the text of the SDK, which quotes the output. Problem is
 // empty if the program ran to its end.
-func (p *process) failed(ctx context.Context, err error, output *credproc.Output) *ProcessError {
-	failure := &ProcessError{Profile: p.profile}
+func (p *process) failed(ctx context.Context, err error, output *credproc.Output) *credproc.Error {
+	failure := &credproc.Error{Plugin: fmt.Sprintf("the credential_process of profile %q failed", p.profile)}
 	var exit *exec.ExitError
 	switch _, over := output.Printed(); {
 	case over:
 		failure.Problem = "standard output " + errOutputTooLarge.Error()
 	case ctx.Err() != nil:
-		failure.Problem, failure.cause = "interrupted before returning credentials", ctx.Err()
+		failure.Problem, failure.Err = "interrupted before returning credentials", ctx.Err()
 	case errors.As(err, &exit) && exit.ExitCode() < 0:
 		failure.Problem = "killed by a signal, or timed out after " + processcreds.DefaultTimeout.String()
 	case errors.As(err, &exit) && (exit.ExitCode() == 2 || exit.ExitCode() == 127): // as sh exits
@@ -128,30 +128,6 @@ func (p *process) failed(ctx context.Context, err error, output *credproc.Output
 	case errors.Is(err, exec.ErrNotFound):
 		failure.Problem = "the shell that runs the command is not on PATH"
 	}
-	failure.Stderr = output.Said(func(text string) string {
-		p.o.redactor.AddTrace(text)
-		return p.o.redactor.Clean(text)
-	})
+	failure.Stderr = output.Stderr(p.o.redactor)
 	return failure
 }
-
-// ProcessError is a credential_process that gave no credentials.
-type ProcessError struct {
-	Profile string
-	Problem string
-	Stderr  string // the end of it, without what the mask knows
-
-	cause error
-}
-
-// Error shows the program's standard error, never its standard output.
-func (e *ProcessError) Error() string {
-	text := fmt.Sprintf("the credential_process of profile %q failed: %s", e.Profile, e.Problem)
-	if e.Stderr != "" {
-		text += "\nIts standard error: " + e.Stderr
-	}
-	return text
-}
-
-// Unwrap gives the error of the context, if that ended the program.
-func (e *ProcessError) Unwrap() error { return e.cause }

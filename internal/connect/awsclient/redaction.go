@@ -11,6 +11,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 	ststypes "github.com/aws/aws-sdk-go-v2/service/sts/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 )
 
 // registerSettings makes known the credentials of the configuration and of the environment.
@@ -53,7 +55,7 @@ func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProv
 	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
 		found, err := inner.Retrieve(ctx)
 		o.redactor.AddAWSCredentials(found.SecretAccessKey, found.SessionToken)
-		if process, ok := errors.AsType[*ProcessError](err); ok { // its standard error is redacted
+		if process, ok := errors.AsType[*credproc.Error](err); ok { // its standard error is redacted
 			err = &CredentialsError{Problem: process.Error(), cause: err}
 		} else if err != nil {
 			err = &CredentialsError{Problem: o.redactor.Clean(err.Error()), cause: err}

@@ -80,11 +80,11 @@ func linkLocal(address *url.URL) bool {
 
 // proxies are the attributes, and the usual variables for each that is not set.
 func (a Settings) proxies(env setting.Environment) *httpproxy.Config {
-	return &httpproxy.Config{
-		HTTPProxy:  cmp.Or(a.HTTPProxy, env.Get("HTTP_PROXY"), env.Get("http_proxy")),
-		HTTPSProxy: cmp.Or(a.HTTPSProxy, env.Get("HTTPS_PROXY"), env.Get("https_proxy")),
-		NoProxy:    cmp.Or(a.NoProxy, env.Get("NO_PROXY"), env.Get("no_proxy")),
-	}
+	proxies := env.Proxies()
+	proxies.HTTPProxy = cmp.Or(a.HTTPProxy, proxies.HTTPProxy)
+	proxies.HTTPSProxy = cmp.Or(a.HTTPSProxy, proxies.HTTPSProxy)
+	proxies.NoProxy = cmp.Or(a.NoProxy, proxies.NoProxy)
+	return proxies
 }
 
 // HTTPProxyUnused reports whether http_proxy is the only proxy although no endpoint uses plain HTTP.

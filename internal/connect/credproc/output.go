@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"strings"
 	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 const (
@@ -40,9 +42,10 @@ func Prepare(cmd *exec.Cmd) *Output {
 // more than MaxReply.
 func (o *Output) Printed() (text []byte, over bool) { return o.stdout.kept.Bytes(), o.stdout.over }
 
-// Said is the end of the standard error, fit for a terminal, after clean has taken the secrets out.
-func (o *Output) Said(clean func(string) string) string {
-	text := clean(strings.TrimSpace(Printable(o.stderr.String())))
+// Stderr returns the end of the standard error, redacted and fit for a terminal. values are redacted
+// too, but only here.
+func (o *Output) Stderr(redactor *redact.Redactor, values ...string) string {
+	text := redactor.CleanStderr(strings.TrimSpace(Printable(o.stderr.String())), values)
 	if over := len(text) - maxShown; over > 0 {
 		text = "... " + strings.ToValidUTF8(text[over:], "")
 	}

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -208,7 +209,7 @@ func isNonKubernetesResponse(err error) bool {
 // cleanError returns err with what the mask knows withheld. A Status stays one.
 func (c *Cluster) cleanError(err error) error {
 	var status *apierrors.StatusError
-	if _, own := errors.AsType[*ExecError](err); own {
+	if _, own := errors.AsType[*credproc.Error](err); own {
 		return setting.CleanMessage(err, c.redactor)
 	}
 	if !errors.As(err, &status) {
@@ -238,7 +239,7 @@ func (c *Cluster) cleanStatus(status metav1.Status) metav1.Status {
 func describe(err error, x *exchange) (own, external string) {
 	var (
 		status   *apierrors.StatusError
-		plugin   *ExecError
+		plugin   *credproc.Error
 		response *AnswerError
 		proxy    *failure.ProxyError
 	)

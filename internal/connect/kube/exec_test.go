@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -178,7 +179,7 @@ func TestErrorsOfProgramsShowStderrAndNeverStdout(t *testing.T) {
 			server := newServer(t, answerSecret)
 			c := mustOpen(t, server.execSettings(test.p.exec(t, "v1")), openerIn(connecttest.Variables{}))
 			_, err := get(t, c)
-			var failure *ExecError
+			var failure *credproc.Error
 			if !errors.As(err, &failure) || !strings.Contains(failure.Problem, test.want) {
 				t.Fatalf("error: %v", err)
 			}
@@ -203,7 +204,7 @@ func TestAReplyOfMoreThanTheLimitIsRefused(t *testing.T) {
 		Args: []string{connecttest.WriteFile(t, t.TempDir(), "reply", reply)},
 	}
 	_, err := get(t, mustOpen(t, server.execSettings(e), openerIn(connecttest.Variables{})))
-	var failure *ExecError
+	var failure *credproc.Error
 	if !errors.As(err, &failure) || !strings.Contains(failure.Problem, "larger") {
 		t.Errorf("error: %v", err)
 	}
@@ -220,7 +221,7 @@ func TestStderrIsBoundedPrintableAndWithoutTheValuesOfEnv(t *testing.T) {
 	e.Env["SECRET"] = setting.NewSecret(canary)
 	server := newServer(t, answerSecret)
 	_, err := get(t, mustOpen(t, server.execSettings(e), openerIn(connecttest.Variables{})))
-	var failure *ExecError
+	var failure *credproc.Error
 	if !errors.As(err, &failure) {
 		t.Fatal(err)
 	}
@@ -243,7 +244,7 @@ func TestProgramAndItsChildrenEndWithTheTimeLimit(t *testing.T) {
 	o.execTimeout = 3 * time.Second // ten times what it takes to start, with the race detector in it
 	started := time.Now()
 	_, err := get(t, mustOpen(t, server.execSettings(p.exec(t, "v1")), o))
-	var failure *ExecError
+	var failure *credproc.Error
 	if !errors.As(err, &failure) || !errors.Is(err, context.DeadlineExceeded) ||
 		!strings.Contains(err.Error(), "waiting for a browser") {
 		t.Errorf("error: %v", err)
@@ -315,9 +316,9 @@ func TestAMissingProgramIsNamed(t *testing.T) {
 	for _, command := range []string{"no-such-program-here", "/no/such/program"} {
 		e := &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: command}
 		_, err := get(t, mustOpen(t, server.execSettings(e), openerIn(connecttest.Variables{})))
-		var failure *ExecError
+		var failure *credproc.Error
 		if !errors.As(err, &failure) || !strings.Contains(failure.Problem, "executable not found") ||
-			failure.Command != command {
+			!strings.Contains(failure.Plugin, command) {
 			t.Errorf("error: %v", err)
 		}
 	}

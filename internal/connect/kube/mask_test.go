@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -129,7 +130,7 @@ func TestStderrThatRepeatsTheReplyOrTheArgumentsShowsNeither(t *testing.T) {
 			APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c", script},
 		})
 		_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
-		var failed *ExecError
+		var failed *credproc.Error
 		if !errors.As(err, &failed) || failed.Stderr == "" {
 			t.Errorf("%s: no standard error in: %v", name, err)
 		}

@@ -2,7 +2,6 @@ package kube
 
 import (
 	"encoding/json"
-	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,30 +20,6 @@ const (
 	execKind     = "ExecCredential"
 	execInfoName = "KUBERNETES_EXEC_INFO"
 )
-
-// ExecError is a credential program that gave no credential.
-type ExecError struct {
-	Command string
-	Problem string
-	Stderr  string // the end of it, without control characters; values of exec.env are taken out
-	Hint    string // the installHint of the kubeconfig
-	Err     error  // may be nil
-}
-
-// Error shows the program's standard error, never its standard output.
-func (e *ExecError) Error() string {
-	text := fmt.Sprintf("credential plugin %q: %s", e.Command, e.Problem)
-	if e.Stderr != "" {
-		text += "\nIts standard error: " + e.Stderr
-	}
-	if e.Hint != "" {
-		text += "\n" + e.Hint
-	}
-	return text
-}
-
-// Unwrap gives the error of os/exec or of the context.
-func (e *ExecError) Unwrap() error { return e.Err }
 
 // info is the text of KUBERNETES_EXEC_INFO.
 func (p execPlugin) info(e *kubeconfig.Endpoint) (string, error) {

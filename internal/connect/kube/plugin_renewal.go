@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
@@ -13,10 +14,9 @@ import (
 // execSource keeps the credential of a program until it expires or is refused. However many
 // requests ask at once, the program runs once, and all of them get its credential or its error.
 type execSource struct {
-	run func(ctx context.Context) (*credential, error)
-	now func() time.Time
-	// command is how messages call the program.
-	command string
+	plugin execPlugin
+	run    func(ctx context.Context) (*credential, error)
+	now    func() time.Time
 
 	current atomic.Pointer[credential] // nil: none yet
 	shared  wait.Singleflight[*credential]
@@ -27,7 +27,7 @@ func newExecSource(
 ) *execSource {
 	return &execSource{
 		run: func(ctx context.Context) (*credential, error) { return p.run(ctx, e, timeout) },
-		now: now, command: p.Command,
+		now: now, plugin: p,
 	}
 }
 
@@ -35,10 +35,8 @@ func (x *execSource) Renews() bool { return true }
 
 func (x *execSource) Next(ctx context.Context, refused *credential) (*credential, error) {
 	found, err := x.shared.Do(ctx, func() (*credential, bool) { return x.usable(refused) }, x.renew)
-	var failure *ExecError
-	if err != nil && !errors.As(err, &failure) { // ctx ended while the plugin was still running
-		return nil, &ExecError{Command: x.command, Err: err,
-			Problem: "no reply before the operation timed out or was cancelled"}
+	if err != nil && !errors.As(err, new(*credproc.Error)) { // ctx ended while the plugin was still running
+		return nil, x.plugin.newError("no reply before the operation timed out or was cancelled", err)
 	}
 	return found, err
 }

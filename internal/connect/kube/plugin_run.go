@@ -3,6 +3,7 @@ package kube
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"time"
@@ -15,15 +16,14 @@ import (
 // errOwnTime ends a program that takes longer than any program may.
 var errOwnTime = errors.New("the credential plugin timed out")
 
-// run starts the program once and reads its reply. The program gets no standard input and no
-// terminal, and a limited time.
+// run starts the plugin once and reads its reply. client-go's runner would pass the standard error
+// to Terraform's log unredacted, and would wait for the plugin without a limit.
 func (p execPlugin) run(
 	ctx context.Context, e *kubeconfig.Endpoint, timeout time.Duration,
 ) (*credential, error) {
 	info, err := p.info(e)
 	if err != nil {
-		return nil, &ExecError{Command: p.Command, Problem: "its " + execInfoName +
-			" cannot be written", Err: err}
+		return nil, p.newError("its "+execInfoName+" cannot be written", err)
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, errOwnTime)
 	defer cancel()
@@ -39,7 +39,7 @@ func (p execPlugin) run(
 	printed, over := output.Printed()
 	if over { // the standard error may repeat discarded output, which cannot be redacted
 		err := &setting.TooLargeError{Limit: credproc.MaxReply}
-		return nil, &ExecError{Command: p.Command, Problem: "its standard output " + err.Error()}
+		return nil, p.newError("its standard output "+err.Error(), nil)
 	}
 	p.registerOutput(printed)
 	// ErrWaitDelay: it ended well, and left a process behind that holds its output open.
@@ -48,54 +48,63 @@ func (p execPlugin) run(
 	}
 	found, problem := parseReply(printed, p.APIVersion)
 	if problem != "" {
-		return nil, &ExecError{Command: p.Command, Problem: problem, Stderr: p.shown(output)}
+		failed := p.newError(problem, nil)
+		failed.Stderr = p.stderr(output)
+		return nil, failed
 	}
 	return found, nil
 }
 
 func (p execPlugin) failed(
 	ctx context.Context, err error, timeout time.Duration, output *credproc.Output,
-) *ExecError {
-	failure := &ExecError{Command: p.Command, Stderr: p.shown(output), Err: err}
+) *credproc.Error {
+	failed := p.newError("", withoutCommand(err))
+	failed.Stderr = p.stderr(output)
 	var exit *exec.ExitError
 	switch {
 	case errors.Is(context.Cause(ctx), errOwnTime):
-		failure.Problem = "no reply within " + timeout.String()
-		failure.Err = context.DeadlineExceeded
+		failed.Problem = "no reply within " + timeout.String()
+		failed.Err = context.DeadlineExceeded
 	case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
-		failure.Problem = "no reply before the operation timed out"
-		failure.Err = context.DeadlineExceeded
+		failed.Problem = "no reply before the operation timed out"
+		failed.Err = context.DeadlineExceeded
 	case ctx.Err() != nil:
-		failure.Problem, failure.Err = "stopped because the run was cancelled", ctx.Err()
+		failed.Problem, failed.Err = "stopped because the run was cancelled", ctx.Err()
 	case errors.As(err, &exit):
-		failure.Problem = exit.ProcessState.String()
+		failed.Problem = exit.ProcessState.String()
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, os.ErrNotExist):
-		failure.Problem = "executable not found in PATH or at the given path"
-		failure.Hint = credproc.Printable(p.InstallHint)
+		failed.Problem = "executable not found in PATH or at the given path"
+		failed.Hint = p.redactor.CleanMessage(credproc.Printable(p.InstallHint))
 	default:
-		failure.Problem = "it cannot be started: " + startFailure(err)
+		failed.Problem = "it cannot be started: " + failed.Err.Error()
 	}
-	return failure
+	return failed
 }
 
-// startFailure is the system's word for a failed start, without the path or the arguments.
-func startFailure(err error) string {
-	var ofExec *exec.Error
-	if errors.As(err, &ofExec) {
-		err = ofExec.Err
+// newError redacts the command, which may be a whole command line with a credential in it.
+func (p execPlugin) newError(problem string, err error) *credproc.Error {
+	return &credproc.Error{
+		Plugin:  p.redactor.CleanMessage(fmt.Sprintf("credential plugin %q", p.Command)),
+		Problem: p.redactor.CleanMessage(problem), Err: err,
 	}
-	var ofPath *os.PathError
-	if errors.As(err, &ofPath) {
-		err = ofPath.Err
-	}
-	return err.Error()
 }
 
-// shown is the standard error fit for a message. A program in its debug mode prints its environment
-// and what it was given, and "set -x" prints the reply as well.
-func (p execPlugin) shown(output *credproc.Output) string {
-	return output.Said(func(text string) string {
-		p.redactor.AddTrace(text)
-		return p.redactor.Clean(p.withoutValues(text))
-	})
+// withoutCommand returns the system's error for a failed start, without the path.
+func withoutCommand(err error) error {
+	if lookup, ok := errors.AsType[*exec.Error](err); ok {
+		err = lookup.Err
+	}
+	if path, ok := errors.AsType[*os.PathError](err); ok {
+		err = path.Err
+	}
+	return err
+}
+
+// stderr also redacts every value of exec.env, because a plugin in debug mode prints its environment.
+func (p execPlugin) stderr(output *credproc.Output) string {
+	var values []string
+	for _, variable := range p.Env {
+		values = append(values, variable.Value)
+	}
+	return output.Stderr(p.redactor, values...)
 }

@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -79,7 +80,7 @@ func TestTheWordsOfAProgramAreShownWhenTheTimeOrTheRunIsOver(t *testing.T) {
 			start := time.Now()
 			_, err := mustOpen(t, k, openerIn(connecttest.Variables{})).Secrets(testNamespace).
 				Get(ctx, testName, metav1.GetOptions{})
-			var failed *ExecError
+			var failed *credproc.Error
 			if !errors.As(err, &failed) || failed.Stderr != "Enter the code:" ||
 				!strings.Contains(failed.Problem, c.problem) || !errors.Is(err, c.cause) {
 				t.Errorf("error: %v", err)

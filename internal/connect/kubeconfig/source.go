@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/net/http/httpproxy"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -115,16 +114,7 @@ func need(half, other value) *setting.Error {
 // proxyFor is the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY, in either case, give for the
 // server: nil for none. As usual they are not used for localhost.
 func proxyFor(e setting.Environment, server *url.URL) *url.URL {
-	either := func(name string) string {
-		if text := e.Get(name); text != "" {
-			return text
-		}
-		return e.Get(strings.ToLower(name))
-	}
-	proxy, err := (&httpproxy.Config{
-		HTTPProxy: either("HTTP_PROXY"), HTTPSProxy: either("HTTPS_PROXY"),
-		NoProxy: either("NO_PROXY"),
-	}).ProxyFunc()(server)
+	proxy, err := e.Proxies().ProxyFunc()(server)
 	if err != nil {
 		return nil
 	}

@@ -1,5 +1,12 @@
 package setting
 
+import (
+	"cmp"
+	"strings"
+
+	"golang.org/x/net/http/httpproxy"
+)
+
 // Environment reads variables. An empty variable is an unset one: `KUBE_TOKEN= terraform plan` is
 // how a shell takes a variable away for one command.
 type Environment func(name string) (string, bool)
@@ -8,4 +15,13 @@ type Environment func(name string) (string, bool)
 func (e Environment) Get(name string) string {
 	text, _ := e(name)
 	return text
+}
+
+// Proxies returns the usual proxy variables, in either case. net/http would read them from the real
+// environment, once for the whole process.
+func (e Environment) Proxies() *httpproxy.Config {
+	either := func(name string) string { return cmp.Or(e.Get(name), e.Get(strings.ToLower(name))) }
+	return &httpproxy.Config{
+		HTTPProxy: either("HTTP_PROXY"), HTTPSProxy: either("HTTPS_PROXY"), NoProxy: either("NO_PROXY"),
+	}
 }
