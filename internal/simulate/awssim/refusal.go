@@ -42,9 +42,6 @@ func Denied(c Call) *Refusal {
 		AccountID, c.AccessKey, c.Service, c.Operation, c.Name, c.Service, c.Operation)
 }
 
-// DeniedKey is what a caller hears who may call but not use the key.
-func DeniedKey() *Refusal { return refused("AccessDeniedException", "Access to KMS is not allowed") }
-
 // InvalidToken is what a caller hears whose credentials are unknown.
 func InvalidToken() *Refusal {
 	return refused("UnrecognizedClientException", "The security token included in the request is "+

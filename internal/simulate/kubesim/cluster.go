@@ -128,16 +128,6 @@ func (c *Cluster) TerminateNamespace(name string) {
 	}
 }
 
-// RemoveNamespace ends a namespace with all that it holds, finalizers or not.
-func (c *Cluster) RemoveNamespace(name string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.state.namespaces, name)
-	for _, at := range c.sorted(name) {
-		c.remove(at, c.state.secrets[at].secret)
-	}
-}
-
 // sorted are the keys of the Secrets of a namespace, of all for "", in the order of etcd.
 func (c *Cluster) sorted(namespace string) []key {
 	found := make([]key, 0, len(c.state.secrets))

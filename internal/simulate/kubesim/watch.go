@@ -25,15 +25,6 @@ func (c *Cluster) Compact() {
 	c.state.compacted, c.state.events = c.state.revision, nil
 }
 
-// EndWatches ends every watch, as an API server does that restarts.
-func (c *Cluster) EndWatches() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for w := range c.watchers {
-		w.end()
-	}
-}
-
 // watch sends events until the client goes, its timeoutSeconds are over or the watch is ended.
 func (c *Cluster) watch(out http.ResponseWriter, r request) {
 	chosen, wrong := selectionOf(r)

@@ -51,9 +51,6 @@ func lines(text string) []string {
 	return all
 }
 
-// expectedToFail are the scripts that break a rule for now, with the rule and why.
-var expectedToFail = map[string]string{}
-
 // orphans matches the steps that take an address out of the configuration. A script with such a
 // step runs under both values of terraform.OrphanOrder.
 var orphans = regexp.MustCompile(`\b[ab] (drop|removed|forget|rename|move|count)\b`)
@@ -78,11 +75,7 @@ func TestTheCasesFoundByHand(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			rule, expected := expectedToFail[name]
-			switch {
-			case failure == nil && expected:
-				t.Errorf("it is expected to break the rule %q and does not: take it out of the table", rule)
-			case failure != nil && failure.Rule != rule:
+			if failure != nil {
 				t.Error(failure)
 			}
 		})

@@ -1,19 +1,16 @@
 package life_test
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -22,10 +19,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/life"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
 )
-
-// expectedSeeds are the seeds of the fixed set that break a rule for now: a line is a seed and the
-// rule. EXPECT=write rewrites it.
-var expectedSeeds = filepath.Join("testdata", "expected-to-fail.txt")
 
 // fixed is how many seeds every test run lives through.
 const fixed = 80
@@ -105,56 +98,15 @@ func liveAll(
 	return tally, stuck
 }
 
-func TestTheFixedSeedsBreakOnlyTheRulesThatTheyAreExpectedTo(t *testing.T) {
-	expected, all := readExpected(t), map[uint64]string{}
+func TestTheFixedSeedsBreakNoRule(t *testing.T) {
 	liveAll(t, 1, func(seed uint64) bool { return seed <= fixed }, func(_ *life.Worker, o outcome) {
-		all[o.seed] = o.rule
-		switch rule := expected[o.seed]; {
+		switch {
 		case o.err != nil:
 			t.Error(o.err)
-		case o.rule == rule:
-		case o.rule == "":
-			t.Errorf("seed %d is expected to break the rule %q and does not: take it out of %s",
-				o.seed, rule, expectedSeeds)
-		default:
+		case o.rule != "":
 			t.Error(o)
 		}
 	})
-	if os.Getenv("EXPECT") == "write" {
-		writeExpected(t, all)
-	}
-}
-
-func readExpected(t *testing.T) map[uint64]string {
-	t.Helper()
-	file, err := os.Open(expectedSeeds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = file.Close() }()
-	all := map[uint64]string{}
-	for scanner := bufio.NewScanner(file); scanner.Scan(); {
-		seed, rule, _ := strings.Cut(scanner.Text(), " ")
-		n, err := strconv.ParseUint(seed, 10, 64)
-		if err != nil {
-			t.Fatal(err)
-		}
-		all[n] = rule
-	}
-	return all
-}
-
-func writeExpected(t *testing.T, all map[uint64]string) {
-	t.Helper()
-	var text strings.Builder
-	for _, seed := range slices.Sorted(maps.Keys(all)) {
-		if all[seed] != "" {
-			fmt.Fprintf(&text, "%d %s\n", seed, all[seed])
-		}
-	}
-	if err := os.WriteFile(expectedSeeds, []byte(text.String()), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // TestSimulate is `make simulate`: seeds that nobody has seen, or those from FROM on, for SECONDS

@@ -140,7 +140,7 @@ func TestAnAuthorityIsMadeBesideNoLivingOne(t *testing.T) {
 	}
 }
 
-// Rule 8: the apply takes the lock, whatever it is to change. Root can take any, so the refresh is told of
+// The apply takes the lock, whatever it is to change. Root can take any, so the refresh is told of
 // one that it could not.
 func TestAnUpdateThatCannotLockItsHostIsRefusedInThePlan(t *testing.T) {
 	t.Parallel()

@@ -166,7 +166,7 @@ func TestARenameByImportMakesNoNewKey(t *testing.T) {
 	}
 }
 
-// Rule 6: every replacement comes with a warning in the plan, also one that is consented to.
+// Every replacement comes with a warning in the plan, also one that is consented to.
 func TestAReplacementInAnAccountThatIsNotKnownIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, t.TempDir())

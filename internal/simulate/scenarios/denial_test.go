@@ -14,7 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
-// Rule 12: a Role changes nothing about a quota, and must not be given to everybody.
+// A Role changes nothing about a quota, and must not be given to everybody.
 func TestARoleIsOfferedOnlyWhereItHelps(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

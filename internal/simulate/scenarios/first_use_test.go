@@ -100,7 +100,7 @@ func TestASecretThatWasMadeAnewIsForgottenInTheEnd(t *testing.T) {
 	}
 }
 
-// Rule 6: a promotion that is over asks for nothing, also beside a rotation.
+// A promotion that is over asks for nothing, also beside a rotation.
 func TestASpentPromotionIsInNoRotationsWay(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")

@@ -11,7 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
-// Issue 15: an import knows no configuration, and so nothing of a cluster that only the resource names.
+// An import knows no configuration, and so nothing of a cluster that only the resource names.
 // It read the provider's, whose key the next plan took for one that had been rotated.
 func TestAnImportTakesTheSecretOfTheResourcesOwnCluster(t *testing.T) {
 	t.Parallel()

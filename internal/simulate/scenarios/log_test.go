@@ -13,7 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// Issue 15: a night's log answers what happened, and why, and holds no piece of a secret.
+// A night's log answers what happened, and why, and holds no piece of a secret.
 func TestTheLogHasEachDecisionWithItsFingerprintsAndEachRequest(t *testing.T) {
 	t.Parallel()
 	var log bytes.Buffer

@@ -76,7 +76,7 @@ func wantKeys(letters ...string) []any {
 
 func at(generation string) map[string]any { return map[string]any{"at": generation} }
 
-// Rule 1: the cluster is replaced, and its kubeconfig lies where the old one lay. The refresh has seen
+// The cluster is replaced, and its kubeconfig lies where the old one lay. The refresh has seen
 // the old cluster, and nothing that Terraform compares has changed.
 func TestApplyLooksAtAClusterThatWasNotKnownInThePlan(t *testing.T) {
 	t.Parallel()
@@ -124,7 +124,7 @@ func TestARotationThatAReplacementSwallowsIsWarnedOf(t *testing.T) {
 	}
 }
 
-// Rule 21: one apply undoes a rotation, also if that keeps no keys any more, and the next plan is empty.
+// One apply undoes a rotation, also if that keeps no keys any more, and the next plan is empty.
 func TestARotationIsUndoneByOneApply(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")
@@ -142,7 +142,7 @@ func TestARotationIsUndoneByOneApply(t *testing.T) {
 	}
 }
 
-// Rule 6: a promotion that is over does not keep the key from being rotated.
+// A promotion that is over does not keep the key from being rotated.
 func TestAnUndoneRotationCanBeMadeAgain(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")
@@ -186,7 +186,7 @@ func TestARotationThatKeepsThePrimaryKeySaysSo(t *testing.T) {
 	}
 }
 
-// Rule 7: the review covers the keys that a rotation takes out.
+// The review covers the keys that a rotation takes out.
 func TestARotationTakesOutNoKeyThatItsPlanDidNotShow(t *testing.T) {
 	t.Parallel()
 	w := newTroubled(t, "")

@@ -19,7 +19,7 @@ var orders = map[string]func(int) int{
 	"first": func(int) int { return 0 }, "last": func(n int) int { return n - 1 },
 }
 
-// Rule 4 refuses a run that deletes what it keeps. A second address for a Secret deletes nothing.
+// A run that deletes what it keeps is refused. A second address for a Secret deletes nothing.
 func TestASecondAddressAdoptsWhatTheFirstOneKeeps(t *testing.T) {
 	t.Parallel()
 	for name, pick := range orders {

@@ -65,7 +65,7 @@ func always(fault network.Fault) func(*troubled) {
 	}
 }
 
-// Issue 15: every kind of failure, every kind of object, both connections; each call ends in its time
+// Every kind of failure, every kind of object, both connections; each call ends in its time
 // and says why. The time is that of a synctest bubble, so that waiting costs nothing.
 func TestEveryFailureOfEveryCallEndsInTimeAndSaysWhy(t *testing.T) {
 	t.Parallel()
