@@ -73,7 +73,8 @@ resource "terraform_data" "slow" {
 	if took := time.Since(began); took > interruptGrace {
 		t.Errorf("it took %s", took)
 	}
-	if _, err := os.Stat(filepath.Join(terraform.Directory, ".terraform.tfstate.lock.info")); err == nil {
-		t.Error("the state is still locked")
+	lock := filepath.Join(terraform.Directory, ".terraform.tfstate.lock.info")
+	if _, err := os.Stat(lock); !os.IsNotExist(err) {
+		t.Errorf("the state may still be locked: %v", err)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 )
 
 // expect is nil if what a step claims is so.
@@ -25,7 +27,7 @@ func expectFile(path string) error {
 }
 
 // mention says whether one diagnostic of the severity holds all the texts.
-func mention(said []diagnostic, severity string, texts ...string) bool {
+func mention(said []acctest.Diagnostic, severity string, texts ...string) bool {
 	for _, one := range said {
 		all := one.Severity == severity
 		for _, text := range texts {

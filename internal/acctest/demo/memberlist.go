@@ -144,7 +144,7 @@ func (m *memberlistDemo) rotated() error {
 	if err != nil {
 		return err
 	}
-	var said []diagnostic
+	var said []acctest.Diagnostic
 	err = m.unwritten(func() error {
 		said, err = m.terraform.plan(planChanges)
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
@@ -21,10 +22,14 @@ type Site struct {
 
 // Primary is the fingerprint of the key in the Secret, "" when there is none.
 func (s *Site) Primary() string {
+	s.T.Helper()
 	secret, err := s.Cluster.Admin.CoreV1().Secrets("kube-system").Get(
 		context.Background(), s.Name, metav1.GetOptions{})
-	if err != nil {
+	if apierrors.IsNotFound(err) {
 		return ""
+	}
+	if err != nil {
+		s.T.Fatal(err)
 	}
 	parsed, err := keys.ParseKeys(secret.Data["keys"])
 	if err != nil {

@@ -1,8 +1,8 @@
 package harness
 
 import (
-	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,39 +20,22 @@ func (s *Session) Shown() string {
 // Actions are what the saved plan does to each resource.
 func (s *Session) Actions() map[string]string {
 	s.T.Helper()
-	plan := struct {
-		ResourceChanges []struct {
-			Address string
-			Change  struct{ Actions []string }
-		} `json:"resource_changes"`
-	}{}
-	if err := json.Unmarshal([]byte(s.Shown()), &plan); err != nil {
+	changes, err := acctest.PlannedChanges(s.Shown())
+	if err != nil {
 		s.T.Fatal(err)
 	}
 	actions := map[string]string{}
-	for _, one := range plan.ResourceChanges {
-		actions[one.Address] = strings.Join(one.Change.Actions, ",")
+	for address, change := range changes {
+		actions[address] = strings.Join(change.Actions, ",")
 	}
 	return actions
 }
 
-// diagnostic is one of those that Terraform prints with -json, unwrapped.
-type diagnostic struct {
-	Severity, Summary, Detail string
-	Snippet                   struct{ Context, Code string }
-}
-
 // Errors runs with -json what has to fail and returns the errors.
-func (s *Session) Errors(arguments ...string) []diagnostic {
+func (s *Session) Errors(arguments ...string) []acctest.Diagnostic {
 	s.T.Helper()
-	var found []diagnostic
-	for line := range strings.Lines(s.Run(Refused, append(arguments, "-json")...)) {
-		event := struct{ Diagnostic diagnostic }{}
-		if json.Unmarshal([]byte(line), &event) == nil && event.Diagnostic.Severity == "error" {
-			found = append(found, event.Diagnostic)
-		}
-	}
-	return found
+	all := acctest.Diagnostics(s.Run(Refused, append(arguments, "-json")...))
+	return slices.DeleteFunc(all, func(d acctest.Diagnostic) bool { return d.Severity != "error" })
 }
 
 // State is the state file as it is.
@@ -68,25 +51,11 @@ func (s *Session) State() string {
 // Attributes are those of the resource in the state, nil if it is not there.
 func (s *Session) Attributes(address string) map[string]any {
 	s.T.Helper()
-	state := struct {
-		Values struct {
-			RootModule struct {
-				Resources []struct {
-					Address string
-					Values  map[string]any
-				}
-			} `json:"root_module"`
-		}
-	}{}
-	if err := json.Unmarshal([]byte(s.Run(0, "show", "-json")), &state); err != nil {
+	resources, err := acctest.StateAttributes(s.Run(0, "show", "-json"))
+	if err != nil {
 		s.T.Fatal(err)
 	}
-	for _, one := range state.Values.RootModule.Resources {
-		if one.Address == address {
-			return one.Values
-		}
-	}
-	return nil
+	return resources[address]
 }
 
 // LeaksNothing searches all that Terraform wrote and printed for the secrets.

@@ -2,7 +2,6 @@ package harness
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -153,21 +152,13 @@ func (s *Session) Path(name string) string { return filepath.Join(s.terraform.Di
 // Run holds the command to the exit code and returns what it printed, which printed.log keeps, too.
 func (s *Session) Run(exitCode int, arguments ...string) string {
 	s.T.Helper()
-	run, err := s.terraform.Run(s.T.Context(), append(arguments, "-no-color")...)
+	run, err := s.terraform.RunRecorded(s.T.Context(), append(arguments, "-no-color")...)
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	printed, code := string(run.Stdout)+string(run.Stderr), run.ExitCode
+	printed, code := run.Output(), run.ExitCode
 	if code != exitCode {
 		s.T.Fatalf("terraform %v ended with exit code %d, not %d:\n%s", arguments, code, exitCode, printed)
-	}
-	log, err := os.OpenFile(s.Path("printed.log"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	_, err = log.WriteString(printed)
-	if err := errors.Join(err, log.Close()); err != nil {
-		s.T.Fatal(err)
 	}
 	return printed
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"os"
 	"slices"
 	"time"
@@ -61,9 +62,11 @@ func (d *Deployment) rememberSigners() []tls.Certificate {
 		} {
 			pair, err := tls.LoadX509KeyPair(wirecert.Path(c.StateDir, certificate),
 				wirecert.Path(c.StateDir, key))
-			if err == nil { // a controller may lack either pair
-				d.signers = append(d.signers, pair)
+			if errors.Is(err, os.ErrNotExist) { // a controller may lack either pair
+				continue
 			}
+			d.must(err)
+			d.signers = append(d.signers, pair)
 		}
 	}
 	return slices.Clone(d.signers)

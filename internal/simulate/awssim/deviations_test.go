@@ -88,7 +88,7 @@ func TestEachDeviationOfMotoIsOne(t *testing.T) {
 			for i, c := range d.example {
 				c.Name = name
 				last := i == len(d.example)-1
-				if last && !d.applies(c, look(sim, c)) {
+				if last && !d.applies(c, look(t, sim, c)) {
 					t.Fatal("the example is not a case of it")
 				}
 				seen := call{Operation: "DescribeSecret", Name: name}

@@ -2,10 +2,12 @@ package awssim_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 	"pgregory.net/rapid"
 
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
@@ -18,12 +20,16 @@ type before struct {
 	target            bool              // the version that a stage is moved to is there
 }
 
-func look(s *service, c call) before {
+func look(t rapid.TB, s *service, c call) before {
+	t.Helper()
 	name := c.Name
 	out, err := s.secrets.DescribeSecret(context.Background(),
 		&secretsmanager.DescribeSecretInput{SecretId: &name})
-	if err != nil {
+	if missing := new(types.ResourceNotFoundException); errors.As(err, &missing) {
 		return before{}
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 	found := before{exists: true, scheduled: out.DeletedDate != nil, holders: map[string]string{}}
 	for id, stages := range out.VersionIdsToStages {
@@ -80,7 +86,7 @@ func TestTheSimulatedSecretsManagerAnswersAsMotoWhereThatIsRight(t *testing.T) {
 		}
 		for range rapid.IntRange(6, 20).Draw(t, "calls") {
 			c := callOf(t, prefix)
-			if known(c, look(sim, c)) {
+			if known(c, look(t, sim, c)) {
 				continue
 			}
 			want, got := moto.run(c), sim.run(c)

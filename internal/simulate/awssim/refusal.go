@@ -12,27 +12,10 @@ import (
 type Refusal struct {
 	Status        int
 	Code, Message string
-	// RetryAfter is the value of that header, "" for none.
-	RetryAfter string
 }
 
 func refused(code, format string, of ...any) *Refusal {
 	return &Refusal{Status: http.StatusBadRequest, Code: code, Message: fmt.Sprintf(format, of...)}
-}
-
-// Throttled is what a service says to a caller that asks too often.
-func Throttled() *Refusal { return refused("ThrottlingException", "Rate exceeded") }
-
-// TooManyUpdates is the throttling of PutParameter that the SDK does not repeat by itself.
-func TooManyUpdates() *Refusal {
-	return refused("TooManyUpdates",
-		"There are concurrent updates for a resource that supports one update at a time.")
-}
-
-// Unavailable is an InternalServiceError, which says nothing about what was carried out.
-func Unavailable() *Refusal {
-	return &Refusal{Status: http.StatusInternalServerError, Code: "InternalServiceError",
-		Message: "An error occurred on the server side."}
 }
 
 // Denied is what a caller hears who lacks the permission of a call.
@@ -49,9 +32,6 @@ func InvalidToken() *Refusal {
 }
 
 func (r *Refusal) write(w http.ResponseWriter, service string) {
-	if r.RetryAfter != "" {
-		w.Header().Set("Retry-After", r.RetryAfter)
-	}
 	if service == STS {
 		r.writeXML(w)
 		return

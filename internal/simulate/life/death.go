@@ -104,7 +104,10 @@ func (d *death) die() {
 		return
 	}
 	d.dead, d.was, d.at = true, true, 0
-	d.disk, _ = hostsim.Take(d.world.root)
+	var err error
+	if d.disk, err = hostsim.Take(d.world.root); err != nil {
+		d.world.readErr.Store(&err)
+	}
 }
 
 func (d *death) newProvider() tfprotov6.ProviderServer {

@@ -6,7 +6,11 @@ func (w *world) intrude(words []string) {
 		return
 	}
 	s, err := w.look()
-	if err == nil && w.running != nil {
+	if err != nil {
+		w.readErr.Store(&err)
+		return
+	}
+	if w.running != nil {
 		w.usedNow(s)
 		w.running.intruded = s
 	}

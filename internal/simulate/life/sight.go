@@ -52,26 +52,37 @@ func (s *sight) publishes(fingerprint string) bool {
 // places are the stores there are, each by one short name.
 var places = []string{"file", "file-other", "sm", "ssm"}
 
-// document is what is published at a place.
-func (w *world) document(place string) (string, bool) {
+// document returns what is published at a place. A file that cannot be read is an error, because
+// the rules would otherwise treat the store as empty.
+func (w *world) document(place string) (body string, published bool, err error) {
 	switch place {
 	case "file":
-		body, err := os.ReadFile(filepath.Join(w.root, "store", "g.json"))
-		return string(body), err == nil
+		return readIfExists(filepath.Join(w.root, "store", "g.json"))
 	case "file-other":
-		body, err := os.ReadFile(filepath.Join(w.root, "store", "h.json"))
-		return string(body), err == nil
+		return readIfExists(filepath.Join(w.root, "store", "h.json"))
 	case "sm":
-		if w.memory.scheduled(w.account.Writes()) {
-			return "", false
+		if !w.memory.scheduled(w.account.Writes()) {
+			body, published = w.account.Value(awssim.SecretsManager, region, "fleet")
 		}
-		return w.account.Value(awssim.SecretsManager, region, "fleet")
+	default:
+		body, published = w.account.Value(awssim.SSM, region, "/fleet/node-wire-authority")
 	}
-	return w.account.Value(awssim.SSM, region, "/fleet/node-wire-authority")
+	return body, published, nil
+}
+
+func readIfExists(path string) (content string, exists bool, err error) {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return "", false, nil
+	}
+	return string(data), err == nil, err
 }
 
 // look takes everything in.
 func (w *world) look() (*sight, error) {
+	if err := w.readErr.Load(); err != nil {
+		return nil, *err
+	}
 	s := &sight{secrets: map[string]secretSight{}, hosts: map[string]hostsim.Verdict{},
 		published: map[string]authoritySight{}, held: map[string]bool{}, disk: map[string]string{}}
 	for _, cluster := range clusterNames {
@@ -90,7 +101,11 @@ func (w *world) look() (*sight, error) {
 		}
 	}
 	for _, place := range places {
-		if body, ok := w.document(place); ok {
+		body, ok, err := w.document(place)
+		if err != nil {
+			return nil, err
+		}
+		if ok {
 			s.published[place] = w.published(body)
 		}
 	}

@@ -25,18 +25,18 @@ func (w *world) store(place, act string) error {
 		case "file":
 			return os.RemoveAll(filepath.Join(w.root, "store", "g.json"))
 		case "ssm":
-			if _, ok := w.document(place); !ok {
-				return nil
+			if _, ok, err := w.document(place); !ok {
+				return err
 			}
 			return w.aws("AmazonSSM.DeleteParameter", "ssm", map[string]any{"Name": ssmName})
 		}
 		return nil
 	case "backup":
-		body, ok := w.document(place)
+		body, ok, err := w.document(place)
 		if ok {
 			w.documents[place] = body
 		}
-		return nil
+		return err
 	case "restore":
 		if body, ok := w.documents[place]; ok {
 			return w.publish(place, body)
@@ -66,8 +66,15 @@ func (w *world) store(place, act string) error {
 
 // adopt installs the published authority on a host that has no authority.
 func (w *world) adopt(place, dir string) error {
-	body, published := w.document(place)
-	if entries, _ := os.ReadDir(filepath.Join(dir, "ca")); !published || len(entries) > 0 {
+	body, published, err := w.document(place)
+	if !published {
+		return err
+	}
+	entries, err := os.ReadDir(filepath.Join(dir, "ca"))
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if len(entries) > 0 {
 		return nil
 	}
 	document, err := wireshare.DecodeDocument([]byte(body), deployment)

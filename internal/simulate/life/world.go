@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
@@ -41,6 +42,9 @@ type world struct {
 	account  *awssim.Account
 	network  *network.Network
 	death    *death
+	// readErr is a failed read in the middle of a run, where no caller can take an error. The next
+	// look returns it.
+	readErr  atomic.Pointer[error]
 	people   map[string]*person
 	backups  map[string]hostsim.Image
 	etcd     map[string]kubesim.Snapshot

@@ -38,6 +38,9 @@ func TestARenamedHostPublishesNoOtherAuthority(t *testing.T) {
 			_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{r}}), state,
 				terraform.Options{})
 			_, err := os.Stat(f.Store)
+			if err != nil && !os.IsNotExist(err) {
+				t.Fatal(err)
+			}
 			if said.HasErrors() == c.passes || (err == nil) != c.passes {
 				t.Errorf("%s, %s first: published %v, %s", name, order, err == nil, said)
 			}

@@ -128,7 +128,7 @@ func TestAReplacedAuthorityGoesToNoNewStore(t *testing.T) {
 	behind.Values["store"] = map[string]any{"file": map[string]any{"path": elsewhere}}
 	_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: []terraform.Resource{behind}}), state,
 		terraform.Options{})
-	if _, err := os.Stat(elsewhere); err == nil || !strings.Contains(said.String(), "Refusing to publish a replaced authority") {
+	if _, err := os.Stat(elsewhere); !os.IsNotExist(err) || !strings.Contains(said.String(), "Refusing to publish a replaced authority") {
 		t.Error(said)
 	}
 }

@@ -62,7 +62,7 @@ func TestANewObjectMakesNoAuthorityBesideOneThatAnotherFinds(t *testing.T) {
 			t.Errorf("%s: %s", name, said)
 		}
 		for _, dir := range []string{dir, makes} {
-			if _, err := os.Stat(filepath.Join(dir, "ca")); err == nil && f.Local(dir) != published {
+			if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) && f.Local(dir) != published {
 				t.Errorf("%s: the host has made %s beside %s", name, f.Local(dir), published)
 			}
 		}
@@ -135,7 +135,7 @@ func TestANewHostMakesNoAuthorityBesideOneOfTheState(t *testing.T) {
 				slices.Reverse(both)
 			}
 			_, said := w.core.Run(t.Context(), w.with(terraform.Config{Resources: both}), state, terraform.Options{})
-			if _, err := os.Stat(filepath.Join(root, "late", "ca")); err == nil || !said.HasErrors() {
+			if _, err := os.Stat(filepath.Join(root, "late", "ca")); !os.IsNotExist(err) || !said.HasErrors() {
 				t.Errorf("%s is not known, %s first: another authority was made: %s", unknown, first, said)
 			}
 		}

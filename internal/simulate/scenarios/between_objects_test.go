@@ -127,7 +127,7 @@ func TestARenameByImportAdoptsNoOtherAuthority(t *testing.T) {
 				ID: "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + ",file=" + f.Store}}
 		}
 		_, said := w.core.Run(t.Context(), w.with(config), state, terraform.Options{})
-		if _, err := os.Stat(filepath.Join(dir, "ca")); err == nil {
+		if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) {
 			t.Errorf("import %v: accepted was %s, and the host has %s without consent: %s", imports, accepted,
 				strings.Replace(f.Local(dir), stranger, "a stranger", 1), said)
 		}
