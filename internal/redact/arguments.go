@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// AddArguments adds what the arguments of a program say in the ways that programs are told their
-// credentials: "--token VALUE", "--token=VALUE", "NAME=VALUE", a header, "--user NAME:PASSWORD", the
-// password of an address. An argument may be a script, or have a query in it.
+// AddArguments registers the credentials in a command's arguments: "--token VALUE",
+// "--token=VALUE", "NAME=VALUE", a header, "--user NAME:PASSWORD" and the password in a URL. An
+// argument may itself be a script.
 func (r *Redactor) AddArguments(arguments []string) {
 	r.addPairs(arguments)
 	for _, argument := range arguments {

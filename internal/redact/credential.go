@@ -10,20 +10,20 @@ import (
 	"strings"
 )
 
-// looksSecret are the words by which a variable or a flag says that its value is nobody's business.
+// looksSecret are the words that mark the name of a variable or flag as a credential's.
 var looksSecret = []string{
 	"TOKEN", "SECRET", "PASSWORD", "PASSWD", "PASSPHRASE", "CREDENTIAL", "APIKEY", "PRIVATE",
 	"KEY_DATA", "KEYDATA",
 }
 
-// partsSecret are words that say so only between two underscores.
+// partsSecret mark a name only as a whole part between underscores.
 var partsSecret = []string{"AUTH", "AUTHORIZATION", "PAT", "JWT", "PASS", "SSHPASS"}
 
-// shortestValue is the length, in bytes, below which the value of a variable or a flag is not learned: "1"
-// and "true" among them would make every message unreadable.
+// shortestValue is the length, in bytes, of the shortest variable or flag value that is registered.
+// Registering "1" or "true" would make every message unreadable.
 const shortestValue = 6
 
-// notSecret are the ends of names that hold where a credential is, its kind, or what it is called.
+// notSecret are the suffixes of names that hold a credential's location, type or name.
 var notSecret = []string{
 	"_FILE", "_PATH", "_DIR", "_URL", "_URI", "_ENDPOINT", "_SOCK", "_TYPE", "_NAME",
 	"_ARN", "_INFO", "_METHOD", "_MODE", "_EXPIRATION", "_EXPIRES_AT", "_NAMESPACE", "_HOST", "_PORT",
@@ -31,7 +31,7 @@ var notSecret = []string{
 	"_MANAGER", "_ROLE", "_SERVER",
 }
 
-// keyName is what an object in a store may be named by as well.
+// keyName matches a name that may also stand for an object key, as in an S3 backend.
 var keyName = regexp.MustCompile(`(?i)^[^=]*key$`)
 
 // object is the key of an object in a store, such as that of Terraform's state.
@@ -43,9 +43,9 @@ var secretID = regexp.MustCompile(`(?i)secret[-_.]?id$`)
 // storeName is a name in a store with the id of a deployment in it, which has the digits of a key.
 var storeName = regexp.MustCompile(`^[a-z][a-z-]*/[0-9a-f]{32}(/[a-z-]+)*$`)
 
-// CredentialName reports whether a variable or flag of this name looks like one that holds a
-// credential. One that holds the path or the address of one does not, nor does a text of several
-// words, such as the beginning of a script.
+// CredentialName reports whether a variable or flag of this name probably holds a credential. A
+// name for a credential's path or address does not count, nor does a text of several words, such as
+// the start of a script.
 func CredentialName(name string) bool {
 	if strings.ContainsAny(name, " \t\r\n;") {
 		return false
@@ -94,8 +94,8 @@ func (r *Redactor) addUnlessShort(text string) {
 	}
 }
 
-// addCredential adds the credential of that name. Of one that is a JSON document, such as the key
-// of a service account, only some fields are secret; the others have words that messages need.
+// addCredential registers the value of a credential's variable or flag. In a JSON value, such as a
+// service account key, only some fields are secret; messages need the words of the other fields.
 func (r *Redactor) addCredential(name, text string) {
 	var value any
 	switch {
@@ -134,8 +134,8 @@ func (r *Redactor) AddFields(value any) (found bool) {
 	return found
 }
 
-// isFile says that the text is the path of a file, or of one that is missing from a directory. A key
-// in base64 can begin with a slash as well.
+// isFile reports whether the text is a path in an existing directory. A leading slash proves
+// nothing, because a key in base64 can start with a slash.
 func isFile(text string) bool {
 	if _, err := os.Stat(text); err == nil {
 		return true
@@ -148,7 +148,8 @@ func isFile(text string) bool {
 	return err == nil
 }
 
-// addUser adds the password of "NAME:PASSWORD". A short one, or the name again, may be a group.
+// addUser registers the password of "NAME:PASSWORD". A short or repeated word may be a group
+// instead.
 func (r *Redactor) addUser(user string) {
 	if strings.Contains(user, "://") || strings.HasPrefix(user, "arn:") {
 		return // "-u" is an address elsewhere

@@ -14,8 +14,8 @@ const maxRegistered = 16 << 10
 
 func truncate(text string) string { return text[:min(len(text), maxRegistered)] }
 
-// AddOutput adds what a program printed in place of a credential, since nobody knows which part of
-// it is the secret: the long texts of a JSON value, else the long words.
+// AddOutput registers what a plugin printed instead of a credential. Any part could be the secret,
+// so every long JSON string or word is suspected.
 func (r *Redactor) AddOutput(printed []byte) {
 	r = r.Suspected()
 	printed = printed[:min(len(printed), maxRegistered)]
@@ -33,7 +33,7 @@ func (r *Redactor) AddOutput(printed []byte) {
 var named = regexp.MustCompile(
 	`([A-Za-z][A-Za-z0-9_-]*)["']?\s*[:=>]\s*(?:b?["'])?(?:(?i:bearer|basic|token)\s+)?([^\s"',;&?]+)`)
 
-// webToken is a JSON Web Token, which needs no name to be r.
+// webToken matches a JSON Web Token, which is a secret under any name.
 var webToken = regexp.MustCompile(`eyJ[A-Za-z0-9_-]+(\.[A-Za-z0-9_-]+)+`)
 
 // CleanStderr redacts the standard error of a credential plugin, which may show credentials that
@@ -50,9 +50,8 @@ func (r *Redactor) CleanStderr(text string, values []string) string {
 	return r.Clean(text)
 }
 
-// AddTrace adds what a shell with "set -x" shows of its commands, and curl of its headers: tokens
-// that a program has fetched itself. Other lines are sentences, whose words messages need, but for what
-// looks like a key and stands behind the name of a credential.
+// AddTrace registers the tokens that a plugin fetched itself, as "set -x" and "curl -v" show them.
+// Other lines are sentences, in which only a key-like word after a credential's name is registered.
 func (r *Redactor) AddTrace(text string) {
 	if pemMark.MatchString(text) {
 		r.AddPEM(text)
@@ -110,9 +109,9 @@ func (r *Redactor) addLikelySecrets(text string) {
 	}
 }
 
-// AddText adds what is secret in a text that somebody wrote for a purpose of their own: PEM bodies,
-// fields with telling names, and words that look like keys. It may be a sentence, whose words messages
-// need. Bytes that are no text are added whole.
+// AddText registers the secrets in free text: PEM bodies, fields with a credential's name, and
+// key-like words. The rest may be a sentence, whose words messages need. Binary data is registered
+// whole.
 func (r *Redactor) AddText(text string) {
 	var value any
 	switch {

@@ -1,11 +1,11 @@
-// Package redact takes secrets out of texts that come from elsewhere: what a server, a webhook, a
-// program, a parser or the file system says. Those texts may quote what was sent to them, whole or in
-// part and in any encoding, and they end in diagnostics and logs.
+// Package redact removes secrets from external text: the messages of servers, webhooks, plugins,
+// parsers and the file system. Such text may quote a request, whole or in part and in any encoding,
+// and it ends up in diagnostics and logs.
 //
-// A Redactor knows what the run knows: keys that were sent or read, tokens, what a credential program
-// printed. It withholds every stretch of six or more characters that a text has in common with any
-// of them, except within a name that was given to Show. It never guesses what might be a secret by
-// its looks, so that fingerprints, names and addresses stay readable.
+// Callers register what they hold with the Add method for its kind, such as AddToken or
+// AddStoreValue. Those methods have every rule for which part of a value is secret. A Redactor then
+// replaces each run of six or more characters that a text shares with a registered secret. Text
+// that was never registered stays readable, whatever it looks like.
 //
 // Use Clean where external text enters the provider, and CleanMessage on a finished message.
 package redact
@@ -19,15 +19,15 @@ import (
 	"sync"
 )
 
-// Placeholder stands for each stretch that was taken out.
+// Placeholder replaces each redacted run.
 const Placeholder = "(redacted)"
 
-// shortest is the shortest secret that is looked for. What has fewer characters than a stretch is
-// withheld where it stands as a word of its own.
+// shortest is the length of the shortest secret that is registered. A secret shorter than a stretch
+// is redacted only where it stands as a whole word.
 const shortest = 3
 
-// Redactor is safe for concurrent use. The nil Redactor, and the zero one, withhold nothing. It never
-// prints what it knows.
+// Redactor holds the registered secrets, and never prints them. It is safe for concurrent use. A
+// nil Redactor redacts nothing.
 type Redactor struct {
 	mu      sync.RWMutex
 	known   map[string]struct{}
@@ -48,14 +48,14 @@ func New(secrets ...string) *Redactor {
 	return r
 }
 
-// Format shows that it is a mask, for every verb of fmt.
+// Format keeps every verb of fmt from printing the fields.
 func (r *Redactor) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "(redactor)") }
 
-// LogValue shows that it is a mask.
+// LogValue keeps slog from printing the fields.
 func (r *Redactor) LogValue() slog.Value { return slog.StringValue("(redactor)") }
 
-// Add makes the secrets known: texts or raw bytes. Adding one again costs next to nothing, and what
-// its forms are is worked out only when a text has to be cleaned.
+// Add registers whole values, as text or raw bytes. It is cheap: the encodings of a secret are
+// computed only when a text is redacted.
 func (r *Redactor) Add(secrets ...string) {
 	if r == nil {
 		return
@@ -77,8 +77,8 @@ func (r *Redactor) Add(secrets ...string) {
 	}
 }
 
-// Show lets names be read that everybody may know. A long number, such as the id of an account or of a
-// deployment, has six digits in common with the hex of some key now and then.
+// Show exempts public names from redaction. A long number, such as an account or deployment ID, now
+// and then shares six digits with the hexadecimal form of a key.
 func (r *Redactor) Show(names ...string) {
 	if r == nil {
 		return
@@ -117,7 +117,7 @@ func replaceMarked(text string, found []bool) string {
 	return clean.String()
 }
 
-// Text is for a log: it is cleaned when it is written, and costs nothing if no log is.
+// Text is a log value. It is redacted when it is written, so it costs nothing without a log.
 type Text struct {
 	known *Redactor
 	text  string
@@ -137,21 +137,8 @@ func (t Text) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 // Holds says whether text has anything in common with a known secret.
 func (r *Redactor) Holds(text string) bool { return r.find(text, r.Suspected()) != nil }
 
-// Quotes says whether text has so many bytes in a row in common with known secrets.
-func (r *Redactor) Quotes(text string, bytes int) bool {
-	row := 0
-	for _, found := range r.find(text, r.Suspected()) {
-		if !found {
-			row = 0
-		} else if row++; row >= bytes {
-			return true
-		}
-	}
-	return false
-}
-
-// find marks the bytes of text to withhold; nil when there are none. The secrets of extra, which
-// may be nil, count too.
+// find marks the bytes of text to redact, or returns nil. The secrets of extra, which may be nil,
+// count too.
 func (r *Redactor) find(text string, extra *Redactor) []bool {
 	if r == nil || len(text) < shortest {
 		return nil
@@ -185,7 +172,7 @@ func (r *Redactor) find(text string, extra *Redactor) []bool {
 	return found
 }
 
-// prepare works out the forms of what was added since.
+// prepare computes the encodings of the pending secrets.
 func (r *Redactor) prepare() {
 	r.mu.RLock()
 	ready := len(r.pending) == 0

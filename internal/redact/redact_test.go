@@ -210,10 +210,11 @@ func TestANameThatIsShownStaysWhole(t *testing.T) {
 
 // A hash of a key has a few hexadecimal digits in common with it now and then.
 func TestAFewCommonBytesAreNoQuote(t *testing.T) {
-	known, text := redact.New(string(key), base64.StdEncoding.EncodeToString(key)), hex.EncodeToString(key)
+	keys, text := [][]byte{key}, hex.EncodeToString(key)
 	for digits, want := range map[int]bool{6: false, 11: false, 12: true, 64: true} {
-		if quoted := "zzzz" + text[:digits] + "zzzz"; known.Quotes(quoted, 12) != want || !known.Holds(quoted) {
-			t.Errorf("%d digits: want %v", digits, want)
+		inHash := "sha256:" + strings.Repeat("0", 64-digits) + text[:digits]
+		if redact.QuotesGossipKeys(inHash, keys) != want || !redact.QuotesGossipKeys("zz"+text[:digits], keys) {
+			t.Errorf("%d digits: want %v in a hash, and true elsewhere", digits, want)
 		}
 	}
 }

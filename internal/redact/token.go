@@ -4,8 +4,8 @@ import (
 	"strings"
 )
 
-// AddToken adds a bearer token. What stands before a colon is its name: that of Rancher has the words
-// "kubeconfig" and "user" in it, and the ids of user and cluster.
+// AddToken registers a bearer token. The part before a colon is the token's public name: Rancher's
+// contains "kubeconfig", "user" and the IDs of the user and the cluster.
 func (r *Redactor) AddToken(token string) {
 	if _, secret, named := strings.Cut(token, ":"); named && len(secret) >= shortestWord {
 		token = secret

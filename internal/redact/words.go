@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// shortestWord is learned of a text that is no credential, in bytes. A shorter one may be a word of any
-// text.
+// shortestWord is the length, in bytes, from which a word of free text may be a secret.
 const shortestWord = 12
 
 // readable is what has a digit or a slash and is no key: regions, names, paths, versions, addresses,
@@ -15,7 +14,7 @@ const shortestWord = 12
 var readable = regexp.MustCompile(`^([~./]*[A-Za-z]+([-_./]+([A-Za-z]+|[0-9]{1,4}))*|[a-z]+://.*|arn:.*|` +
 	`SHA256:.*|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z?)$`)
 
-// opaque says that a word looks like a key or a token and not like one of a sentence.
+// opaque reports whether a word looks like a key or a token.
 func opaque(word string) bool {
 	return len(word) >= shortestWord && strings.ContainsAny(word, "0123456789+/=") &&
 		!readable.MatchString(word)
@@ -35,8 +34,8 @@ func (r *Redactor) addOpaque(text string) {
 	}
 }
 
-// AddRandom adds the words of a text that no person would choose: letters and digits that change places
-// all the time. Names of clusters, regions and profiles do not, and neither do numbers of accounts.
+// AddRandom registers the words of a text in which letters and digits keep alternating. The names
+// of clusters, regions and profiles, and account numbers, do not look like that.
 func (r *Redactor) AddRandom(text string) {
 	for _, word := range words(text) {
 		for _, part := range side.FindAllString(word, -1) {
@@ -47,7 +46,7 @@ func (r *Redactor) AddRandom(text string) {
 	}
 }
 
-// random says that at least two of five characters are of another kind than the one before.
+// random reports whether at least two in five characters differ in class from the character before.
 func random(word string) bool {
 	changes, last := 0, rune(0)
 	for _, r := range word {
@@ -69,7 +68,7 @@ func random(word string) bool {
 	return len(word) >= shortestWord && changes*5 >= len(word)*2
 }
 
-// addEncoded adds a long text, and what it is base64 of.
+// addEncoded registers a long text and, if the text is base64, its decoded bytes.
 func (r *Redactor) addEncoded(text string) {
 	if len(text) < shortestWord {
 		return
@@ -80,7 +79,7 @@ func (r *Redactor) addEncoded(text string) {
 	}
 }
 
-// addTexts adds the texts of a JSON value but for those that say what it is.
+// addTexts registers the strings of a JSON value, except kind and apiVersion.
 func (r *Redactor) addTexts(value any) {
 	switch is := value.(type) {
 	case string:
@@ -108,9 +107,9 @@ func words(text string) []string {
 // pemMark begins or ends a block, also one whose lines were joined.
 var pemMark = regexp.MustCompile(`-----(BEGIN|END) ([A-Z0-9 ]*)-----`)
 
-// AddPEM adds what is between the marks of PEM blocks and the bytes that it encodes: the marks
-// themselves, "-----BEGIN EC PRIVATE KEY-----", are words of many a message, and so may be what stands
-// around the blocks. A text without blocks is added whole.
+// AddPEM registers the bodies of PEM blocks other than certificates, as text and as bytes. Lines
+// such as "-----BEGIN EC PRIVATE KEY-----" appear in many messages, and stay readable. A text
+// without blocks is registered whole.
 func (r *Redactor) AddPEM(text string) {
 	marks := pemMark.FindAllStringSubmatchIndex(text, -1)
 	if len(marks) == 0 {

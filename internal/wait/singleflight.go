@@ -7,10 +7,12 @@ import (
 	"time"
 )
 
-// Singleflight makes one call at a time for all who want what it gives. The zero value is ready for use.
+// Singleflight lets concurrent callers share one call, so that thirty resources wait for a silent
+// server or a failing plugin once. Unlike golang.org/x/sync/singleflight, it cancels the call when
+// the last caller has left, and only then. The zero value is ready for use.
 type Singleflight[T any] struct {
-	mu  sync.Mutex
-	now *call[T] // nil: none is under way
+	mu      sync.Mutex
+	running *call[T] // nil between calls
 }
 
 type call[T any] struct {
@@ -21,10 +23,9 @@ type call[T any] struct {
 	cancel  context.CancelCauseFunc
 }
 
-// AbandonedError is for whoever had no time left to wait while others go on waiting.
+// AbandonedError is returned to a caller whose context ended while other callers still wait.
 type AbandonedError struct{ Err error }
 
-// Error says so.
 func (e *AbandonedError) Error() string {
 	return fmt.Sprintf("%v; other operations are still waiting", e.Err)
 }
@@ -32,8 +33,8 @@ func (e *AbandonedError) Error() string {
 // Unwrap gives the error of the context.
 func (e *AbandonedError) Unwrap() error { return e.Err }
 
-// Do returns what ready has. If that is nothing, it waits for what the call gives: the one under way,
-// or a new one. The call belongs to all who wait for it, so that it ends when the last of them has gone.
+// Do returns the value of ready if there is one. Otherwise Do waits for the running call of fetch,
+// or starts a call.
 func (s *Singleflight[T]) Do(
 	ctx context.Context, ready func() (T, bool), fetch func(context.Context) (T, error),
 ) (T, error) {
@@ -54,28 +55,28 @@ func (s *Singleflight[T]) Do(
 }
 
 func (s *Singleflight[T]) join(ctx context.Context, fetch func(context.Context) (T, error)) *call[T] {
-	if s.now != nil {
-		s.now.waiting++
-		return s.now
+	if s.running != nil {
+		s.running.waiting++
+		return s.running
 	}
-	running, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	shared, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	c := &call[T]{done: make(chan struct{}), waiting: 1, cancel: cancel}
-	s.now = c
+	s.running = c
 	go func() {
-		c.found, c.err = fetch(running)
+		c.found, c.err = fetch(shared)
 		cancel(nil)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if s.now == c {
-			s.now = nil
+		if s.running == c {
+			s.running = nil
 		}
 		close(c.done)
 	}()
 	return c
 }
 
-// cancelGracePeriod is how long a call that was ended may take to say why there was no answer: what a program
-// printed until then, mostly. An interrupt has to end everything within two seconds.
+// cancelGracePeriod is how long to wait for a cancelled call's error, which may include the
+// plugin's stderr. An interrupt must end everything within two seconds.
 const cancelGracePeriod = time.Second
 
 // abandon leaves the call, and ends it if nobody else waits for it.
@@ -95,7 +96,7 @@ func (s *Singleflight[T]) abandon(ctx context.Context, c *call[T]) error {
 	return ctx.Err()
 }
 
-// leave reports whether that ended the call.
+// leave removes one caller, and reports whether that cancelled the call.
 func (s *Singleflight[T]) leave(c *call[T], why error) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -103,8 +104,8 @@ func (s *Singleflight[T]) leave(c *call[T], why error) bool {
 		return false
 	}
 	c.cancel(why)
-	if s.now == c {
-		s.now = nil // whoever comes next does not get what was cancelled
+	if s.running == c {
+		s.running = nil // the next caller must not join a cancelled call
 	}
 	return true
 }

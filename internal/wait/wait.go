@@ -1,4 +1,5 @@
-// Package wait waits, and stops waiting with its context.
+// Package wait has the ways to wait that end with a context: a sleep, a grace period after
+// cancellation, and a call that concurrent callers share.
 package wait
 
 import (
@@ -6,8 +7,7 @@ import (
 	"time"
 )
 
-// Sleep waits for d, or until ctx is done, and then returns the error of ctx. If ctx is done already it
-// does not wait, and neither does it for no time.
+// Sleep waits for d. It returns the error of ctx if ctx ends first, or has already ended.
 func Sleep(ctx context.Context, d time.Duration) error {
 	if err := ctx.Err(); err != nil || d <= 0 {
 		return err
@@ -22,15 +22,15 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// GraceContext is a context for finding out what became of a request, and for cleaning up. It lasts as
-// long as ctx and, when that ends, for more.
+// GraceContext outlives ctx by the duration that grace returns for the error of ctx, so that a
+// write with an unknown outcome can be read back.
 func GraceContext(
-	ctx context.Context, more func(ended error) time.Duration,
+	ctx context.Context, grace func(ended error) time.Duration,
 ) (context.Context, context.CancelFunc) {
-	looking, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	extended, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		_ = Sleep(looking, more(ctx.Err()))
+		_ = Sleep(extended, grace(ctx.Err()))
 		cancel()
 	})
-	return looking, func() { stop(); cancel() }
+	return extended, func() { stop(); cancel() }
 }

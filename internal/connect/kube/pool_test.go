@@ -15,7 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// Issue 5: one provider block, many clusters, one connection per distinct configuration.
+// One provider block, many clusters, one connection per distinct configuration.
 func TestPoolOpensEachDistinctConfigurationOnce(t *testing.T) {
 	server := newServer(t, answerSecret)
 	env := connecttest.Variables{}

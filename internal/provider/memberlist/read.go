@@ -56,7 +56,7 @@ func (op *operation) observe(ctx context.Context) (keys.Live, error) {
 		return keys.Live{}, err
 	}
 	live, found, err := keys.Reveal(ctx, client, op.subject.namespace, op.subject.name)
-	op.connections.Hide(found)
+	op.connections.RegisterKeys(found)
 	op.connections.Show(string(live.UID))
 	return live, err
 }
@@ -117,7 +117,7 @@ func (op *operation) managedValues(managed types.Map, live map[string]string) ty
 	values := map[string]attr.Value{}
 	for name, before := range managed.Elements() {
 		if value, found := live[name]; found {
-			if !before.Equal(types.StringValue(value)) && op.connections.Withholds(value) {
+			if !before.Equal(types.StringValue(value)) && op.connections.HoldsSecret(value) {
 				value = "(redacted)"
 			}
 			values[name] = types.StringValue(value)

@@ -197,7 +197,7 @@ func (r *secret) load(
 	if err != nil {
 		diags.Append(badKeys(err))
 	}
-	r.connections.Hide(offered) // before any request whose response could quote the keys
+	r.connections.RegisterKeys(offered) // before any request whose response could quote the keys
 	diags.Append(op.plan.rejectStoredKeys(offered)...)
 	op.subject = op.newSubject()
 	return op

@@ -84,7 +84,7 @@ func reveal(ctx context.Context, c *connection.Connections, s source) (keys.Live
 		return keys.Live{}, nil, err
 	}
 	live, found, err := keys.Reveal(ctx, client, namespace, name)
-	c.Hide(found)
+	c.RegisterKeys(found)
 	unread := err != nil && !errors.Is(err, keys.ErrInvalidSecret)
 	if wait == 0 || len(found) > 0 || unread {
 		return live, found, err
@@ -99,7 +99,7 @@ func reveal(ctx context.Context, c *connection.Connections, s source) (keys.Live
 		return keys.Live{}, nil, err
 	}
 	live, found, err = keys.Reveal(ctx, client, namespace, name)
-	c.Hide(found)
+	c.RegisterKeys(found)
 	return live, found, err
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // parseSupplied decodes keys_wo. known is false if the value is unknown until apply. The error
@@ -39,7 +39,8 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 	} {
 		for element, value := range values.Elements() {
 			text, _ := value.(types.String)
-			if connection.Quotes(element, offered) || connection.Quotes(text.ValueString(), offered) {
+			if redact.QuotesGossipKeys(element, offered) ||
+				redact.QuotesGossipKeys(text.ValueString(), offered) {
 				diags.AddError("Key would be stored in state", fmt.Sprintf(
 					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
 						"Remove the key from that argument. To rotate, put a version number in "+

@@ -15,8 +15,11 @@ func TestAPieceOfAKeyIsNoTriggerAndItsHashIs(t *testing.T) {
 	// Six hexadecimal digits of this key's hash are in the key, too.
 	const key = "Z5P54mbObr2WOGMVU6lS8Pg/nv3JVd1niargvTMvvvI="
 	sum := sha256.Sum256([]byte(key))
+	hash := hex.EncodeToString(sum[:])
 	for trigger, refused := range map[string]bool{
-		hex.EncodeToString(sum[:]): false, key: true, key[:8]: true, "key-" + key[10:18]: true,
+		hash: false, "sha256:" + hash: false, `{"checksum":"` + hash + `"}`: false, "v2-" + hash + "-prod": false,
+		key: true, key[:8]: true, "key-" + key[10:18]: true, "sha256:" + hash + " " + key[:8]: true,
+		"sha256:" + hex.EncodeToString([]byte(key))[:64]: true,
 	} {
 		w, r := newTroubled(t, ""), secretBlock("")
 		r.Values = map[string]any{"keys_wo": []any{key}, "rotate_when_changed": map[string]any{"key": trigger}}

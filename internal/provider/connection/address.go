@@ -2,15 +2,12 @@ package connection
 
 import (
 	"crypto/sha256"
-	"encoding/base64"
 	"fmt"
-	"regexp"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
-	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // Target says how the object's cluster is reached, for messages; "" when that is not known.
@@ -50,49 +47,3 @@ func ID(own types.Object) string {
 	arguments := attrs.WithoutSecrets(KubernetesField(""), own)
 	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(arguments.String())))
 }
-
-// Hide adds gossip keys to what no text may show.
-func (c *Connections) Hide(keys [][]byte) {
-	if c == nil {
-		return
-	}
-	c.Redactor.Add(spelled(keys)...)
-}
-
-// hash is what sha256() and its like give, in hexadecimal or in base64.
-var hash = regexp.MustCompile(`^([0-9a-f]{32,128}|[0-9A-Za-z+/]{22,86}={1,2})$`)
-
-// Quotes says that a text has a piece of one of the gossip keys in it, however it is spelled. A
-// hash has a few characters in common with the key now and then: in one, it takes twelve.
-func Quotes(text string, keys [][]byte) bool {
-	known := redact.New(spelled(keys)...)
-	if hash.MatchString(text) {
-		return known.Quotes(text, 12)
-	}
-	return known.Holds(text)
-}
-
-func spelled(keys [][]byte) []string {
-	var all []string
-	for _, key := range keys {
-		all = append(all, base64.StdEncoding.EncodeToString(key), string(key))
-	}
-	return all
-}
-
-// Show lets ids be read in every text.
-func (c *Connections) Show(ids ...string) {
-	if c != nil {
-		c.Redactor.Show(ids...)
-	}
-}
-
-// HideDocument adds what is private in a published authority to what no text may show.
-func (c *Connections) HideDocument(content []byte) {
-	if c != nil {
-		c.Redactor.AddStoreValue(string(content))
-	}
-}
-
-// Withholds says that the text shows something which no text may.
-func (c *Connections) Withholds(text string) bool { return c != nil && c.Redactor.Holds(text) }
