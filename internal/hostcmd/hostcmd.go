@@ -62,7 +62,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		fmt.Fprint(streams.Out, Usage)
 		return 0
 	case err != nil:
-		err = fmt.Errorf("%w\nSee terraform-provider-billet --help", err)
+		err = errors.New(errorText(err) + "\nSee terraform-provider-billet --help")
 	default:
 		redactor.Show(o.deployment)
 		ctx, cancel := context.WithTimeout(ctx, o.timeout)
@@ -101,7 +101,7 @@ func (c *invocation) run(ctx context.Context) (report, error) {
 		return report{}, fmt.Errorf("--state-dir must be an existing directory that billet's user "+
 			"owns: %w", err)
 	}
-	wireshare.RegisterLocalKeys(c.stateDir, c.register)
+	wireshare.RegisterLocalKeys(c.stateDir, c.process.Redactor)
 	// Standard input can be read only once.
 	if !c.wait || c.readsStdin() {
 		return c.attempt(ctx)
@@ -123,21 +123,16 @@ func (c *invocation) attempt(ctx context.Context) (report, error) {
 	return c.transfer(ctx, store)
 }
 
-// register passes a document or a key file to the redactor.
-func (c *invocation) register(content []byte) {
-	c.process.Redactor.AddStoreValue(string(content))
-}
-
 func (o options) readsStdin() bool {
 	return o.store.Kind == stores.File && o.store.Place == stdinPlace
 }
 
 func (c *invocation) openStore(ctx context.Context) (wireshare.Store, error) {
 	if c.readsStdin() {
-		return readStdin(ctx, c.streams.In, c.deployment, c.register)
+		return readStdin(ctx, c.streams.In, c.deployment, c.process.Redactor)
 	}
 	if c.store.Kind == stores.File {
-		return c.store.Open(nil, c.register), nil
+		return c.store.Open(nil, c.process.Redactor), nil
 	}
 	// A controller in a private subnet may reach its store but not STS.
 	settings := awsclient.Settings{Region: c.store.OwnRegion(), SkipCredentialsValidation: true}
@@ -148,17 +143,26 @@ func (c *invocation) openStore(ctx context.Context) (wireshare.Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("AWS configuration: %w", err)
 	}
-	return c.store.Open(account, c.register), nil
+	return c.store.Open(account, c.process.Redactor), nil
 }
 
 // transfer runs adopt or publish.
 func (o options) transfer(ctx context.Context, store wireshare.Store) (report, error) {
-	result, err := wireshare.NewEngine(store, o.stateDir, o.deployment).Run(ctx, wireshare.Command{
-		Action: wireshare.Action(o.command), Expected: o.fingerprint, Consent: o.consent,
-	})
+	transfer := wireshare.Publish
+	if o.command == adopt {
+		transfer = wireshare.Adopt
+	}
+	result, err := transfer(ctx, store, o.stateDir, o.deployment,
+		wireshare.Command{Expected: o.fingerprint, Consent: o.consent})
+	if result.Outcome == wireshare.OutcomeNothingPublished {
+		// billet must not start without the authority, so the command fails, or waits with --wait.
+		local := result.Observation.Local.Info
+		err = &wireshare.Refusal{Err: wireshare.ErrNoAuthority,
+			Local: local.Fingerprint, LocalPrevious: local.PreviousFingerprint}
+	}
 	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
-	r.Changed = result.Sent.MayHaveWritten()
+	r.Changed = result.Writes.MayHaveWritten()
 	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
 	switch {

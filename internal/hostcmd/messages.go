@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -48,27 +49,41 @@ var remedies = map[error]string{
 		wireshare.HowToRetire,
 }
 
-// commandWording adapts the remedies in errors that the commands share with the resource.
-var commandWording = strings.NewReplacer("plan again", "run status", "set state_dir",
-	"set --state-dir",
-	"apply again to update the state", "run status")
+// sharedRemedies word the remedies of the errors that the commands share with the resource.
+var sharedRemedies = map[failure.Remedy]string{
+	failure.InspectStore: "Run status to see what the store holds.",
+	failure.AwaitStore:   "Run status in a moment.",
+	failure.CorrectStateDir: "If billet uses that directory, set --state-dir to it. If a volume is " +
+		"mounted at the wrong path, correct the mount. Only if the directories are unrelated, write " +
+		"the deployment id to the file deployment-id in --state-dir.",
+	failure.MoveStore: "Choose a path outside --state-dir, on a disk that the hosts share.",
+}
+
+// withRemedy appends the remedy that err carries to the text that describes err.
+func withRemedy(text string, err error) string {
+	remedy := sharedRemedies[failure.RemedyOf(err)]
+	if remedy == "" || strings.HasSuffix(text, "\n") { // the text ends with a command to paste
+		return text + remedy
+	}
+	return strings.TrimSuffix(text, ".") + ". " + remedy
+}
 
 // errorText explains a failure, with flags where a refusal's own text has Terraform arguments.
 func errorText(err error) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return "timed out (see --timeout): " + commandWording.Replace(err.Error())
+		return "timed out (see --timeout): " + withRemedy(err.Error(), err)
 	case errors.Is(err, context.Canceled):
-		return "interrupted: " + commandWording.Replace(err.Error())
+		return "interrupted: " + withRemedy(err.Error(), err)
 	case !refused:
-		return commandWording.Replace(err.Error())
+		return withRemedy(err.Error(), err)
 	}
 	text := refusal.Finding()
 	if refusal.Cause != nil {
 		text += ": " + refusal.Cause.Error()
 	}
-	text = commandWording.Replace(text) + refusal.Fingerprints()
+	text = withRemedy(text, err) + refusal.Fingerprints()
 	if len(refusal.Stray) > 0 {
 		text += "The --allow-replacing-* value matches none of these fingerprints. "
 	}

@@ -2,6 +2,8 @@ package hostcmd
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
 func TestGoldenMessages(t *testing.T) {
@@ -61,4 +64,19 @@ func TestGoldenMessages(t *testing.T) {
 		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)
+}
+
+func TestErrorText_WordsSharedRemediesForCommands(t *testing.T) {
+	for want, err := range map[string]error{
+		"reset. Run status to see":  fmt.Errorf("%w: reset", wireshare.ErrPublishUnknown),
+		"Run status in a moment":    wireshare.ErrNotConfirmed,
+		"/a/b. If billet uses":      &wirecert.WrongDirectoryError{StateDir: "/a", Found: "/a/b"},
+		"set --state-dir to it":     &wireshare.Refusal{Err: wirecert.ErrWrongDirectory},
+		"path outside --state-dir,": filestore.CheckPlaces("/a", "/a/ca.json"),
+	} {
+		text := errorText(err)
+		if !strings.Contains(text, want) || strings.Contains(text, "state_dir") || strings.Contains(text, "plan") {
+			t.Errorf("got %q, want %q and none of Terraform's words", text, want)
+		}
+	}
 }

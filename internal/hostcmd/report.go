@@ -13,7 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// Outcomes in addition to the engine's.
+// Outcomes in addition to those of Publish and Adopt.
 const (
 	outcomeAgree  wireshare.Outcome = "agree"
 	outcomeDiffer wireshare.Outcome = "differ"

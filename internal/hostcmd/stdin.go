@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -40,7 +41,7 @@ type stdinStore struct{ document []byte }
 // readStdin reads the whole input before any lock is taken, because the program that decrypts a
 // backup may be waiting for a passphrase.
 func readStdin(
-	ctx context.Context, in *os.File, deployment string, register func([]byte),
+	ctx context.Context, in *os.File, deployment string, redactor *redact.Redactor,
 ) (*stdinStore, error) {
 	if term.IsTerminal(int(in.Fd())) {
 		return nil, errStdinTerminal
@@ -64,8 +65,8 @@ func readStdin(
 	if len(bytes.TrimSpace(document)) == 0 {
 		return nil, errStdinEmpty
 	}
-	register(document)
-	// The engine's remedy for such a value is about emptying a store.
+	redactor.AddStoreValue(string(document))
+	// wireshare's remedy for such a value is about emptying a store.
 	if _, err := wireshare.DecodeDocument(document, deployment); errors.Is(err, wireshare.ErrPlaceholder) {
 		return nil, errStdinNoDocument
 	}

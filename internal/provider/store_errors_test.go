@@ -16,6 +16,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -66,8 +67,8 @@ func TestGoldenStoreErrors(t *testing.T) {
 		}
 		diags.AddError("(after "+damage+")", strings.ReplaceAll(err.Error(), root, "/srv"))
 	}
-	diags.AddError("(wrong directory)",
-		(&wirecert.WrongDirectoryError{StateDir: "/srv", Found: "/srv/billet"}).Error())
+	wrongDirectory := &wirecert.WrongDirectoryError{StateDir: "/srv", Found: "/srv/billet"}
+	diags.AddError("(wrong directory)", wrongDirectory.Error()+report.Remedy(wrongDirectory))
 	const secret, region = `secret "billet/ca" in region eu-west-1`, "eu-west-1"
 	const parameter = "/billet" + parameterstore.Leaf
 	for _, err := range []error{

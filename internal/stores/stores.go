@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
@@ -52,11 +53,11 @@ func (c Config) RegionIn(account *awsclient.Account) string {
 	return cmp.Or(c.OwnRegion(), account.Region())
 }
 
-// Open returns the store. A file store needs no account and passes each document to register for
-// redaction; the account's clients register documents themselves.
-func (c Config) Open(account *awsclient.Account, register func([]byte)) wireshare.Withdrawer {
+// Open returns the store. A file store needs no account and registers each document with the
+// redactor; the account's clients register documents themselves.
+func (c Config) Open(account *awsclient.Account, redactor *redact.Redactor) wireshare.Withdrawer {
 	if c.Kind == File {
-		return filestore.New(c.Place).Telling(register)
+		return filestore.New(c.Place).WithRedactor(redactor)
 	}
 	region := c.RegionIn(account)
 	if c.Kind == SSMParameter {

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // ErrWrongDirectory says that the state directory has no deployment-id while billet lives in a
@@ -14,7 +16,8 @@ import (
 // What looks like a first day may be one beside a living authority. Only where an authority would be
 // minted or adopted it is a refusal: by refusePlace of wireshare in the plan, and by Lock and Identify
 // before a write.
-var ErrWrongDirectory = errors.New("the state directory is probably the wrong one")
+var ErrWrongDirectory = failure.WithRemedy(
+	errors.New("the state directory is probably the wrong one"), failure.CorrectStateDir)
 
 // WrongDirectoryError names both directories. It is ErrWrongDirectory.
 type WrongDirectoryError struct {
@@ -22,16 +25,9 @@ type WrongDirectoryError struct {
 	StateDir, Found string
 }
 
-// Error names both and the cure.
 func (e *WrongDirectoryError) Error() string {
-	return e.StateDir + " has no " + idName + ", but billet's state was found in " + e.Found + ". " +
-		CureOfWrongDirectory
+	return e.StateDir + " has no " + idName + ", but billet's state was found in " + e.Found
 }
-
-// CureOfWrongDirectory is for whoever knows which of the two billet uses.
-const CureOfWrongDirectory = "If billet uses that directory, set state_dir to it. If a volume " +
-	"is mounted at the wrong path, correct the mount. Only if the directories are " +
-	"unrelated, write the deployment id to the file deployment-id in state_dir"
 
 // Unwrap gives ErrWrongDirectory.
 func (e *WrongDirectoryError) Unwrap() error { return ErrWrongDirectory }

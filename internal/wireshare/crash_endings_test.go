@@ -38,8 +38,7 @@ func (h crashSite) apply(ctx context.Context, s wireshare.Settings, step safefil
 		}
 		return err
 	})
-	_, err := wireshare.NewEngine(filestore.New(h.path), h.stateDir, wirecerttest.Deployment).Apply(
-		safefile.WithStep(ctx, stepped), wireshare.Request{Settings: s})
+	_, err := wireshare.Publish(safefile.WithStep(ctx, stepped), filestore.New(h.path), h.stateDir, wirecerttest.Deployment, wireshare.Plan{Settings: s})
 	return err
 }
 

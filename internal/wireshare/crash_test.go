@@ -159,7 +159,7 @@ func finish(
 ) {
 	t.Helper()
 	stateDir, store := h.stateDir, filestore.New(h.path)
-	request := wireshare.Request{Settings: s}
+	request := wireshare.Plan{Settings: s}
 	if plan {
 		o, err := wireshare.Observe(t.Context(), store, stateDir, wirecerttest.Deployment)
 		must(t, err)
@@ -171,8 +171,7 @@ func finish(
 			Action: d.Action, Fingerprint: d.Fingerprint, Observation: &o,
 		}
 	}
-	res, err := wireshare.NewEngine(store, stateDir, wirecerttest.Deployment).Apply(t.Context(),
-		request)
+	res, err := entryPoint(request)(t.Context(), store, stateDir, wirecerttest.Deployment, request)
 	if err != nil {
 		t.Fatalf("%s: the next apply fails: %v", where, err)
 	}

@@ -55,7 +55,7 @@ func refusePlace(o Observation, d Decision, prior string) error {
 
 func wrongDirectory(o Observation) *Refusal {
 	return &Refusal{Err: wirecert.ErrWrongDirectory, Detail: "it has no deployment-id, and " +
-		"billet's files are in " + o.Local.Elsewhere + ". " + wirecert.CureOfWrongDirectory}
+		"billet's files are in " + o.Local.Elsewhere}
 }
 
 // refuseExpired stops an expired authority from travelling. One that both sides hold only warns.

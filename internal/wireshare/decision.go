@@ -17,6 +17,8 @@ const (
 	// ActionAdopt installs the published authority on the host. In store-only mode, the authority is
 	// only accepted.
 	ActionAdopt Action = "adopt"
+	// actionNone is for a command that finds nothing to adopt. Decide never returns actionNone.
+	actionNone Action = "none"
 )
 
 // Settings is what the configuration allows.

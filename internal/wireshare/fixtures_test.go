@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -80,7 +81,12 @@ type memory struct {
 	swap func(m *memory, body []byte) error
 }
 
-var errUnreachable = errors.New("the store cannot be reached")
+var errUnreachable = afterWrite(errors.New("the store cannot be reached"), failure.Unknown)
+
+// afterWrite is the error of a store whose write had the outcome.
+func afterWrite(err error, outcome failure.Outcome) error {
+	return failure.SetWrites(err, failure.Writes{{What: wireshare.Publication, Outcome: outcome}})
+}
 
 func (m *memory) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	m.mu.Lock()
@@ -105,7 +111,7 @@ func (m *memory) SwapAuthority(_ context.Context, body []byte, read wireshare.Ve
 		m.beforeSwap(m, m.puts+1)
 	}
 	if m.version() != read {
-		return fmt.Errorf("memory: %w", wireshare.ErrChanged)
+		return afterWrite(fmt.Errorf("memory: %w", wireshare.ErrChanged), failure.Refused)
 	}
 	if m.swap != nil {
 		m.puts++

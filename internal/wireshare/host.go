@@ -3,6 +3,7 @@ package wireshare
 import (
 	"context"
 
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
@@ -14,12 +15,12 @@ func ReadLocal(ctx context.Context, stateDir, deployment string) (*wirecert.Auth
 	return state.Authority, err
 }
 
-// RegisterLocalKeys passes each readable private key file of a state directory to a redactor. A
+// RegisterLocalKeys registers each readable private key file of a state directory for redaction. A
 // store that holds the same keys can quote them in an error before any document was read.
-func RegisterLocalKeys(stateDir string, register func(content []byte)) {
+func RegisterLocalKeys(stateDir string, redactor *redact.Redactor) {
 	for _, name := range []string{wirecert.KeyName, wirecert.PreviousKeyName} {
 		if content, _, err := safefile.ReadFile(wirecert.Path(stateDir, name)); err == nil {
-			register(content)
+			redactor.AddStoreValue(string(content))
 		}
 	}
 }

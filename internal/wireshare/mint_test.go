@@ -18,17 +18,17 @@ func TestAMintThatMayBePublishedAndIsNotInstalledIsSaidToBeHalf(t *testing.T) {
 		fails error
 		half  bool
 	}{
-		"the answer was lost": {errors.New("reset"), true},
+		"the answer was lost": {errUnreachable, true},
 		"not shown yet":       {fmt.Errorf("%w: not shown", wireshare.ErrNotConfirmed), true},
 		"another one won":     {wireshare.ErrOverwritten, true},
-		"refused":             {denied{}, false},
+		"refused":             {errDenied, false},
 	} {
 		for what, dir := range map[string]string{
 			"mint": t.TempDir(), "publish": install(t, newAuthority(t, wirecerttest.Options{}, nil)),
 		} {
 			// With the id there already, nothing at all is written on the host.
 			must(t, os.WriteFile(filepath.Join(dir, "deployment-id"), []byte(deployment), 0o600))
-			_, err := apply(t, failing{&memory{}, c.fails}, dir, wireshare.Request{Settings: mintSettings()})
+			_, err := apply(t, failing{&memory{}, c.fails}, dir, wireshare.Plan{Settings: mintSettings()})
 			var half *wireshare.HalfMinted
 			if errors.As(err, &half) != (c.half && what == "mint") || !errors.Is(err, c.fails) {
 				t.Errorf("%s, %s: half minted %v, %v", what, name, half != nil, err)
@@ -41,8 +41,7 @@ func TestAMintThatMayBePublishedAndIsNotInstalledIsSaidToBeHalf(t *testing.T) {
 		}
 		return nil
 	})
-	_, err := wireshare.NewEngine(&memory{}, t.TempDir(), deployment).
-		Apply(ctx, wireshare.Request{Settings: mintSettings()})
+	_, err := wireshare.Publish(ctx, &memory{}, t.TempDir(), deployment, wireshare.Plan{Settings: mintSettings()})
 	if half := new(wireshare.HalfMinted); !errors.As(err, &half) {
 		t.Errorf("published and not installed: %v", err)
 	}

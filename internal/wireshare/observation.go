@@ -72,14 +72,14 @@ func (s Side) Err() error {
 	return errors.New(s.Reason)
 }
 
-// Observation is both sides as one look found them. It is free of secrets and survives JSON, so
+// Observation is both sides as one read found them. It is free of secrets and survives JSON, so
 // that a plan can be decided again later from exactly what was seen.
 type Observation struct {
 	Deployment string `json:"deployment"`
 	Local      Side   `json:"local"`
 	Published  Side   `json:"published"`
-	// Earlier tells of the authority that was published when one was last seen, if this look found none,
-	// or looked at another store: to publish the local one might bring an old authority back. It has
+	// Earlier tells of the authority that was published when one was last seen, if this read found none,
+	// or read another store: to publish the local one might bring an old authority back. It has
 	// the fingerprints alone.
 	Earlier wirecert.Info `json:"earlier,omitzero"`
 }
@@ -109,7 +109,7 @@ type restorer interface {
 	HowToRestore() string
 }
 
-// Observe looks at both sides, takes no lock and creates nothing. What cannot be read is reported
+// Observe reads both sides, takes no lock and creates nothing. What cannot be read is reported
 // as a side; the error is only for a cancelled context or an impossible deployment id.
 func Observe(
 	ctx context.Context, store Store, stateDir, deployment string,
@@ -120,7 +120,7 @@ func Observe(
 	local, err := ObserveLocal(ctx, stateDir, deployment)
 	seen := readPublished(ctx, store, deployment)
 	// After a timeout, the store's error says which request went unanswered.
-	if err := cmp.Or(over(ctx, seen.side), err); err != nil {
+	if err := cmp.Or(contextError(ctx, seen.side), err); err != nil {
 		return Observation{}, err
 	}
 	return Observation{Deployment: deployment, Local: local, Published: seen.side}, nil
@@ -143,33 +143,33 @@ func ObservePublished(
 	ctx context.Context, store Store, deployment string,
 ) (Side, error) {
 	seen := readPublished(ctx, store, deployment)
-	return seen.side, over(ctx, seen.side)
+	return seen.side, contextError(ctx, seen.side)
 }
 
-// over is why a look saw nothing when the context ended it: what the store was waited for, if the
-// error of the side tells, and else the error of the context alone.
-func over(ctx context.Context, published Side) error {
+// contextError returns nil while ctx is live. Afterwards it prefers the store's error, which names the
+// request that was cut short.
+func contextError(ctx context.Context, published Side) error {
 	if err := published.Err(); ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		return err
 	}
 	return ctx.Err()
 }
 
-// published is one read of a store: the public side, and what an engine needs to act on it.
-type published struct {
-	side    Side
-	doc     *Document
-	version Version
-	body    []byte
+// storeContent is one read of a store: the public side, and the private keys.
+type storeContent struct {
+	side      Side
+	authority *wirecert.Authority
+	version   Version
+	body      []byte
 }
 
-func readPublished(ctx context.Context, store Store, deployment string) published {
+func readPublished(ctx context.Context, store Store, deployment string) storeContent {
 	body, version, err := store.ReadAuthority(ctx)
 	if errors.Is(err, ErrNoAuthority) {
-		return published{side: Side{State: Absent}, version: version}
+		return storeContent{side: Side{State: Absent}, version: version}
 	}
 	if err != nil {
-		return published{side: unreadable(err)}
+		return storeContent{side: UnreadableSide(err)}
 	}
 	doc, err := DecodeDocument(body, deployment)
 	if errors.Is(err, wirecert.ErrDeployment) {
@@ -184,18 +184,18 @@ func readPublished(ctx context.Context, store Store, deployment string) publishe
 		err = fmt.Errorf("%w. To recover, %s", err, how)
 	}
 	if err != nil {
-		return published{side: unreadable(err), version: version, body: body}
+		return storeContent{side: UnreadableSide(err), version: version, body: body}
 	}
 	side := Side{State: Whole, Info: doc.Authority.Info(), PublishedAt: doc.PublishedAt}
 	if r, ok := store.(exposureReporter); ok {
 		side.Exposed = r.Exposed()
 	}
-	return published{side: side, doc: doc, version: version, body: body}
+	return storeContent{side: side, authority: doc.Authority, version: version, body: body}
 }
 
 func localSide(state wirecert.State, deployment string, err error) Side {
 	if err != nil {
-		return unreadable(err)
+		return UnreadableSide(err)
 	}
 	side := Side{
 		State: Absent, Marker: state.Marker, Interrupted: state.Interrupted, Staging: state.Staging,
@@ -206,17 +206,15 @@ func localSide(state wirecert.State, deployment string, err error) Side {
 	if state.Authority != nil {
 		body, err := EncodeDocument(state.Authority, deployment, time.Time{})
 		if err != nil {
-			return unreadable(err)
+			return UnreadableSide(err)
 		}
 		side.State, side.Info, side.DocumentSize = Whole, state.Authority.Info(), len(body)
 	}
 	return side
 }
 
-// UnreadableSide returns the side for a read that a caller made itself, and that failed with err.
-func UnreadableSide(err error) Side { return unreadable(err) }
-
-func unreadable(err error) Side { return Side{State: Unreadable, Reason: err.Error(), err: err} }
+// UnreadableSide returns the side for a read that failed with err.
+func UnreadableSide(err error) Side { return Side{State: Unreadable, Reason: err.Error(), err: err} }
 
 // obstacleText is the place and what is wrong there: the refusal says that it is an obstacle.
 func obstacleText(err error) string {

@@ -36,7 +36,7 @@ func TestNothingIsMintedOrAdoptedBesideALivingDirectory(t *testing.T) {
 		if !errors.Is(err, wirecert.ErrWrongDirectory) {
 			t.Errorf("%s: planned: %v", name, err)
 		}
-		_, err = apply(t, store, dir, wireshare.Request{Settings: mintSettings()})
+		_, err = apply(t, store, dir, wireshare.Plan{Settings: mintSettings()})
 		if !errors.Is(err, wirecert.ErrWrongDirectory) || store.puts != 0 {
 			t.Errorf("%s: applied: %v, %d puts", name, err, store.puts)
 		}
@@ -51,7 +51,7 @@ func TestAnInstallationInADirectoryOfRootIsSaidOnce(t *testing.T) {
 		t.Skip("only root makes a directory of root")
 	}
 	said := func(dir string, store *memory, prior string) (string, bool) {
-		res, err := apply(t, store, dir, wireshare.Request{Settings: mintSettings(), Prior: prior})
+		res, err := apply(t, store, dir, wireshare.Plan{Settings: mintSettings(), Accepted: prior})
 		must(t, err)
 		return res.Fingerprint, slices.ContainsFunc(res.Decision.Warnings, func(w wireshare.Warning) bool {
 			return w.Kind == wireshare.WarnStateDirOfRoot && w.Names[0] == dir
@@ -80,7 +80,7 @@ func TestAStateDirectoryThatHadToBeMadeIsSaid(t *testing.T) {
 		if there {
 			must(t, os.Mkdir(dir, 0o700))
 		}
-		res, err := apply(t, &memory{}, dir, wireshare.Request{Settings: mintSettings()})
+		res, err := apply(t, &memory{}, dir, wireshare.Plan{Settings: mintSettings()})
 		must(t, err)
 		made := false
 		for _, w := range res.Decision.Warnings {
@@ -91,8 +91,7 @@ func TestAStateDirectoryThatHadToBeMadeIsSaid(t *testing.T) {
 		}
 	}
 	dir := filepath.Join(t.TempDir(), "state")
-	res, err := wireshare.NewEngine(&memory{}, dir, deployment).Apply(
-		interruptedBy{t.Context(), dir}, wireshare.Request{Settings: mintSettings()})
+	res, err := wireshare.Publish(interruptedBy{t.Context(), dir}, &memory{}, dir, deployment, wireshare.Plan{Settings: mintSettings()})
 	if !errors.Is(err, context.Canceled) || len(failure.WritesOf(err)) != 1 || len(res.Decision.Warnings) != 1 {
 		t.Errorf("sent %v, warned %v: %v", failure.WritesOf(err), res.Decision.Warnings, err)
 	}

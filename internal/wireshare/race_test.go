@@ -23,8 +23,7 @@ const rounds = 50
 
 // firstApply is the apply of a host that planned to mint.
 func firstApply(ctx context.Context, dir, path string) (wireshare.Result, error) {
-	engine := wireshare.NewEngine(filestore.New(path), dir, wirecerttest.Deployment)
-	return engine.Apply(ctx, wireshare.Request{
+	return wireshare.Publish(ctx, filestore.New(path), dir, wirecerttest.Deployment, wireshare.Plan{
 		Settings: wireshare.Settings{MintIfAbsent: true},
 		Reviewed: &wireshare.Reviewed{
 			Action: wireshare.ActionMint,

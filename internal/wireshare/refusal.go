@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -75,13 +76,12 @@ var (
 	// ErrNotPublished says that a publish failed and that what was published still is. A store that
 	// writes in several steps says so itself: the first ones may have been carried out.
 	ErrNotPublished = errors.New("the authority was not published")
-	// ErrPublishUnknown says that nobody knows whether a publish was carried out. The next look at the
-	// store tells.
-	ErrPublishUnknown = errors.New("the authority may not have been published; plan again to " +
-		"see what the store holds")
+	// ErrPublishUnknown says that the outcome of a publish is unknown until the store is read again.
+	ErrPublishUnknown = failure.WithRemedy(
+		errors.New("the authority may not have been published"), failure.InspectStore)
 	// ErrNotConfirmed says that a store accepted a publish and still shows the state before it.
-	ErrNotConfirmed = errors.New("the store accepted the authority but does not return it yet; " +
-		"plan again in a moment")
+	ErrNotConfirmed = failure.WithRemedy(
+		errors.New("the store accepted the authority but does not return it yet"), failure.AwaitStore)
 )
 
 // Names of the attributes that consent.

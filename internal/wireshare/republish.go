@@ -15,6 +15,5 @@ func Republish(ctx context.Context, store Store, deployment, fingerprint string)
 	if now.side.State != Whole || now.side.Info.Fingerprint != fingerprint {
 		return fmt.Errorf("%w: expected %s, found %s", ErrChanged, fingerprint, sideText(now.side))
 	}
-	_, err := Publish(ctx, store, now.body, now.version)
-	return err
+	return swap(ctx, store, now.body, now.version)
 }

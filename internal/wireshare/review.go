@@ -3,12 +3,10 @@ package wireshare
 import (
 	"cmp"
 	"fmt"
-
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
 // Reviewed is what a person saw before they said yes, as far as the caller still knows it. Empty
-// fields are not compared; Apply without Reviewed decides afresh.
+// fields are not compared; a Plan without Reviewed decides afresh.
 type Reviewed struct {
 	// Action that was planned.
 	Action Action
@@ -59,8 +57,7 @@ func review(r *Reviewed, o Observation, d Decision) error {
 		return nil
 	}
 	if !r.isAfter(o, d) {
-		_, err := refuse(o, &Refusal{Err: ErrPlanChanged, Detail: describePlan(r)})
-		return err
+		return planChanged(r, o)
 	}
 	if r.Action != ActionHold && d.Action == ActionHold && reached(r, o) {
 		return nil
@@ -72,8 +69,7 @@ func review(r *Reviewed, o Observation, d Decision) error {
 	case r.Action != "" && r.Action != d.Action,
 		r.Fingerprint != "" && r.Fingerprint != d.Fingerprint,
 		r.Observation != nil && !sameView(r, o):
-		_, err := refuse(o, &Refusal{Err: ErrPlanChanged, Detail: describePlan(r)})
-		return err
+		return planChanged(r, o)
 	}
 	return nil
 }
@@ -106,17 +102,20 @@ func sameView(r *Reviewed, o Observation) bool {
 		was.Local.Interrupted == o.Local.Interrupted
 }
 
-// Still returns a *Refusal unless a later look found on both sides what was seen here.
+// Still returns a *Refusal unless a later observation found on both sides what was seen here.
 func (o Observation) Still(later Observation) error {
 	if view(o.Local) == view(later.Local) && view(o.Published) == view(later.Published) {
 		return nil
 	}
-	_, err := refuse(later, &Refusal{Err: ErrPlanChanged, Detail: describePlan(&Reviewed{
-		Action: "a replacement", Observation: &o})})
+	return planChanged(&Reviewed{Action: "a replacement", Observation: &o}, later)
+}
+
+func planChanged(r *Reviewed, found Observation) error {
+	_, err := refuse(found, &Refusal{Err: ErrPlanChanged, Detail: describePlan(r)})
 	return err
 }
 
-// facts are what two looks at one side are compared by.
+// facts are what two observations of one side are compared by.
 type facts struct {
 	state                         SideState
 	fingerprint, previous, claims string
@@ -127,10 +126,7 @@ func view(s Side) facts {
 	if s.State != Whole {
 		return facts{state: s.State}
 	}
-	return factsOf(s.Info)
-}
-
-func factsOf(i wirecert.Info) facts {
+	i := s.Info
 	return facts{
 		state: Whole, fingerprint: i.Fingerprint, previous: i.PreviousFingerprint,
 		claims: i.Replaces, certificate: i.CertificateSHA256,
@@ -161,12 +157,17 @@ func sideText(s Side) string {
 	return string(s.State)
 }
 
+// Agree reports whether both sides hold the same certificates, including the previous certificate.
+func (o Observation) Agree() bool {
+	return o.Local.State == Whole && view(o.Local) == view(o.Published)
+}
+
 // Settled says that both sides hold one authority, and no previous one beside it.
 func (o Observation) Settled() bool {
 	return o.Agree() && o.Local.Info.PreviousFingerprint == ""
 }
 
-// since adds to a look what the plan had found, in the same store.
+// since adds to an observation what the plan had found, in the same store.
 func (r *Reviewed) since(now Observation) Observation {
 	if r == nil || r.Observation == nil {
 		return now

@@ -143,7 +143,7 @@ func TestAnApplyWithoutAReviewRefusesAsThePlanWould(t *testing.T) {
 		wirecerttest.Options{}, nil)
 	dir, store := install(t, a), &memory{body: encode(t, b)}
 	before := tree(t, dir)
-	_, err := apply(t, store, dir, wireshare.Request{Settings: mintSettings()})
+	_, err := apply(t, store, dir, wireshare.Plan{Settings: mintSettings()})
 	refusal(t, err, wireshare.ErrDiffer, a, b)
 	sameTree(t, before, tree(t, dir))
 	if store.puts != 0 {

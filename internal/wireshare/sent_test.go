@@ -19,10 +19,7 @@ type failing struct {
 
 func (f failing) SwapAuthority(context.Context, []byte, wireshare.Version) error { return f.err }
 
-type denied struct{}
-
-func (denied) Error() string         { return "denied" }
-func (denied) Sent() failure.Outcome { return failure.Refused }
+var errDenied = afterWrite(errors.New("denied"), failure.Refused)
 
 // What a message says of a write is what is known of it.
 func TestAnApplyTellsWhatItHasSent(t *testing.T) {
@@ -32,20 +29,19 @@ func TestAnApplyTellsWhatItHasSent(t *testing.T) {
 		want  failure.Outcome
 	}{
 		"carried out":                  {nil, failure.Written},
-		"the answer was lost":          {errors.New("reset"), failure.Unknown},
-		"refused before, id written":   {denied{}, failure.Written},
-		"somebody else published here": {wireshare.ErrOverwritten, failure.Written},
+		"the answer was lost":          {errUnreachable, failure.Unknown},
+		"refused before, id written":   {errDenied, failure.Written},
+		"somebody else published here": {afterWrite(wireshare.ErrOverwritten, failure.Written), failure.Written},
 	} {
 		dir := t.TempDir()
 		var store wireshare.Store = &memory{}
 		if c.fails != nil {
 			store = failing{store, c.fails}
 		}
-		res, err := wireshare.NewEngine(store, dir, deployment).
-			Apply(t.Context(), wireshare.Request{Settings: mint})
+		res, err := wireshare.Publish(t.Context(), store, dir, deployment, wireshare.Plan{Settings: mint})
 		record := failure.WritesOf(err)
 		if err == nil {
-			record = res.Sent
+			record = res.Writes
 		}
 		if record.Outcome() != c.want {
 			t.Errorf("%s: %v, %v", name, record, err)
@@ -65,8 +61,8 @@ func TestAConsentIsSpentOnlyWhereTheAuthorityWent(t *testing.T) {
 			}
 			return nil
 		})
-		res, err := wireshare.NewEngine(&memory{body: encode(t, next)}, dir, deployment).Apply(ctx,
-			wireshare.Request{
+		res, err := wireshare.Publish(ctx, &memory{body: encode(t, next)}, dir, deployment,
+			wireshare.Plan{
 				Settings: settings{AllowReplacingLocal: old.Info().Fingerprint},
 			})
 		gone := local(t, dir).Info().Fingerprint != old.Info().Fingerprint
@@ -84,8 +80,7 @@ func TestAConsentIsSpentOnlyWhereTheAuthorityWent(t *testing.T) {
 }
 
 func TestARefusedPlanHasSentNothing(t *testing.T) {
-	_, err := wireshare.NewEngine(&memory{}, t.TempDir(), deployment).
-		Apply(t.Context(), wireshare.Request{})
+	_, err := wireshare.Publish(t.Context(), &memory{}, t.TempDir(), deployment, wireshare.Plan{})
 	if !errors.Is(err, wireshare.ErrNothingToAdopt) || failure.WritesOf(err).Outcome() != failure.NotSent {
 		t.Errorf("%v, %v", failure.WritesOf(err), err)
 	}
@@ -100,7 +95,7 @@ func TestACreateStopsAtAnotherPreviousPairOrCertificateThanItsPlanShowed(t *test
 		"a certificate anew": {CertificatePEM: "another"},
 	} {
 		store := &memory{}
-		_, err := wireshare.NewEngine(store, dir, deployment).Apply(t.Context(), wireshare.Request{
+		_, err := wireshare.Publish(t.Context(), store, dir, deployment, wireshare.Plan{
 			Reviewed: &wireshare.Reviewed{Fingerprint: shown.Fingerprint, After: &after},
 		})
 		if !errors.Is(err, wireshare.ErrPlanChanged) || failure.WritesOf(err).Outcome() != failure.NotSent {
@@ -108,7 +103,7 @@ func TestACreateStopsAtAnotherPreviousPairOrCertificateThanItsPlanShowed(t *test
 		}
 	}
 	after := wireshare.After{CertificatePEM: shown.CertificatePEM}
-	_, err := wireshare.NewEngine(&memory{}, dir, deployment).Apply(t.Context(), wireshare.Request{
+	_, err := wireshare.Publish(t.Context(), &memory{}, dir, deployment, wireshare.Plan{
 		Reviewed: &wireshare.Reviewed{Fingerprint: shown.Fingerprint, After: &after},
 	})
 	if err != nil {
@@ -132,7 +127,7 @@ func TestACreateGoesOverNothingThatItsPlanDidNotShow(t *testing.T) {
 		if replaced == "" {
 			want = wireshare.ErrPlanChanged
 		}
-		_, err := wireshare.NewEngine(store, dir, deployment).Apply(t.Context(), wireshare.Request{
+		_, err := wireshare.Publish(t.Context(), store, dir, deployment, wireshare.Plan{
 			Settings: wireshare.Settings{PublishRotations: true},
 			Reviewed: &wireshare.Reviewed{Fingerprint: shown.Fingerprint, After: &wireshare.After{
 				Previous: old, CertificatePEM: shown.CertificatePEM, Replaced: replaced}},

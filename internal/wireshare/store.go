@@ -1,12 +1,11 @@
-// Package wireshare publishes the node-wire authority of a deployment to a store, adopts it from
-// there, and decides which of the two may happen. The files on each host stay the source of truth;
-// the store is a channel. Nothing in use is replaced without consent by fingerprint: Decide is the table
-// of that.
 package wireshare
 
 import (
 	"context"
 	"errors"
+	"fmt"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // ErrNoAuthority says that a store positively holds nothing: it was asked, it answered, and there
@@ -41,7 +40,26 @@ type Store interface {
 	// returns nil only when body was read back, or is otherwise known to be what is published, also
 	// after a lost response. An error that wraps ErrNotConfirmed says that the store accepted it and
 	// does not show it yet, and one that wraps ErrNotPublished that it still is at the state read.
+	//
+	// Only the store knows what it sent, so an error must carry every write, see failure.WritesOf. An
+	// error without writes means that nothing was sent.
 	SwapAuthority(ctx context.Context, body []byte, read Version) error
+}
+
+// Publication names a swap in a failure.Write.
+const Publication = "publication of the authority"
+
+// swap is the only call of SwapAuthority. An error for which the store gave no reason gets the reason
+// that its writes imply.
+func swap(ctx context.Context, store Store, body []byte, read Version) error {
+	switch err := store.SwapAuthority(ctx, body, read); {
+	case err == nil, errors.Is(err, ErrChanged), errors.Is(err, ErrNotPublished), mayBePublished(err):
+		return err
+	case failure.WritesOf(err).MayHaveWritten():
+		return fmt.Errorf("%w: %w", ErrPublishUnknown, err)
+	default:
+		return fmt.Errorf("%w: %w", ErrNotPublished, err)
+	}
 }
 
 // LeftoverReporter is a store that can name what killed publishes left in it, for a plan to warn of:

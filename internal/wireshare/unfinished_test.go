@@ -41,7 +41,7 @@ func TestTheLastCopyInAnUnfinishedInstallationComesBack(t *testing.T) {
 		}
 		return nil
 	})
-	_, err := wireshare.NewEngine(store, dir, deployment).Apply(ctx, wireshare.Request{})
+	_, err := wireshare.Publish(ctx, store, dir, deployment, wireshare.Plan{})
 	if err == nil {
 		t.Fatal("it was not stopped")
 	}

@@ -48,9 +48,8 @@ type Withdrawn struct {
 	Gone bool
 	// Scheduled is when the store will delete what it still keeps for recovery, zero if at once.
 	Scheduled time.Time
-	// Body is the document that was deleted, for putting the same one back in the same run. It is
-	// empty when the store was not asked to delete.
-	Body Body
+	// Found says that the store still held the authority when Withdraw read the store.
+	Found bool
 	// Sent is what was sent, as in the error.
 	Sent failure.Writes
 }
@@ -65,7 +64,7 @@ func Withdraw(
 	now := readPublished(ctx, store, deployment)
 	switch err := now.side.Err(); {
 	case ctx.Err() != nil:
-		return Withdrawn{}, over(ctx, now.side)
+		return Withdrawn{}, contextError(ctx, now.side)
 	case now.side.State == Absent, errors.Is(err, ErrNoPlace):
 		return Withdrawn{Gone: true}, nil
 	case now.side.State == Unreadable:
@@ -77,12 +76,12 @@ func Withdraw(
 	deleted, err := store.Delete(ctx, now.version)
 	switch {
 	case err == nil:
-		return Withdrawn{Gone: deleted.Due.IsZero(), Scheduled: deleted.Due, Body: Body{now.body},
+		return Withdrawn{Gone: deleted.Due.IsZero(), Scheduled: deleted.Due, Found: true,
 			Sent: deleted.Sent}, nil
 	case failure.WritesOf(err) == nil:
 		return underway(err, err) // another run may have finished it since the read
 	}
-	return Withdrawn{Body: Body{now.body}, Sent: failure.WritesOf(err)}, err
+	return Withdrawn{Found: true, Sent: failure.WritesOf(err)}, err
 }
 
 // underway is a success if err says that the deletion under way was asked for here, and otherwise

@@ -148,13 +148,13 @@ func TestWithdrawTellsWhatWasSent(t *testing.T) {
 			done.Scheduled.IsZero() != (err != nil) {
 			t.Errorf("%s: %v, %v", state, done, err)
 		}
-		if string(done.Body.Bytes()) != string(encode(t, a)) {
-			t.Errorf("%s: another document is kept", state)
+		if !done.Found {
+			t.Errorf("%s: the authority was not found", state)
 		}
 	}
 }
 
-func TestADeletedDocumentIsNotPrinted(t *testing.T) {
+func TestWithdraw_ResultHoldsNoDocument(t *testing.T) {
 	a := newAuthority(t, wirecerttest.Options{}, nil)
 	store := &withdrawing{}
 	store.set(encode(t, a))
@@ -166,12 +166,12 @@ func TestADeletedDocumentIsNotPrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	texts := []string{string(inJSON), fmt.Sprint(done.Body.LogValue())}
+	texts := []string{string(inJSON)}
 	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%x", "%d"} {
-		texts = append(texts, fmt.Sprintf(verb, done), fmt.Sprintf(verb, done.Body))
+		texts = append(texts, fmt.Sprintf(verb, done))
 	}
 	for _, text := range texts {
-		if strings.Contains(text, a.Info().Fingerprint) || !strings.Contains(text, "redacted") {
+		if strings.Contains(text, a.Info().Fingerprint) || len(text) >= len(encode(t, a)) {
 			t.Errorf("printed: %.60s", text)
 		}
 	}

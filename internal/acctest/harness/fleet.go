@@ -87,7 +87,7 @@ func (f *Fleet) overwrite(store wireshare.Store, dir string) {
 	ctx := context.Background()
 	_, version, err := store.ReadAuthority(ctx)
 	if err == nil || errors.Is(err, wireshare.ErrNoAuthority) {
-		_, err = wireshare.Publish(ctx, store, []byte(f.DocumentOf(dir)), version)
+		err = store.SwapAuthority(ctx, []byte(f.DocumentOf(dir)), version)
 	}
 	if err != nil {
 		f.t.Fatal(err)

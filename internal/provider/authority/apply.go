@@ -97,9 +97,15 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 		return err
 	}
 	store, settingsBefore := op.openTarget(ctx, t), op.appliedSettings(t)
-	result, err := wireshare.NewEngine(store, t.dir, t.deployment).Apply(ctx, wireshare.Request{
-		Prior: t.accepted, Settings: t.settings, Reviewed: reviewed,
-	})
+	// Only Publish may write to the store. A create receives no private state and so, like a plan with
+	// unknown values, cannot know its direction.
+	transfer := wireshare.Publish
+	if reviewed != nil &&
+		(reviewed.Action == wireshare.ActionAdopt || reviewed.Action == wireshare.ActionHold) {
+		transfer = wireshare.Adopt
+	}
+	result, err := transfer(ctx, store, t.dir, t.deployment,
+		wireshare.Plan{Accepted: t.accepted, Settings: t.settings, Reviewed: reviewed})
 	op.logDecision(ctx, connection.InApply, t, result.Observation, result.Decision, err)
 	op.diags.Append(applyWarnings(op.plan, result, err)...)
 	spent := &op.private.Consents

@@ -47,7 +47,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	case err != nil:
 		op.diags.Append(report.TimeIsOver(ctx, timeout)...)
 		return &deleteError{err, deleted.Sent}
-	case len(deleted.Body.Bytes()) == 0:
+	case !deleted.Found:
 		op.diags.Append(nothingToDelete(op.state)...)
 	default:
 		op.claims.RecordPrior(claims.IDs{copyID}, prior)

@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
@@ -33,7 +34,6 @@ type (
 	accountChangedError struct{ was, now storeID }
 	notAcceptedError    struct{ state model }
 	spentConsentError   struct{ argument string }
-	storeInsideError    struct{ error }
 	deleteError         struct {
 		error
 		sent failure.Writes
@@ -55,8 +55,8 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if e, ok := errors.AsType[*spentConsentError](err); ok {
 		return report.One(spentConsent(e.argument))
 	}
-	if e, ok := errors.AsType[*storeInsideError](err); ok {
-		return report.One(storeInside(e))
+	if _, ok := errors.AsType[*filestore.InsideError](err); ok {
+		return report.One(storeInside(err))
 	}
 	if e, ok := errors.AsType[*deleteError](err); ok {
 		return report.One(deleteFailed(op.state, e))
@@ -206,7 +206,7 @@ func finding(err error) string {
 		}
 		text = strings.TrimPrefix(text, known.reason.Error()+": ")
 	}
-	return "\n\nCause: " + text + "\n\n"
+	return "\n\nCause: " + text + report.Remedy(err) + "\n\n"
 }
 
 // causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
@@ -236,15 +236,15 @@ func remedyOf(err error) string {
 		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
 		return " If the nodes trust the overwritten authority, restore that version. Then plan again."
-	case errors.Is(err, wireshare.ErrNotConfirmed):
-		return " The store accepted the authority. Plan again in a moment."
+	case failure.RemedyOf(err) == failure.AwaitStore:
+		return " The store accepted the authority. In a moment, plan and apply again to update the state."
 	case errors.Is(err, wireshare.ErrChanged):
 		return " " + remedies[wireshare.ErrPlanChanged]
 	}
 	return ""
 }
 
-// howToCheckWrite follows a write whose outcome is unknown.
+// howToCheckWrite words failure.InspectStore, and follows every write whose outcome is unknown.
 const howToCheckWrite = "The next plan shows what the store holds. " +
 	"Read that plan before consenting."
 

@@ -14,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -71,7 +72,7 @@ var remedies = map[error]string{
 func refusalDetail(m model, refusal *wireshare.Refusal, written string) string {
 	text := m.heading() + "."
 	if refusal.Cause == nil { // with a cause, the finding only repeats the summary
-		text += "\n\n" + sentence(refusal.Finding()) + refusal.Fingerprints()
+		text += "\n\n" + sentence(refusal.Finding()+report.Remedy(refusal)) + refusal.Fingerprints()
 	} else { // the cause may end with a command, which must not run into the fingerprints
 		text += refusal.Fingerprints() + finding(refusal.Cause)
 	}
@@ -156,7 +157,7 @@ func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
 
 func storeInside(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store is inside the state directory",
-		sentence(err.Error())+" "+failure.NothingWritten)
+		"The store's file is inside state_dir: "+err.Error()+report.Remedy(err)+". "+failure.NothingWritten)
 }
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"

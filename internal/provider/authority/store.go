@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -130,15 +131,19 @@ func connectSecret(
 func connect(
 	ctx context.Context, c *connection.Connections, s store, dir string,
 ) wireshare.Withdrawer {
+	var redactor *redact.Redactor
+	if c != nil {
+		redactor = c.Redactor
+	}
 	if dir != "" {
-		wireshare.RegisterLocalKeys(dir, c.HideDocument)
+		wireshare.RegisterLocalKeys(dir, redactor)
 	}
 	config := stores.Config{
 		Kind: s.kind, Place: s.place, Region: s.region, KMSKeyID: s.kmsKeyID,
 		Description: s.description, Tags: s.tags, Owner: s.owner,
 	}
 	if s.kind == inFile {
-		return config.Open(nil, c.HideDocument)
+		return config.Open(nil, redactor)
 	}
 	if c == nil {
 		return unreachable{connection.ErrNotConfigured}
@@ -161,7 +166,7 @@ func connect(
 			"%s; use credentials for the store's account", s, at.Account, account.ID())}
 	}
 	config.Region, config.DefaultTags = cmp.Or(config.OwnRegion(), at.Region), c.AWS.DefaultTags()
-	return config.Open(account, c.HideDocument)
+	return config.Open(account, redactor)
 }
 
 // publishChecker is a store that can say, before anything is written, why it would refuse a

@@ -123,8 +123,5 @@ func checkPaths(dir string, s store) error {
 	if s.kind != inFile || !s.locationKnown || s.place == "" || dir == "" {
 		return nil
 	}
-	if err := filestore.CheckPlaces(dir, s.place); err != nil {
-		return &storeInsideError{err}
-	}
-	return nil
+	return filestore.CheckPlaces(dir, s.place)
 }

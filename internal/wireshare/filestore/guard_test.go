@@ -118,7 +118,7 @@ func TestAFileInsideTheStateDirectoryIsRefused(t *testing.T) {
 		state + "2/x.json": false, root + "/x.json": false, state + "/..x": true,
 		state + "/../x": false,
 	} {
-		if err := filestore.CheckPlaces(state, path); errors.Is(err, filestore.ErrInside) != inside {
+		if err := filestore.CheckPlaces(state, path); errors.As(err, new(*filestore.InsideError)) != inside {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

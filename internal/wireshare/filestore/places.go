@@ -1,26 +1,25 @@
 package filestore
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
-// ErrInside says that the store's file would lie in the state directory, among the files of the
-// authority itself.
-var ErrInside = errors.New("the store's file is inside state_dir")
+// InsideError says that the store's file would lie in the state directory, among billet's own files.
+type InsideError struct{ Path, StateDir string }
+
+func (e *InsideError) Error() string { return e.Path + " is inside " + e.StateDir }
 
 // CheckPlaces refuses a path that is stateDir or inside it, by name or through links. It creates
 // nothing, and neither has to exist.
 func CheckPlaces(stateDir, path string) error {
 	for _, form := range []func(string) string{filepath.Clean, safefile.Resolve} {
 		if pathname.Inside(form(stateDir), form(path)) {
-			return fmt.Errorf("%w: %s is inside %s; choose a path outside state_dir, on a disk that the "+
-				"hosts share",
-				ErrInside, path, stateDir)
+			return failure.WithRemedy(&InsideError{path, stateDir}, failure.MoveStore)
 		}
 	}
 	return nil

@@ -12,52 +12,43 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// publish replaces the file under the lock if may says so. A failure tells whether the file was
+// publish replaces the file under the lock if the precondition holds. A failure tells whether the file was
 // replaced all the same: nobody sees the new file before the rename, and everybody after it.
 func (s *Store) publish(
-	ctx context.Context, body []byte, name func(temp, path string) error, may func() error,
+	ctx context.Context, body []byte, rename func(temp, path string) error, precondition func() error,
 ) error {
-	became, err := await(ctx, s.path, func() (became failure.Outcome, _ error) {
+	outcome, err := await(ctx, s.path, func() (outcome failure.Outcome, _ error) {
 		err := s.locked(ctx, func() error {
-			if err := may(); err != nil {
+			if err := precondition(); err != nil {
 				return err
 			}
-			return s.replace(ctx, body, name, &became)
+			return s.replace(ctx, body, rename, &outcome)
 		})
-		return became, err
+		return outcome, err
 	})
 	if errors.Is(err, ErrSilent) {
-		became = failure.Unknown
+		outcome = failure.Unknown
 	}
 	switch {
-	case err == nil:
-		return nil
-	case became != failure.NotSent:
-		return failure.AppendWrites(err, failure.Writes{{What: "replacement of " + s.path, Outcome: became}})
+	case outcome != failure.NotSent:
+		return failure.AppendWrites(err, failure.Writes{{What: "replacement of " + s.path, Outcome: outcome}})
+	case errors.Is(err, wireshare.ErrChanged):
+		return failure.AppendWrites(err, failure.Writes{{What: wireshare.Publication, Outcome: failure.Refused}})
 	}
-	return unsent{err}
+	return err
 }
-
-// unsent is a failure before the rename.
-type unsent struct{ error }
-
-// Sent implements failure.OutcomeReporter.
-func (unsent) Sent() failure.Outcome { return failure.NotSent }
-
-// Unwrap gives the failure.
-func (u unsent) Unwrap() error { return u.error }
 
 // SwapAuthority replaces the file only if it still is what was read; ErrChanged otherwise. The first
 // one does not rely on the lock, which a shared file system may not have for more than one host, nor on
-// a look that may be some seconds old there.
+// a read that may be some seconds old there.
 func (s *Store) SwapAuthority(
 	ctx context.Context, body []byte, read wireshare.Version,
 ) error {
-	name := safefile.Replace
+	rename := safefile.Replace
 	if read == "" {
-		name = safefile.RenameNew
+		rename = safefile.RenameNew
 	}
-	return s.publish(ctx, body, name, func() error { return s.unchanged(read) })
+	return s.publish(ctx, body, rename, func() error { return s.unchanged(read) })
 }
 
 // unchanged compares what is there with what the caller read.
@@ -100,10 +91,10 @@ func (s *Store) destination() error {
 	return nil
 }
 
-// replace writes a new file beside the old one and gives it the name in one step. became is what is
+// replace writes a new file beside the old one and gives it the name in one step. outcome is what is
 // known of that step.
 func (s *Store) replace(
-	ctx context.Context, body []byte, name func(temp, path string) error, became *failure.Outcome,
+	ctx context.Context, body []byte, rename func(temp, path string) error, outcome *failure.Outcome,
 ) error {
 	step := safefile.StepOf(ctx)
 	if len(body) > safefile.MaxSize {
@@ -126,13 +117,13 @@ func (s *Store) replace(
 	if err := errors.Join(guarded(temp), step.Before("rename"), ctx.Err()); err != nil {
 		return errors.Join(err, removeOwn(temp))
 	}
-	*became = failure.Written
-	if err := name(temp, s.path); err != nil {
-		*became = s.became(body)
-		if errors.Is(err, fs.ErrExist) && *became == failure.NotSent {
+	*outcome = failure.Written
+	if err := rename(temp, s.path); err != nil {
+		*outcome = s.renameOutcome(body)
+		if errors.Is(err, fs.ErrExist) && *outcome == failure.NotSent {
 			err = fmt.Errorf("%s: %w", s.path, wireshare.ErrChanged)
 		}
-		if *became != failure.Written {
+		if *outcome != failure.Written {
 			return errors.Join(err, removeOwn(temp))
 		}
 	}
@@ -145,9 +136,9 @@ func (s *Store) replace(
 	return s.verify(body)
 }
 
-// became looks what became of a step that failed: the server of a share may have carried out what it
-// gave no answer to.
-func (s *Store) became(body []byte) failure.Outcome {
+// renameOutcome reads the file after a failed rename, which the server of a share may have carried
+// out without responding.
+func (s *Store) renameOutcome(body []byte) failure.Outcome {
 	got, _, err := safefile.ReadFile(s.path)
 	switch {
 	case err == nil && versionOf(got) == versionOf(body):

@@ -26,6 +26,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -37,7 +38,7 @@ const DefaultLockWait = 30 * time.Second
 type Store struct {
 	path     string
 	lockWait time.Duration
-	tell     func(content []byte) // nil for nobody
+	redactor *redact.Redactor // may be nil
 }
 
 var (
@@ -50,9 +51,9 @@ func New(path string) *Store {
 	return &Store{path: filepath.Clean(path), lockWait: DefaultLockWait}
 }
 
-// Telling has the store tell what it reads, for a mask that withholds the keys in it.
-func (s *Store) Telling(tell func(content []byte)) *Store {
-	s.tell = tell
+// WithRedactor makes the store register the private keys that it reads for redaction.
+func (s *Store) WithRedactor(redactor *redact.Redactor) *Store {
+	s.redactor = redactor
 	return s
 }
 
@@ -98,9 +99,7 @@ func (s *Store) read() ([]byte, wireshare.Version, error) {
 	if err != nil {
 		return nil, "", fmt.Errorf("read the published authority: %w", err)
 	}
-	if s.tell != nil {
-		s.tell(body)
-	}
+	s.redactor.AddStoreValue(string(body))
 	return body, versionOf(body), nil
 }
 

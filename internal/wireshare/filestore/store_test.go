@@ -329,7 +329,7 @@ func TestAFailureAtAnyStepKeepsTheOldFile(t *testing.T) {
 			return
 		}
 		state := map[string]failure.Outcome{"old": failure.NotSent, "new": failure.Written}[read(t, path)]
-		if record := failure.WritesOf(err); record.Outcome() != state || record == nil && failure.OutcomeOf(err) != state {
+		if record := failure.WritesOf(err); record.Outcome() != state {
 			t.Errorf("step %d: it holds %s, told: %v", at, read(t, path), record)
 		}
 		left, globErr := filepath.Glob(path + ".billet-*")

@@ -106,8 +106,7 @@ func TestALostRaceIsAnErrorOfTheWholeApplyAndIsNotRetried(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := len(b.history(t))
-			_, err := wireshare.NewEngine(b.store(), dir, wirecerttest.Deployment).Apply(
-				t.Context(), wireshare.Request{Settings: r.settings})
+			_, err := wireshare.Publish(t.Context(), b.store(), dir, wirecerttest.Deployment, wireshare.Plan{Settings: r.settings})
 			var lost *OverwrittenError
 			if !errors.As(err, &lost) || errors.Is(err, wireshare.ErrChanged) ||
 				errors.Is(err, wireshare.ErrPublishUnknown) {

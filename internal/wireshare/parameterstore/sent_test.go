@@ -32,10 +32,10 @@ func TestAFailedPublishTellsWhatBecameOfItsWrites(t *testing.T) {
 		if err := wirecerttest.Write(dir, held.Files()); err != nil {
 			t.Fatal(err)
 		}
-		res, err := wireshare.NewEngine(b.store(), dir, wirecerttest.Deployment).Apply(t.Context(),
-			wireshare.Request{Settings: settings})
-		if err == nil || failure.WritesOf(err).Outcome() != test.want || res.Sent.Outcome() != test.want {
-			t.Errorf("%s: %s and %s, %v", name, failure.WritesOf(err).Outcome(), res.Sent.Outcome(), err)
+		res, err := wireshare.Publish(t.Context(), b.store(), dir, wirecerttest.Deployment,
+			wireshare.Plan{Settings: settings})
+		if err == nil || failure.WritesOf(err).Outcome() != test.want || res.Writes.Outcome() != test.want {
+			t.Errorf("%s: %s and %s, %v", name, failure.WritesOf(err).Outcome(), res.Writes.Outcome(), err)
 		}
 	}
 }

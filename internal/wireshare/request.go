@@ -1,13 +1,8 @@
 package wireshare
 
 import (
-	"context"
 	"errors"
-	"io/fs"
-	"os"
 	"time"
-
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
 // ErrUnexpected means that a command found a different authority than its caller expected.
@@ -18,44 +13,45 @@ var ErrUnexpected = errors.New("the authority does not match the expected finger
 var ErrPredecessorMissing = errors.New("the store is empty, but should hold the authority that " +
 	"this host's rotation replaced")
 
-// Command is a request from a caller without Terraform state. A command writes in one direction
-// and never mints.
+// Request is what the caller of Publish or Adopt consents to: a Command or a Plan.
+type Request interface {
+	// decide consults the decision table. direction is ActionPublish or ActionAdopt.
+	decide(direction Action, o Observation, now time.Time) (Decision, error)
+}
+
+// Plan is the request of a Terraform resource. The direction follows from the decision table.
+type Plan struct {
+	// Accepted is the fingerprint in the prior state, if any.
+	Accepted string
+	Settings Settings
+	// Reviewed is what the plan showed, or nil if the plan could not know anything.
+	Reviewed *Reviewed
+}
+
+func (p Plan) decide(_ Action, o Observation, now time.Time) (Decision, error) {
+	return Decide(o, p.Accepted, p.Settings, now)
+}
+
+// Command is the request of a caller without Terraform state. A command writes in one direction and
+// never mints.
 type Command struct {
-	// Action is ActionAdopt or ActionPublish.
-	Action Action
 	// Expected, if set, is the fingerprint of the authority to adopt or publish. Publishing also
 	// accepts its successor, because Terraform learns of a rotation only from the store, but
 	// not for an empty store.
 	Expected string
-	// Consent is the fingerprint that may be replaced on the side that Action writes.
+	// Consent is the fingerprint that may be replaced on the side that the command writes.
 	Consent string
 }
 
-// Run carries out a command with the locking and retries of Apply.
-func (e *Engine) Run(ctx context.Context, c Command) (Result, error) {
-	// Locking creates ca.lock, which a refusal must not leave in an empty or mistyped directory.
-	if _, err := os.Lstat(wirecert.LockPath(e.stateDir)); errors.Is(err, fs.ErrNotExist) {
-		seen, err := Observe(ctx, e.store, e.stateDir, e.deployment)
-		if err != nil {
-			return Result{}, err
-		}
-		if decision, err := c.decide(seen, e.now()); err != nil {
-			return Result{Observation: seen, Decision: decision}, err
-		}
-	}
-	return e.Apply(ctx, Request{command: &c})
-}
-
-// decide restricts Decide to the command's direction.
-func (c Command) decide(o Observation, now time.Time) (Decision, error) {
-	source, adopts := moved(o, Decision{Action: c.Action}), c.Action == ActionAdopt
+func (c Command) decide(direction Action, o Observation, now time.Time) (Decision, error) {
+	source, adopts := moved(o, Decision{Action: direction}), direction == ActionAdopt
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)
 	switch {
 	case source.State == Absent && o.Local.State == Unreadable: // a publication would not help
 		return refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
 	case source.State == Absent && adopts:
-		return refuse(o, &Refusal{Err: ErrNoAuthority})
+		return Decision{Action: actionNone}, nil
 	case source.State == Absent:
 		return refuse(o, &Refusal{Err: ErrNothingToPublish})
 	case source.State == Whole && !expected:
@@ -75,9 +71,4 @@ func (c Command) decide(o Observation, now time.Time) (Decision, error) {
 		d.warn(Warning{Kind: WarnStoreEmpty})
 	}
 	return d, err
-}
-
-// Agree reports whether both sides hold the same certificates, including the previous certificate.
-func (o Observation) Agree() bool {
-	return o.Local.State == Whole && view(o.Local) == view(o.Published)
 }

@@ -12,20 +12,19 @@ import (
 )
 
 func runPublish(t *testing.T, store *memory, dir string) error {
-	_, err := wireshare.NewEngine(store, dir, deployment).Run(t.Context(),
-		wireshare.Command{Action: wireshare.ActionPublish})
+	_, err := wireshare.Publish(t.Context(), store, dir, deployment, wireshare.Command{})
 	return err
 }
 
 // runAdopt runs the adopt command. With replace, it consents to replacing the host's authority.
 func runAdopt(t *testing.T, store *memory, dir string, replace bool) (wireshare.Outcome, error) {
-	command := wireshare.Command{Action: wireshare.ActionAdopt}
+	var command wireshare.Command
 	if replace {
 		side, err := wireshare.ObserveLocal(t.Context(), dir, deployment)
 		must(t, err)
 		command.Consent = side.Info.Fingerprint
 	}
-	result, err := wireshare.NewEngine(store, dir, deployment).Run(t.Context(), command)
+	result, err := wireshare.Adopt(t.Context(), store, dir, deployment, command)
 	return result.Outcome, err
 }
 
@@ -157,8 +156,8 @@ func TestAdoptWritesNothingWhenItDoesNotAdopt(t *testing.T) {
 		want    wireshare.Outcome
 		err     error
 	}{
-		"nothing is published":              {nil, nil, false, nothing, wireshare.ErrNoAuthority},
-		"nothing is published, replace":     {a.Files(), nil, true, nothing, wireshare.ErrNoAuthority},
+		"nothing is published":              {nil, nil, false, wireshare.OutcomeNothingPublished, nil},
+		"nothing is published, replace":     {a.Files(), nil, true, wireshare.OutcomeNothingPublished, nil},
 		"a different one":                   {a.Files(), doc(b), false, nothing, wireshare.ErrDiffer},
 		"a rotation":                        {a.Files(), doc(rotated), false, nothing, behind},
 		"a re-issued one":                   {a.Files(), doc(again), false, nothing, reissued},

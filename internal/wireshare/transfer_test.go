@@ -20,22 +20,50 @@ import (
 // plan decides as a plan does, and returns what apply then carries out.
 func plan(
 	t *testing.T, store wireshare.Store, dir, prior string, s settings,
-) wireshare.Request {
+) wireshare.Plan {
 	t.Helper()
 	o, err := wireshare.Observe(t.Context(), store, dir, deployment)
 	must(t, err)
 	d, err := wireshare.Decide(o, prior, s, time.Now())
 	must(t, err)
-	return wireshare.Request{Prior: prior, Settings: s, Reviewed: &wireshare.Reviewed{
+	return wireshare.Plan{Accepted: prior, Settings: s, Reviewed: &wireshare.Reviewed{
 		Action: d.Action, Fingerprint: d.Fingerprint, Observation: &o,
 	}}
 }
 
+// entryPoint chooses between Publish and Adopt as the resource does.
+func entryPoint(
+	plan wireshare.Plan,
+) func(context.Context, wireshare.Store, string, string, wireshare.Request) (wireshare.Result, error) {
+	if r := plan.Reviewed; r != nil && (r.Action == wireshare.ActionAdopt || r.Action == wireshare.ActionHold) {
+		return wireshare.Adopt
+	}
+	return wireshare.Publish
+}
+
+func TestAdopt_NeverWritesToTheStore(t *testing.T) {
+	held := newAuthority(t, wirecerttest.Options{}, nil)
+	foreign := newAuthority(t, wirecerttest.Options{}, nil)
+	for name, c := range map[string]struct {
+		local *wirecert.Authority
+		body  []byte
+	}{"mint": {}, "publish": {local: held}, "replace": {held, encode(t, foreign)}} {
+		store := &memory{body: c.body}
+		result, err := wireshare.Adopt(t.Context(), store, install(t, c.local), deployment, wireshare.Plan{
+			Settings: settings{MintIfAbsent: true, AllowReplacingPublished: foreign.Info().Fingerprint},
+		})
+		if !errors.Is(err, wireshare.ErrPlanChanged) || store.puts != 0 || result.Outcome != "" ||
+			result.Decision.Spends != nil {
+			t.Errorf("%s: %+v, %v after %d writes", name, result, err, store.puts)
+		}
+	}
+}
+
 func apply(
-	t *testing.T, store wireshare.Store, dir string, r wireshare.Request,
+	t *testing.T, store wireshare.Store, dir string, r wireshare.Plan,
 ) (wireshare.Result, error) {
 	t.Helper()
-	res, err := wireshare.NewEngine(store, dir, deployment).Apply(t.Context(), r)
+	res, err := entryPoint(r)(t.Context(), store, dir, deployment, r)
 	lockFree(t, dir)
 	return res, err
 }
@@ -316,9 +344,8 @@ func TestAReplacedAuthorityIsMovedAside(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "ca", "notes.txt"), []byte("mine"), 0o600))
 	request := plan(t, store, dir, "", settings{AllowReplacingLocal: old.Fingerprint})
 	clock := time.Date(2026, 11, 30, 23, 59, 58, 0, time.FixedZone("east", 3600))
-	engine := wireshare.NewEngine(store, dir, deployment).
-		WithNow(func() time.Time { return clock })
-	res, err := engine.Apply(t.Context(), request)
+	res, err := wireshare.PublishWith(t.Context(), store, dir, deployment, request,
+		func() time.Time { return clock }, wirecert.DefaultLockWait)
 	must(t, err)
 	if res.Outcome != wireshare.OutcomeAdopted || !local(t, dir).Files().Equal(theirs.Files()) {
 		t.Errorf("outcome %s, holds %s", res.Outcome, local(t, dir))
@@ -355,7 +382,7 @@ func TestHalfAnAuthorityIsLeftAsItIs(t *testing.T) {
 		must(t, wirecerttest.Write(dir, files))
 		before := tree(t, dir)
 		store := &memory{body: encode(t, a)}
-		_, err := apply(t, store, dir, wireshare.Request{Settings: settings{
+		_, err := apply(t, store, dir, wireshare.Plan{Settings: settings{
 			MintIfAbsent: true, AllowReplacingLocal: a.Info().Fingerprint,
 			AllowReplacingPublished: a.Info().Fingerprint,
 		}})
@@ -394,14 +421,13 @@ func TestAnApplyWaitsABoundedTimeForTheLock(t *testing.T) {
 	request := plan(t, store, dir, "", mintSettings())
 	lock, err := wirecert.Lock(t.Context(), dir, 0)
 	must(t, err)
-	engine := wireshare.NewEngine(store, dir, deployment).
-		WithLockWait(30 * time.Millisecond)
-	_, err = engine.Apply(t.Context(), request)
+	_, err = wireshare.PublishWith(t.Context(), store, dir, deployment, request, time.Now,
+		30*time.Millisecond)
 	if !errors.Is(err, wirecert.ErrLockBusy) || store.puts != 0 {
 		t.Errorf("error %v, %d puts", err, store.puts)
 	}
 	must(t, lock.Release())
-	_, err = engine.Apply(t.Context(), request)
+	_, err = apply(t, store, dir, request)
 	must(t, err)
 }
 
@@ -434,7 +460,7 @@ func TestAnInterruptedApplyReleasesTheLock(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			at(store, cancel)
-			res, err := wireshare.NewEngine(store, dir, deployment).Apply(ctx, request)
+			res, err := wireshare.Publish(ctx, store, dir, deployment, request)
 			if res.Outcome == "" && !errors.Is(err, context.Canceled) {
 				t.Errorf("error %v", err)
 			}

@@ -1,0 +1,18 @@
+package report
+
+import "github.com/billetdev/terraform-provider-billet/internal/failure"
+
+// Remedy returns the words that continue the text of err, for a remedy that names an argument. Like
+// an error's text, the words have no final period.
+func Remedy(err error) string {
+	switch failure.RemedyOf(err) {
+	case failure.CorrectStateDir:
+		return ". If billet uses that directory, set state_dir to it. If a volume is mounted at the " +
+			"wrong path, correct the mount. Only if the directories are unrelated, write the deployment " +
+			"id to the file deployment-id in state_dir"
+	case failure.MoveStore:
+		return "; choose a path outside state_dir, on a disk that the hosts share"
+	default:
+		return ""
+	}
+}
