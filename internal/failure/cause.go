@@ -7,11 +7,8 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"slices"
 	"strings"
 	"syscall"
-
-	"github.com/aws/smithy-go"
 )
 
 // Cause is one of the reasons for which a call fails.
@@ -102,11 +99,7 @@ type CauseReporter interface{ Cause() Cause }
 
 // CauseOf is the cause of err. For nil it is Other.
 func CauseOf(err error) Cause {
-	var (
-		teller CauseReporter
-		code   interface{ ErrorCode() string }
-		status interface{ HTTPStatusCode() int }
-	)
+	var teller CauseReporter
 	if classified, ok := errors.AsType[*Error](err); ok {
 		return classified.Cause
 	}
@@ -119,26 +112,8 @@ func CauseOf(err error) Cause {
 		return Cancelled
 	case errors.Is(err, context.DeadlineExceeded):
 		return Slow
-	case errors.As(err, &code):
-		if found := ofCode(code.ErrorCode()); found != Other {
-			return found
-		}
 	}
-	if errors.As(err, &status) {
-		// A refusal of AWS says which one it is, in a form that the SDK can read.
-		found := CauseOfStatus(status.HTTPStatusCode())
-		var page *smithy.DeserializationError
-		if errors.As(err, &page) && (found == Unauthorised || found == Unauthenticated) {
-			return Intercepted
-		}
-		if found != Other && found != Rejected {
-			return found
-		}
-	}
-	if found := ofNetwork(err); found != Other || status == nil {
-		return found
-	}
-	return CauseOfStatus(status.HTTPStatusCode())
+	return ofNetwork(err)
 }
 
 // ofNetwork tells errors of the network from those of the file system, which have the same interface.
@@ -146,7 +121,6 @@ func ofNetwork(err error) Cause {
 	var (
 		file *fs.PathError
 		far  net.Error
-		page *smithy.DeserializationError
 		op   *net.OpError
 		name *net.DNSError
 		cert *tls.CertificateVerificationError
@@ -156,8 +130,6 @@ func ofNetwork(err error) Cause {
 		return Other
 	case errors.As(err, &far) && far.Timeout():
 		return Slow
-	case errors.As(err, &page):
-		return Intercepted
 	case errors.As(err, &cert):
 		return Untrusted
 	case errors.As(err, &op), errors.As(err, &name),
@@ -185,45 +157,6 @@ func CauseOfStatus(status int) Cause {
 		return Busy
 	case 400, 413, 422:
 		return Rejected
-	}
-	return Other
-}
-
-// codes are those of AWS, whose status alone is 400 for most.
-var codes = map[Cause][]string{
-	Unauthenticated: {
-		"ExpiredToken", "ExpiredTokenException", "InvalidClientTokenId", "UnrecognizedClientException",
-		"InvalidSignatureException", "SignatureDoesNotMatch", "MissingAuthenticationToken",
-		"MissingAuthenticationTokenException", "IncompleteSignature", "RequestExpired",
-		"InvalidIdentityToken", "InvalidAccessKeyId", "UnauthorizedException", "AuthFailure",
-		// An SSO session that has expired.
-		"InvalidGrantException", "InvalidClientException", "UnauthorizedClientException",
-	},
-	Unauthorised: {
-		"AccessDenied", "AccessDeniedException", "UnauthorizedOperation", "KMSAccessDeniedException",
-	},
-	Busy: {
-		"Throttling", "ThrottlingException", "ThrottledException", "TooManyRequestsException",
-		"RequestLimitExceeded", "TooManyUpdates",
-	},
-	Failing: {
-		"InternalFailure", "InternalServerError", "InternalServiceError", "InternalServiceErrorException",
-		"ServiceUnavailable", "ServiceUnavailableException",
-	},
-	Slow:    {"RequestTimeout"},
-	Changed: {"ResourceExistsException", "ParameterAlreadyExists"},
-	Rejected: {
-		"LimitExceededException", "ParameterLimitExceeded", "ValidationException",
-		"MalformedPolicyDocumentException", "EncryptionFailure", "PackedPolicyTooLarge",
-		"InvalidRequestException", "InvalidParameterException", "ParameterMaxVersionLimitExceeded",
-	},
-}
-
-func ofCode(code string) Cause {
-	for cause, its := range codes {
-		if slices.Contains(its, code) {
-			return cause
-		}
 	}
 	return Other
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -55,7 +56,7 @@ func (o onlyHost) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // Config is for real clients with the SDK's retries, which only wait less, and with what production
-// adds to them: without it a refusal at the last attempt does not tell what became of the others.
+// adds to them: the stores rely on the client to classify each error.
 func Config(t testing.TB, endpoint, region string) aws.Config {
 	t.Helper()
 	transport := &http.Transport{}
@@ -63,7 +64,7 @@ func Config(t testing.TB, endpoint, region string) aws.Config {
 	return aws.Config{
 		Region:       region,
 		BaseEndpoint: &endpoint,
-		APIOptions:   []func(*middleware.Stack) error{awsclient.TellAttempts},
+		APIOptions:   []func(*middleware.Stack) error{awsclient.ClassifyErrors(redact.New())},
 		Credentials:  credentials.NewStaticCredentialsProvider("test", "test", ""),
 		HTTPClient: &http.Client{Transport: onlyHost{
 			t: t, host: strings.TrimPrefix(endpoint, "http://"), base: transport,

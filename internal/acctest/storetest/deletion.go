@@ -91,7 +91,7 @@ func (s Service) deletesOnlyWhatWasRead(t *testing.T) {
 	store.Proxy.Inject(moto.Deny(s.Delete))
 	var failed *awscall.Error
 	if _, err := store.Delete(t.Context(), version); !errors.As(err, &failed) ||
-		failed.Kind != awscall.Denied {
+		!awscall.IsDenied(failed) {
 		t.Errorf("denied: %v", err)
 	}
 	store.Proxy.Heal()

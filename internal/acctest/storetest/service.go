@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -75,7 +76,7 @@ func (s Service) published(t testing.TB, already bool) (Opened, wireshare.Versio
 // FailedRead is one way in which a read fails.
 type FailedRead struct {
 	Fault moto.Fault
-	Kind  awscall.Kind
+	Cause failure.Cause
 	Words string // of the service, or of the transport
 	Tries int
 }
@@ -85,16 +86,16 @@ type FailedRead struct {
 func (s Service) failedReadsAreNeverNothing(t *testing.T, more map[string]FailedRead) {
 	t.Helper()
 	rows := map[string]FailedRead{
-		"throttled for ever":   {moto.Throttle(s.Read, 0), awscall.Throttled, "Rate exceeded", 6},
-		"429 for ever":         {moto.ThrottleAfter(s.Read, 0, "0"), awscall.Throttled, "Rate exceeded", 6},
-		"unavailable for ever": {moto.Unavailable(s.Read, 0), awscall.Unavailable, "is unavailable", 6},
-		"denied":               {moto.Deny(s.Read), awscall.Denied, "is not authorized", 1},
-		"key denied":           {moto.DenyKMS(s.Read), awscall.Denied, "Access to KMS is not allowed", 1},
-		"credentials":          ReadRefused(s.Read, "ExpiredTokenException", awscall.Credentials),
-		"cut connections":      {moto.LoseRequest(s.Read, 0), awscall.NoAnswer, "EOF", 6},
-		"a page of a proxy": {answered(200, "<html>log in</html>"), awscall.NoAnswer,
+		"throttled for ever":   {moto.Throttle(s.Read, 0), failure.Busy, "Rate exceeded", 6},
+		"429 for ever":         {moto.ThrottleAfter(s.Read, 0, "0"), failure.Busy, "Rate exceeded", 6},
+		"unavailable for ever": {moto.Unavailable(s.Read, 0), failure.Failing, "is unavailable", 6},
+		"denied":               {moto.Deny(s.Read), failure.Unauthorised, "is not authorized", 1},
+		"key denied":           {moto.DenyKMS(s.Read), failure.Unauthorised, "Access to KMS is not allowed", 1},
+		"credentials":          ReadRefused(s.Read, "ExpiredTokenException", failure.Unauthenticated),
+		"cut connections":      {moto.LoseRequest(s.Read, 0), failure.Unreachable, "EOF", 6},
+		"a page of a proxy": {answered(200, "<html>log in</html>"), failure.Intercepted,
 			"deserialization", 1},
-		"404 of a proxy": {answered(404, "<html>not found</html>"), awscall.NoAnswer,
+		"404 of a proxy": {answered(404, "<html>not found</html>"), failure.Intercepted,
 			"StatusCode: 404", 1},
 	}
 	maps.Copy(rows, more)
@@ -104,32 +105,32 @@ func (s Service) failedReadsAreNeverNothing(t *testing.T, more map[string]Failed
 			store.Proxy.Forget()
 			store.Proxy.Inject(test.Fault)
 			_, _, err := store.ReadAuthority(t.Context())
-			var failure *awscall.Error
-			if !errors.As(err, &failure) || errors.Is(err, wireshare.ErrNoAuthority) {
+			var failed *awscall.Error
+			if !errors.As(err, &failed) || errors.Is(err, wireshare.ErrNoAuthority) {
 				t.Fatalf("got %v", err)
 			}
-			if failure.Kind != test.Kind || failure.Call != s.Read {
-				t.Errorf("kind %d of %s, want %d: %v", failure.Kind, failure.Call, test.Kind, err)
+			if failure.CauseOf(err) != test.Cause || failed.Call != s.Read {
+				t.Errorf("cause %s of %s, want %s: %v", failure.CauseOf(err), failed.Call, test.Cause, err)
 			}
 			if text := err.Error(); !strings.Contains(text, test.Words) ||
 				!strings.Contains(text, store.Place) ||
-				failure.Kind == awscall.Denied && !strings.Contains(text, "kms:Decrypt") {
+				failure.CauseOf(err) == failure.Unauthorised && !strings.Contains(text, "kms:Decrypt") {
 				t.Errorf("the text is %q", text)
 			}
 			if got := store.Proxy.Count(s.Read); got != test.Tries {
 				t.Errorf("%d attempts, want %d", got, test.Tries)
 			}
-			if test.Tries > 1 && failure.Kind != awscall.NoAnswer && failure.Attempts != test.Tries {
-				t.Errorf("%d attempts in the error", failure.Attempts)
+			if test.Tries > 1 && failed.Attempts != test.Tries {
+				t.Errorf("%d attempts in the error", failed.Attempts)
 			}
 		})
 	}
 }
 
 // ReadRefused has the service refuse the operation with an error code that is not worth a retry.
-func ReadRefused(operation, code string, kind awscall.Kind) FailedRead {
+func ReadRefused(operation, code string, cause failure.Cause) FailedRead {
 	refuse := func(*moto.Exchange) moto.Answer { return moto.Refusal(400, code, "refused with "+code) }
-	return FailedRead{Fault: moto.Fault{Operation: operation, Act: refuse}, Kind: kind,
+	return FailedRead{Fault: moto.Fault{Operation: operation, Act: refuse}, Cause: cause,
 		Words: "refused with " + code, Tries: 1}
 }
 

@@ -16,6 +16,7 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Account is who asks, and where. Its clients may be used at the same time by many.
@@ -120,7 +121,7 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 	defer cancel()
 	identity, err := o.sts(cfg).GetCallerIdentity(ctx, &sts.GetCallerIdentityInput{})
 	if err != nil {
-		return "", o.identityError(endedBy(ctx, err))
+		return "", o.identityError(ctx, endedBy(ctx, err))
 	}
 	account := aws.ToString(identity.Account)
 	o.redactor.Show(account)
@@ -131,18 +132,17 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 	case slices.Contains(forbidden, account):
 		return "", &AccountError{Account: account}
 	case guarded && account == "":
-		return "", &CredentialsError{Problem: "sts:GetCallerIdentity returned no account ID"}
+		return "", o.credentialsFailure(failure.Anonymous, "sts:GetCallerIdentity returned no account ID", nil)
 	case o.settings.SkipRequestingAccountID:
 		return "", nil
 	}
 	return account, nil
 }
 
-// middleware are the steps added to each call: the user agent, the error that keeps the last answer,
-// and the ones that learn secrets and clean errors.
+// middleware returns the steps of every call, including the SDK's own calls for credentials.
 func (o *opening) middleware() []func(*middleware.Stack) error {
 	return []func(*middleware.Stack) error{
-		TellAttempts, o.addUserAgent, o.addWaits, o.addRedaction, o.addTrace, addPlainBody,
+		o.addUserAgent, o.addWaits, o.addRegistration, o.addTrace, addPlainBody,
 	}
 }
 

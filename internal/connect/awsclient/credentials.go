@@ -14,6 +14,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/sts/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // sessionName is the name of sessions that the configuration does not name.
@@ -121,8 +122,8 @@ func (o *opening) sts(cfg aws.Config) *sts.Client {
 // fetch retrieves the credentials in cfg.
 func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role string) error {
 	if cfg.Credentials == nil {
-		return &CredentialsError{Problem: noCredentials + ". " +
-			cmp.Or(o.sudoRemedy(), credentialsRemedy)}
+		return o.credentialsFailure(failure.Anonymous,
+			noCredentials+". "+cmp.Or(o.sudoRemedy(), credentialsRemedy), nil)
 	}
 	// The digits of its account are in the hex of some session token now and then.
 	if named, err := arn.Parse(role); err == nil {
@@ -135,7 +136,7 @@ func (o *opening) fetch(ctx context.Context, cfg *aws.Config, attribute, role st
 	if err == nil {
 		return nil
 	}
-	return o.credentialsError(attribute, role, endedBy(ctx, err))
+	return o.credentialsError(ctx, attribute, role, endedBy(ctx, err))
 }
 
 func optional(text string) *string {

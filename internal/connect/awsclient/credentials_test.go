@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
@@ -316,7 +317,10 @@ func TestCredentialsThatCannotBeRenewedAreNoAnswerOfTheStore(t *testing.T) {
 		!strings.Contains(err.Error(), "no such role") || proxy.Count("GetSecretValue") != 0 {
 		t.Errorf("calls %v: %v", proxy.Calls(), err)
 	}
-	if got := attemptBecame(err); got != failure.NotSent {
+	if code := awscall.Code(err); code != "" {
+		t.Errorf("STS's code %s passes for the store's", code)
+	}
+	if got := failure.OutcomeOf(createSecret(t.Context(), account)); got != failure.NotSent {
 		t.Errorf("a call that writes would be told: %s", got)
 	}
 }

@@ -36,13 +36,24 @@ const (
 	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
 )
 
+// credentialsFailure is the only constructor of a *CredentialsError. The caller has redacted err, and
+// whatever problem quotes of it. Without credentials no request is signed, so nothing was sent.
+func (o *opening) credentialsFailure(cause failure.Cause, problem string, err error) error {
+	if cause == failure.Other {
+		cause = failure.Anonymous
+	}
+	return &failure.Error{Cause: cause, Outcome: failure.NotSent,
+		Err: &CredentialsError{Problem: o.redactor.CleanMessage(problem), cause: err}}
+}
+
 // credentialsError explains a failure to assume the role of an attribute or, if role is empty, to
 // retrieve the initial credentials.
-func (o *opening) credentialsError(attribute, role string, err error) *CredentialsError {
-	text := o.redactor.Clean(err.Error())
+func (o *opening) credentialsError(ctx context.Context, attribute, role string, err error) error {
+	cause, err := causeOf(ctx, err), redactError(o.redactor, err)
+	text := err.Error()
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
 		text = timeout.Error() + ". Check the network and proxy settings"
-	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(err) {
+	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(cause, err) {
 		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
 	} else if process, ok := errors.AsType[*credproc.Error](err); ok {
@@ -50,46 +61,47 @@ func (o *opening) credentialsError(attribute, role string, err error) *Credentia
 	} else if role == "" {
 		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " +
 			cmp.Or(o.sudoRemedy(), credentialsRemedy)
-	} else if failure.CauseOf(err) == failure.Unauthorised {
+	} else if cause == failure.Unauthorised {
 		text = strings.TrimSuffix(text, ".") + ". Check that the role's trust policy allows the caller"
 	}
 	if role != "" {
 		text = attribute + ": cannot assume role " + role + ": " + text
 	}
-	return &CredentialsError{Problem: text, cause: err}
+	return o.credentialsFailure(cause, text, err)
 }
 
 // needsSSOLogin classifies the error of an SSO profile. The SDK has no error type for a session
 // that cannot be renewed, so an unclassified error counts too.
-func needsSSOLogin(err error) bool {
+func needsSSOLogin(cause failure.Cause, err error) bool {
 	var (
 		invalid  *ssocreds.InvalidTokenError
 		blocked  *EndpointError
 		response smithy.APIError
 	)
 	return errors.As(err, &invalid) || errors.Is(err, fs.ErrNotExist) ||
-		failure.CauseOf(err) == failure.Unauthenticated ||
-		failure.CauseOf(err) == failure.Anonymous && !errors.As(err, &blocked) && !errors.As(err, &response)
+		cause == failure.Unauthenticated ||
+		cause == failure.Anonymous && !errors.As(err, &blocked) && !errors.As(err, &response)
 }
 
 // identityError distinguishes rejected credentials from an STS that did not respond.
-func (o *opening) identityError(err error) *CredentialsError {
-	text := strings.TrimSuffix(o.redactor.Clean(err.Error()), ".")
+func (o *opening) identityError(ctx context.Context, err error) error {
+	cause, err := causeOf(ctx, err), redactError(o.redactor, err)
+	text := strings.TrimSuffix(err.Error(), ".")
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
 		text = timeout.Error()
 	}
-	switch failure.CauseOf(err) {
+	switch cause {
 	case failure.Unauthenticated, failure.Unauthorised:
 		text = "STS does not accept the credentials: " + text + ". Renew or replace the credentials"
 	case failure.Unreachable, failure.Intercepted, failure.Untrusted, failure.Slow, failure.Busy:
-		text = "cannot validate the credentials because STS is " + failure.CauseOf(err).String() + ": " + text
+		text = "cannot validate the credentials because STS is " + cause.String() + ": " + text
 		if len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) == 0 {
 			text += ". If this network has no access to STS, set aws.skip_credentials_validation"
 		}
 	default:
 		text = "cannot validate the credentials: " + text
 	}
-	return &CredentialsError{Problem: text, cause: err}
+	return o.credentialsFailure(cause, text, err)
 }
 
 // loadError explains an error of the SDK's configuration loader.

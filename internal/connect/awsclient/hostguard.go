@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -43,9 +42,6 @@ const machineRole = "169.254.169.254"
 
 // RetryableError tells the SDK not to send the request again.
 func (e *EndpointError) RetryableError() bool { return false }
-
-// Sent implements failure.OutcomeReporter.
-func (e *EndpointError) Sent() failure.Outcome { return failure.NotSent }
 
 // hostGuard refuses requests to other hosts than those given, once any is given.
 type hostGuard struct {

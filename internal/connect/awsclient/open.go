@@ -3,6 +3,8 @@ package awsclient
 import (
 	"cmp"
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/aws/retry"
@@ -15,12 +17,13 @@ import (
 	"github.com/aws/smithy-go/logging"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // open loads the configuration, retrieves credentials, assumes the roles and validates the result
-// with STS. Errors are setting.Errors, *setting.Error, *CredentialsError or *AccountError. An
-// Account returned with an error is valid only for Region.
+// with STS. An error is a *failure.Error around setting.Errors, *setting.Error, *CredentialsError or
+// *AccountError. An Account returned with an error is valid only for Region.
 //
 // The SDK reads the real environment, whatever process.Env returns.
 func (a Settings) open(
@@ -38,7 +41,10 @@ func (o *opening) open(ctx context.Context) (*Account, error) {
 	}
 	o.registerSettings()
 	account, err := o.find(ctx)
-	return account, setting.CleanMessage(err, o.redactor)
+	if _, classified := errors.AsType[*failure.Error](err); err != nil && !classified {
+		err = &failure.Error{Cause: causeOf(ctx, err), Outcome: failure.NotSent, Err: redactError(o.redactor, err)}
+	}
+	return account, err
 }
 
 func (o *opening) find(ctx context.Context) (*Account, error) {
@@ -64,6 +70,7 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 	err = o.takeRoles(ctx, &cfg)
 	found := &Account{config: cfg, endpoints: o.endpoints, clients: map[string]*regional{},
 		forbidden: o.settings.ForbiddenAccountIDs}
+	found.config.APIOptions = append(slices.Clone(cfg.APIOptions), ClassifyErrors(o.redactor))
 	if err == nil {
 		found.id, err = o.identify(ctx, cfg)
 	}

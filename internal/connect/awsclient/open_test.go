@@ -564,7 +564,7 @@ func TestEndpointErrorsAreNotSentAgain(t *testing.T) {
 	if made.IsErrorRetryable(refused) || made.MaxAttempts() != 6 {
 		t.Errorf("retryable, or %d attempts", made.MaxAttempts())
 	}
-	if failure.OutcomeOf(refused) != failure.NotSent {
+	if outcomeOf(refused) != failure.NotSent {
 		t.Error("it was sent")
 	}
 }

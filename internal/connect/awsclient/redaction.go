@@ -3,6 +3,7 @@ package awsclient
 import (
 	"context"
 	"errors"
+	"net/http"
 	"net/url"
 	"strings"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 	ststypes "github.com/aws/aws-sdk-go-v2/service/sts/types"
+	"github.com/aws/smithy-go/middleware"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 )
@@ -47,7 +50,8 @@ func (o *opening) registerSettings() {
 	}
 }
 
-// registering makes known every credential that inner gives, now and at each renewal.
+// registering registers every credential that inner returns, now and at each renewal. Errors of the
+// SDK's credential providers and caches leave only through here, classified and redacted.
 func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProvider {
 	if inner == nil || aws.IsCredentialsProvider(inner, aws.AnonymousCredentials{}) {
 		return inner
@@ -55,13 +59,57 @@ func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProv
 	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
 		found, err := inner.Retrieve(ctx)
 		o.redactor.AddAWSCredentials(found.SecretAccessKey, found.SessionToken)
-		if process, ok := errors.AsType[*credproc.Error](err); ok { // its standard error is redacted
-			err = &CredentialsError{Problem: process.Error(), cause: err}
-		} else if err != nil {
-			err = &CredentialsError{Problem: o.redactor.Clean(err.Error()), cause: err}
+		if err == nil {
+			return found, nil
 		}
-		return found, err
+		cause, err := causeOf(ctx, err), redactError(o.redactor, err)
+		problem := err.Error()
+		if process, ok := errors.AsType[*credproc.Error](err); ok {
+			problem = process.Error() // without the SDK's prefixes
+		}
+		return found, o.credentialsFailure(cause, problem, err)
 	})
+}
+
+// addRegistration registers the secrets of each call before any response can quote them.
+func (o *opening) addRegistration(stack *middleware.Stack) error {
+	values := middleware.InitializeMiddlewareFunc("BilletRegisterValues", func(
+		ctx context.Context, in middleware.InitializeInput, next middleware.InitializeHandler,
+	) (middleware.InitializeOutput, middleware.Metadata, error) {
+		o.registerInput(in.Parameters)
+		out, metadata, err := next.HandleInitialize(ctx, in)
+		o.registerOutput(out.Result)
+		return out, metadata, err
+	})
+	headers := middleware.DeserializeMiddlewareFunc("BilletRegisterHeaders", func(
+		ctx context.Context, in middleware.DeserializeInput, next middleware.DeserializeHandler,
+	) (middleware.DeserializeOutput, middleware.Metadata, error) {
+		if request, ok := in.Request.(*smithyhttp.Request); ok {
+			o.registerHeaders(request.Header)
+		}
+		return next.HandleDeserialize(ctx, in)
+	})
+	return errors.Join(
+		stack.Initialize.Add(values, middleware.Before), stack.Deserialize.Add(headers, middleware.Before))
+}
+
+// registerHeaders registers the credentials that only the SDK has read: those of a source profile or
+// an SSO session, and a container's token file. The response to a wrong signature quotes the token.
+func (o *opening) registerHeaders(header http.Header) {
+	o.redactor.AddAWSCredentials(header.Get("X-Amz-Security-Token"), header.Get("X-Amz-Sso_bearer_token"))
+	if authorization := header.Get("Authorization"); strings.HasPrefix(authorization, "AWS4-") {
+		o.redactor.AddAccessKeyID(signer(authorization))
+	} else {
+		o.redactor.AddAWSCredentials(authorization, authorization[strings.LastIndex(authorization, " ")+1:])
+	}
+}
+
+// signer is the access key in a signature: what stands before date, region, service and aws4_request.
+func signer(authorization string) string {
+	_, rest, _ := strings.Cut(authorization, "Credential=")
+	scope, _, _ := strings.Cut(rest, ",")
+	parts := strings.Split(scope, "/")
+	return strings.Join(parts[:max(0, len(parts)-4)], "/")
 }
 
 // registerInput makes known the secrets that a call sends.

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -127,7 +129,7 @@ func TestTheTwoFormsOfRetryAfter(t *testing.T) {
 		"soon": 0,
 		"7.5":  0,
 		now.Add(9 * time.Second).Format(http.TimeFormat):  9 * time.Second,
-		now.Add(-9 * time.Second).Format(http.TimeFormat): -9 * time.Second,
+		now.Add(-9 * time.Second).Format(http.TimeFormat): 0,
 	} {
 		err := &smithyhttp.ResponseError{Response: &smithyhttp.Response{Response: &http.Response{
 			Header: http.Header{"Retry-After": {header}},
@@ -150,17 +152,15 @@ func TestADeadlineKeepsTheLastAnswer(t *testing.T) {
 	for _, mode := range []string{"standard", "adaptive"} {
 		bareMachine(t)
 		proxy := awsProxy(t)
-		proxy.Inject(moto.ThrottleAfter("GetSecretValue", 0, "30"))
+		proxy.Inject(moto.ThrottleAfter("CreateSecret", 0, "30"))
 		settings := static(proxy.URL)
 		settings.RetryMode = mode
 		account, _ := mustOpenAWS(t, settings)
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 		defer cancel()
-		name := "x"
-		_, err := account.SecretsManager("").GetSecretValue(ctx,
-			&secretsmanager.GetSecretValueInput{SecretId: &name})
-		var last *LastAnswerError
-		if !errors.As(err, &last) || last.Attempts != 1 || last.AttemptCount() != 1 ||
+		err := createSecret(ctx, account)
+		var failed *failure.Error
+		if !errors.As(err, &failed) || failed.Attempts != 1 || failed.Cause != failure.Busy ||
 			!answered(err, "ThrottlingException") ||
 			failure.OutcomeOf(err) != failure.Refused || !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("%s: %v", mode, err)
@@ -176,8 +176,7 @@ func TestACanceledFirstAttemptHasNoLastAnswer(t *testing.T) {
 	name := "x"
 	_, err := account.SecretsManager("").GetSecretValue(ctx,
 		&secretsmanager.GetSecretValueInput{SecretId: &name})
-	var last *LastAnswerError
-	if errors.As(err, &last) || !errors.Is(err, context.Canceled) {
+	if strings.Contains(err.Error(), "last error") || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -204,8 +203,8 @@ func TestARefusalOfALaterAttemptDoesNotHideThatAnEarlierOneWasLost(t *testing.T)
 		account, _ := mustOpenAWS(t, settings)
 		_, err := account.SecretsManager("").CreateSecret(t.Context(),
 			&secretsmanager.CreateSecretInput{Name: &name})
-		var retried *RetriedError
-		if !errors.As(err, &retried) || retried.AttemptCount() != 2 ||
+		var retried *failure.Error
+		if !errors.As(err, &retried) || retried.Attempts != 2 ||
 			!answered(err, "ResourceExistsException") || failure.OutcomeOf(err) != c.want {
 			t.Errorf("%s: %v is %v", name, err, failure.OutcomeOf(err))
 		}
@@ -224,10 +223,15 @@ func TestOnlyAnAnswerOfTheServiceSaysThatAnAttemptWasRefused(t *testing.T) {
 		want failure.Outcome
 	}{
 		"refused": {answer(400), failure.Refused}, "failed": {answer(500), failure.Unknown},
-		"lost":        {errors.New("reset"), failure.Unknown},
-		"not dialled": {&EndpointError{}, failure.NotSent}, "done": {nil, failure.Written},
+		"lost":                {errors.New("reset"), failure.Unknown},
+		"not dialled":         {&EndpointError{}, failure.NotSent},
+		"refused connection":  {&net.OpError{Op: "dial", Err: io.EOF}, failure.NotSent},
+		"no proxy":            {&net.OpError{Op: "proxyconnect", Err: io.EOF}, failure.NotSent},
+		"cut while reading":   {&net.OpError{Op: "read", Err: io.EOF}, failure.Unknown},
+		"cut while writing":   {&net.OpError{Op: "write", Err: io.EOF}, failure.Unknown},
+		"credentials refused": {&CredentialsError{cause: answer(404)}, failure.NotSent},
 	} {
-		if got := attemptBecame(c.err); got != c.want {
+		if got := outcomeOf(c.err); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}

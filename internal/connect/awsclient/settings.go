@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Settings is the provider's aws object. A zero field is one that is not set.
@@ -137,9 +136,6 @@ func (e *AccountError) Error() string {
 		"allowed_account_ids %v. Use credentials for an allowed account", e.Account, e.Allowed)
 }
 
-// Sent implements failure.OutcomeReporter: the guard stands before the clients.
-func (e *AccountError) Sent() failure.Outcome { return failure.NotSent }
-
 // CredentialsError says that no credentials were found, or that they are not accepted.
 type CredentialsError struct {
 	Problem string
@@ -150,19 +146,5 @@ type CredentialsError struct {
 // Error says what was tried and the last answer.
 func (e *CredentialsError) Error() string { return e.Problem }
 
-// Cause implements failure.CauseReporter.
-func (e *CredentialsError) Cause() failure.Cause {
-	if found := failure.CauseOf(e.cause); found != failure.Other {
-		return found
-	}
-	return failure.Anonymous
-}
-
-// Unwrap gives the SDK's error.
+// Unwrap returns the SDK's error, redacted.
 func (e *CredentialsError) Unwrap() error { return e.cause }
-
-// Unasked says that an answer in the chain is none of the service that was to be called.
-func (e *CredentialsError) Unasked() {}
-
-// Sent implements failure.OutcomeReporter: without credentials no request is signed, and none leaves.
-func (e *CredentialsError) Sent() failure.Outcome { return failure.NotSent }

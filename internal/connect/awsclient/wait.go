@@ -11,8 +11,6 @@ import (
 
 	"github.com/aws/smithy-go/middleware"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
-
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // WaitError says what did not come, and after how long it was given up.
@@ -37,22 +35,6 @@ func (e *WaitError) RetryableError() bool { return false }
 
 // Timeout says, as net.Error has it, that this is one.
 func (e *WaitError) Timeout() bool { return true }
-
-// Sent implements failure.OutcomeReporter.
-func (e *WaitError) Sent() failure.Outcome {
-	if e.connected {
-		return failure.Unknown
-	}
-	return failure.NotSent
-}
-
-// Cause implements failure.CauseReporter.
-func (e *WaitError) Cause() failure.Cause {
-	if e.connected || e.ended != nil {
-		return failure.Slow
-	}
-	return failure.Unreachable
-}
 
 // addWaits puts those limits around each attempt of each call, also of the calls that the SDK makes
 // for credentials: it takes no client of HTTP in which they could stand.

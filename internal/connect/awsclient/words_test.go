@@ -228,8 +228,7 @@ func TestAKeyInTheRefusalOfAReadIsWithheldThoughNobodyKnewIt(t *testing.T) {
 	for before := range 3 {
 		file := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("\n", before) + key))
 		for _, quoted := range []string{file, key, strings.ReplaceAll(key, "\n", `\n`)} {
-			o := &opening{redactor: redact.New()}
-			err := o.clean(&smithy.GenericAPIError{Code: "X", Message: "secret n of 123456789012: " +
+			err := redactError(redact.New(), &smithy.GenericAPIError{Code: "X", Message: "secret n of 123456789012: " +
 				`{"files":{"ca.key":"` + quoted + `"}} is refused`})
 			for ; err != nil; err = errors.Unwrap(err) {
 				if strings.Contains(err.Error(), body[20:30]) || strings.Contains(err.Error(), file[50:60]) ||

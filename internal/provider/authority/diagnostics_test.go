@@ -162,10 +162,10 @@ func TestGoldenHostAndAWSErrors(t *testing.T) {
 		&awsclient.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}},
 		&awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
 			Allowed: []string{"secrets.example.test:443"}},
-		&awsclient.CredentialsError{Problem: `profile "prod" has no credentials`},
-		// The first wrapped error determines the cause.
-		fmt.Errorf("%[2]w: %[1]w", &awsclient.WaitError{For: "a connection to STS", After: time.Minute},
-			&awsclient.CredentialsError{Problem: "cannot validate the credentials"}),
+		&failure.Error{Cause: failure.Anonymous,
+			Err: &awsclient.CredentialsError{Problem: `profile "prod" has no credentials`}},
+		&failure.Error{Cause: failure.Unreachable, Err: &awsclient.CredentialsError{
+			Problem: "cannot validate the credentials: timed out after 1m0s waiting for a connection to STS"}},
 	} {
 		diags = append(diags, operationFailed(storeOnly, storeOnly, err))
 	}
@@ -249,7 +249,7 @@ func TestGoldenWarnings(t *testing.T) {
 			parameterKeepsKey(store{kind: ssmParameter, place: "/billet"}),
 			settingsRetried(storeOnly.store()),
 			defaultTagsChanged(storeOnly.store(), map[string]string{"a": "1"}, map[string]string{"b": "2"}),
-			settingsDenied(storeOnly.store(), &awscall.Error{Kind: awscall.Denied, Call: "UntagResource",
+			settingsDenied(storeOnly.store(), &awscall.Error{Call: "UntagResource",
 				Subject: `secret "billet/ca"`, Code: "AccessDeniedException", Message: "not authorized",
 				Needs: "secretsmanager:UntagResource on the secret"}),
 			replacementPossible(host, wireshare.AllowReplacingLocal, oldPrint), deletionPending(deleting),

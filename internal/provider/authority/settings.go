@@ -171,8 +171,7 @@ func isDenial(err error) bool {
 	if _, isReplica := errors.AsType[*secretsmanagerstore.ReplicaError](err); isReplica {
 		return true
 	}
-	failure, ok := errors.AsType[*awscall.Error](err)
-	return ok && failure.Kind == awscall.Denied
+	return awscall.IsDenied(err)
 }
 
 // warnOfKey says at plan time what apply will leave undone about kms_key_id. A plan without a

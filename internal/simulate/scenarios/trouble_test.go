@@ -29,6 +29,9 @@ type trouble struct {
 // interrupted is the trouble that a person makes.
 const interrupted = "interrupted"
 
+// awsSilence is what the fixed limit on an AWS response reports. No timeout can raise that limit.
+const awsSilence = "is not reachable"
+
 var troubles = []trouble{
 	{"silent", always(network.Fault{Kind: network.Hang}), 30 * time.Second,
 		"did not respond in time", "s for the API server's response", "s waiting for a response from "},
@@ -86,6 +89,9 @@ func TestEveryFailureOfEveryCallEndsInTimeAndSaysWhy(t *testing.T) {
 					call := path.prepare(w)
 					w.signedIn = signedIn
 					for _, trouble := range troubles {
+						if path.aws && trouble.name == "silent" {
+							trouble.says = awsSilence
+						}
 						trouble.begins(w)
 						trouble.look(t, path, call)
 						w.heal()
@@ -116,6 +122,9 @@ func TestTheTimeoutsOfAnObjectHoldForEveryCall(t *testing.T) {
 				call := path.prepare(w)
 				for _, w.signedIn = range []bool{path.aws, false} {
 					silent := troubles[0]
+					if path.aws {
+						silent.says = awsSilence
+					}
 					if !strings.HasSuffix(path.name, "import") { // which knows no configuration
 						silent.within, silent.says = 3*time.Second, "Waited 3s for the API server's response"
 						if path.aws {

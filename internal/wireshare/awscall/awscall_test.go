@@ -3,82 +3,33 @@ package awscall
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net/http"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/smithy-go"
-	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-func answer(status int, code, message string) error {
-	var inner error = errors.New("no such code")
-	if code != "" {
-		inner = &smithy.GenericAPIError{Code: code, Message: message}
-	}
-	return &smithyhttp.ResponseError{
-		Response: &smithyhttp.Response{Response: &http.Response{StatusCode: status}}, Err: inner,
-	}
-}
-
-func TestTheKindIsToldByCodeAndStatus(t *testing.T) {
-	for _, test := range []struct {
-		err  error
-		want Kind
-	}{
-		{answer(400, "AccessDeniedException", "throttled, not found, KMS"), Denied},
-		{answer(400, "DecryptionFailure", ""), Key},
-		{answer(400, "KMSDisabledException", ""), Key},
-		{answer(400, "InvalidKeyId", ""), Key},
-		{answer(403, "ExpiredTokenException", ""), Credentials},
-		{answer(400, "UnrecognizedClientException", ""), Credentials},
-		{answer(400, "ThrottlingException", ""), Throttled},
-		{answer(400, "TooManyUpdates", ""), Throttled},
-		{answer(429, "SomethingElse", ""), Throttled},
-		{answer(429, "", ""), Throttled},
-		{answer(500, "SomethingElse", ""), Unavailable},
-		{answer(502, "", ""), Unavailable},
-		{answer(200, "", ""), NoAnswer},
-		{answer(404, "", ""), NoAnswer},
-		{answer(400, "ResourceNotFoundException", "access denied"), Other},
-		{&smithy.GenericAPIError{Code: "X"}, Other},
-		{context.Canceled, NoAnswer},
-		{errors.New("AccessDeniedException"), NoAnswer},
-	} {
-		failure := Site{}.Fail("Call", fmt.Errorf("wrapped: %w", test.err))
-		if failure.Kind != test.want {
-			t.Errorf("%v: kind %d, want %d", test.err, failure.Kind, test.want)
-		}
-		if !errors.Is(failure, test.err) {
-			t.Errorf("%v is not in the chain", test.err)
-		}
-	}
-}
-
-type counted struct{ error }
-
-func (counted) AttemptCount() int { return 4 }
-
-func TestTheTextNamesCallSubjectAnswerAttemptsAndPermission(t *testing.T) {
+func TestFail_NamesCallSubjectResponseAttemptsAndPermission(t *testing.T) {
 	site := Site{Subject: `secret "x"`, Needs: map[string]string{"Get": "x:Get"}}
-	failure := site.Fail("Get", &retry.MaxAttemptsError{
-		Attempt: 6, Err: answer(400, "AccessDeniedException", "no"),
-	})
-	want := `Get on secret "x": AccessDeniedException: no (after 6 ` +
-		`attempts). The call needs x:Get`
-	if failure.Error() != want {
-		t.Errorf("the text is %q", failure.Error())
+	for code, hint := range map[string]string{
+		"AccessDeniedException": ". The call needs x:Get", "DecryptionFailure": ". The call needs x:Get",
+		"KMSDisabledException": ". The call needs x:Get", "InvalidKeyId": ". The call needs x:Get",
+		"ResourceNotFoundException": "", "ExpiredTokenException": "",
+	} {
+		cause := &failure.Error{Attempts: 6, Err: &smithy.GenericAPIError{Code: code, Message: "access denied"}}
+		err := site.Fail("Get", cause)
+		if want := `Get on secret "x": ` + code + ": access denied (after 6 attempts)" + hint; err.Error() != want {
+			t.Errorf("got %q, want %q", err, want)
+		}
+		if !errors.Is(err, cause) || Code(err) != code || IsDenied(err) != (code == "AccessDeniedException") {
+			t.Errorf("%s: code %q, denied %v", code, Code(err), IsDenied(err))
+		}
 	}
-	if got := site.Fail("Get", counted{errors.New("x")}).Attempts; got != 4 {
-		t.Errorf("%d attempts", got)
-	}
-	if text := site.Fail("Get", answer(400, "Other", "no")).Error(); strings.Contains(text,
-		"needs") {
-		t.Errorf("the text is %q", text)
+	if err := site.Fail("Get", errors.New("AccessDeniedException")); Code(err) != "" || IsDenied(err) {
+		t.Errorf("the text passes for a code: %v", err)
 	}
 }
 

@@ -1,6 +1,9 @@
 package awscall
 
-import "fmt"
+import (
+	"fmt"
+	"unicode/utf8"
+)
 
 // ConfigError is a fault of one field of a store's configuration.
 type ConfigError struct {
@@ -18,6 +21,14 @@ func Fault(attribute, problem, cure string) error {
 // Error names the attribute, the problem and the cure.
 func (e *ConfigError) Error() string {
 	return e.Attribute + ": " + e.Problem + ". " + e.Cure
+}
+
+// CheckText refuses a document that neither service can store as a string.
+func CheckText(subject string, body []byte) error {
+	if len(body) == 0 || !utf8.Valid(body) {
+		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8", subject)
+	}
+	return nil
 }
 
 // SizeError says that the document is longer than the service takes.

@@ -2,27 +2,25 @@ package awscall
 
 import "github.com/billetdev/terraform-provider-billet/internal/failure"
 
-// Requests collects what one operation of a store has sent that writes.
+// Requests records the writes of one operation of a store.
 type Requests struct{ record failure.Writes }
 
-// Add notes a call on subject that ended with failure, nil for success.
-func (r *Requests) Add(call, subject string, failed *Error) {
-	state := failure.Written
-	if failed != nil {
-		state = failed.Sent()
-	}
-	r.record = append(r.record, failure.Write{What: call + " on " + subject, Outcome: state})
+// Add records a write that ended with err, and returns site.Fail(call, err).
+func (r *Requests) Add(site Site, call string, err error) error {
+	r.record = append(r.record, failure.Write{What: call + " on " + site.Subject, Outcome: failure.OutcomeOf(err)})
+	return site.Fail(call, err)
 }
 
-// Settle corrects the last request by what a later look has shown.
-func (r *Requests) Settle(state failure.Outcome) {
+// Settle corrects the outcome of the last write to what a later read has shown. A read that does not
+// show the write corrects nothing, because the read may be stale.
+func (r *Requests) Settle(outcome failure.Outcome) {
 	if len(r.record) > 0 {
-		r.record[len(r.record)-1].Outcome = state
+		r.record[len(r.record)-1].Outcome = outcome
 	}
 }
 
 // Wrap adds the record to err.
 func (r *Requests) Wrap(err error) error { return failure.AppendWrites(err, r.record) }
 
-// Record is what was collected so far.
+// Record returns the writes so far.
 func (r *Requests) Record() failure.Writes { return r.record }

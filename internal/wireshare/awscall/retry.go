@@ -1,10 +1,9 @@
 package awscall
 
 import (
-	"errors"
-	"net"
-
 	"github.com/aws/aws-sdk-go-v2/aws"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // RefusedOnly lets only those requests be sent again that the service surely did not carry out. It is
@@ -21,7 +20,5 @@ type refusedOnly struct{ aws.RetryerV2 }
 
 // IsErrorRetryable implements aws.Retryer.
 func (r refusedOnly) IsErrorRetryable(err error) bool {
-	var network *net.OpError
-	refused := kind(err) == Throttled || errors.As(err, &network) && network.Op == "dial"
-	return refused && r.RetryerV2.IsErrorRetryable(err)
+	return !failure.OutcomeOf(err).MayHaveWritten() && r.RetryerV2.IsErrorRetryable(err)
 }

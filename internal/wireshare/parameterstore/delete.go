@@ -32,10 +32,8 @@ func (s *Store) Delete(
 		return wireshare.Deleted{}, s.changed(found, expected)
 	}
 	var requests awscall.Requests
-	if err := s.remove(ctx, found, &requests); err != nil {
-		return wireshare.Deleted{Sent: requests.Record()}, requests.Wrap(err)
-	}
-	return wireshare.Deleted{Sent: requests.Record()}, nil
+	err = s.remove(ctx, found, &requests)
+	return wireshare.Deleted{Sent: requests.Record()}, requests.Wrap(err)
 }
 
 // remove deletes what was read. A request whose answer was lost is sent again only after another look:
@@ -43,12 +41,10 @@ func (s *Store) Delete(
 func (s *Store) remove(ctx context.Context, read *parameter, requests *awscall.Requests) error {
 	for attempt := 1; ; attempt++ {
 		_, err := s.client.DeleteParameter(ctx, &ssm.DeleteParameterInput{Name: &s.name}, retryRefused)
-		if err == nil {
-			requests.Add("DeleteParameter", s.site.Subject, nil)
+		failed := requests.Add(s.site, "DeleteParameter", err)
+		if failed == nil {
 			return nil
 		}
-		failed := s.site.Fail("DeleteParameter", err)
-		requests.Add("DeleteParameter", s.site.Subject, failed)
 		settling, cancel := awscall.Settling(ctx)
 		now, looked := s.get(settling, 0)
 		cancel()
@@ -56,8 +52,7 @@ func (s *Store) remove(ctx context.Context, read *parameter, requests *awscall.R
 			requests.Settle(failure.Written)
 			return nil
 		}
-		requests.Settle(failed.Unsettled()) // what was read may be old
-		if ctx.Err() != nil || !failed.Unanswered() || attempt == attempts {
+		if ctx.Err() != nil || failure.OutcomeOf(failed) == failure.Refused || attempt == attempts {
 			return failed
 		}
 		if err := s.sleep(ctx, awscall.Delays()[attempt]); err != nil {

@@ -1,10 +1,8 @@
 package parameterstore
 
 import (
-	"errors"
 	"fmt"
 
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -12,8 +10,10 @@ import (
 
 // Error codes of the service that the store decides by.
 const (
-	codeNotFound       = "ParameterNotFound"
-	codeTooManyUpdates = "TooManyUpdates"
+	codeNotFound        = "ParameterNotFound"
+	codeVersionNotFound = "ParameterVersionNotFound"
+	codeExists          = "ParameterAlreadyExists"
+	codeTooManyUpdates  = "TooManyUpdates"
 )
 
 // permissions names what each call takes, for the error that says one is missing.
@@ -93,11 +93,3 @@ func (e *OverwrittenError) Error() string {
 
 // Unwrap gives wireshare.ErrOverwritten.
 func (e *OverwrittenError) Unwrap() error { return wireshare.ErrOverwritten }
-
-// Sent implements failure.OutcomeReporter: the write of this publish did happen.
-func (e *OverwrittenError) Sent() failure.Outcome { return failure.Written }
-
-func isNotFound(err error) bool {
-	var failed *awscall.Error
-	return errors.As(err, &failed) && failed.Code == codeNotFound
-}

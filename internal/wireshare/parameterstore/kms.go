@@ -18,22 +18,6 @@ const defaultKey = "alias/aws/ssm"
 
 var errNotListed = errors.New("DescribeParameters does not list the parameter yet")
 
-// keyLookupError stops an overwrite whose KMS key is not known.
-type keyLookupError struct {
-	subject string
-	cause   error
-}
-
-func (e *keyLookupError) Error() string {
-	return fmt.Sprintf("could not look up the KMS key of %s: %v. Try again, or name the key with "+
-		"kms_key_id in Terraform or --kms-key-id for a host command", e.subject, e.cause)
-}
-
-func (e *keyLookupError) Unwrap() error { return e.cause }
-
-// Sent implements failure.OutcomeReporter: the lookup comes before any write.
-func (e *keyLookupError) Sent() failure.Outcome { return failure.NotSent }
-
 // KeyLookupDenied reports whether an overwrite fell back to alias/aws/ssm because the role may not
 // look up the parameter's key.
 func (s *Store) KeyLookupDenied() bool { return s.keyLookupDenied.Load() }
@@ -47,12 +31,13 @@ func (p *publication) keepKey(ctx context.Context) error {
 		return nil
 	}
 	key, err := p.presentKey(ctx)
-	callErr, failed := errors.AsType[*awscall.Error](err)
 	switch {
-	case failed && callErr.Kind == awscall.Denied:
+	case awscall.IsDenied(err):
 		p.keyLookupDenied.Store(true)
 	case err != nil:
-		return &keyLookupError{subject: p.site.Subject, cause: err}
+		return &failure.Error{Cause: failure.CauseOf(err), Outcome: failure.NotSent, Err: fmt.Errorf(
+			"could not look up the KMS key of %s: %w. Try again, or name the key with kms_key_id in "+
+				"Terraform or --kms-key-id for a host command", p.site.Subject, err)}
 	case key != defaultKey:
 		p.keyID = key
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"unicode/utf8"
 
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
@@ -25,9 +24,8 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 	if err := s.CheckPublish(ctx, len(body)); err != nil {
 		return err
 	}
-	if len(body) == 0 || !utf8.Valid(body) {
-		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8",
-			s.site.Subject)
+	if err := awscall.CheckText(s.site.Subject, body); err != nil {
+		return err
 	}
 	p := &publication{Store: s, body: string(body), keyID: s.config.KMSKeyID}
 	if read == "" {
@@ -45,9 +43,7 @@ type publication struct {
 }
 
 // put is one PutParameter. It returns the number of the version it wrote.
-func (p *publication) put(
-	ctx context.Context, overwrite bool, again func(*ssm.Options),
-) (int64, *awscall.Error) {
+func (p *publication) put(ctx context.Context, overwrite bool, retry func(*ssm.Options)) (int64, error) {
 	input := &ssm.PutParameterInput{
 		Name: &p.name, Value: &p.body, Overwrite: &overwrite,
 		Type: types.ParameterTypeSecureString, Tier: types.ParameterTierIntelligentTiering,
@@ -55,13 +51,10 @@ func (p *publication) put(
 	if p.keyID != "" {
 		input.KeyId = &p.keyID
 	}
-	output, err := p.client.PutParameter(ctx, input, again)
-	if err != nil {
-		failed := p.site.Fail("PutParameter", err)
-		p.requests.Add("PutParameter", p.site.Subject, failed)
+	output, err := p.client.PutParameter(ctx, input, retry)
+	if failed := p.requests.Add(p.site, "PutParameter", err); failed != nil {
 		return 0, failed
 	}
-	p.requests.Add("PutParameter", p.site.Subject, nil)
 	return output.Version, nil
 }
 
@@ -79,17 +72,15 @@ func (p *publication) first(ctx context.Context) error {
 	var err error
 	awscall.WhileLagging(settling, p.sleep, func() bool {
 		found, err = p.get(settling, 0)
-		return err == nil && found == nil && failed.Code == "ParameterAlreadyExists"
+		return err == nil && found == nil && awscall.Code(failed) == codeExists
 	})
 	var plain *TypeError
 	switch {
 	case errors.As(err, &plain):
 		return fmt.Errorf("%w: %w", wireshare.ErrChanged, plain)
 	case err != nil:
-		p.requests.Settle(failed.Unsettled())
-		return fmt.Errorf("%w; could not determine whether the write took effect: %w", failed, err)
+		return awscall.Undetermined(failed, err)
 	case found == nil:
-		p.requests.Settle(failed.Unsettled()) // reads may be old
 		return failed
 	case found.body == p.body:
 		return nil
@@ -128,9 +119,8 @@ func (p *publication) overwrite(ctx context.Context, read wireshare.Version) err
 		if done || err != nil {
 			return withLost(err, lost)
 		}
-		lost = failed
-		if attempt == attempts {
-			failed.Attempts = attempt
+		if errors.As(failed, &lost) && attempt == attempts {
+			lost.Attempts = attempt
 			return failed
 		}
 		if err := p.sleep(ctx, awscall.Delays()[attempt]); err != nil {
@@ -151,7 +141,7 @@ func withLost(err error, lost *awscall.Error) error {
 // settle asks, after a failed overwrite, what the parameter holds. done means that it holds body.
 // Neither an error nor done means that the write was not carried out and may be tried again.
 func (p *publication) settle(
-	ctx context.Context, before *parameter, failed *awscall.Error,
+	ctx context.Context, before *parameter, failed error,
 ) (done bool, err error) {
 	interrupted := ctx.Err() != nil
 	ctx, cancel := awscall.Settling(ctx)
@@ -159,15 +149,13 @@ func (p *publication) settle(
 	found, err := p.get(ctx, 0)
 	switch {
 	case err != nil:
-		p.requests.Settle(failed.Unsettled())
-		return false, fmt.Errorf("%w; could not determine whether the write took effect: %w",
-			failed, err)
+		return false, awscall.Undetermined(failed, err)
 	case found != nil && found.body == p.body && found.version() != before.version():
 		return true, p.between(ctx, before, found.number)
 	case found.version() != before.version():
 		return false, p.passed(ctx, before.number, found, failed,
 			p.moved(before.version(), found))
-	case interrupted || !failed.Unanswered():
+	case interrupted || failure.OutcomeOf(failed) == failure.Refused:
 		return false, failed
 	}
 	return false, nil
@@ -209,8 +197,7 @@ func (p *publication) between(ctx context.Context, before *parameter, number int
 // passed judges another writer's version found after a failed write. A version of body under it
 // was written by this publish and is lost; without one, nothing was written, and unwritten says so.
 func (p *publication) passed(
-	ctx context.Context, before int64, found *parameter, failed *awscall.Error,
-	unwritten error,
+	ctx context.Context, before int64, found *parameter, failed, unwritten error,
 ) error {
 	if found == nil {
 		return unwritten
@@ -222,12 +209,14 @@ func (p *publication) passed(
 		earlier, err := p.get(ctx, number)
 		switch {
 		case err != nil:
-			p.requests.Settle(failed.Unsettled())
-			return fmt.Errorf("%w; could not determine whether the write took effect: %w",
-				failed, err)
+			return awscall.Undetermined(failed, err)
 		case earlier != nil && earlier.body == p.body:
 			return p.overwritten(number, found.number)
 		}
+	}
+	if awscall.Code(failed) == codeExists {
+		// Another writer created the parameter, so an earlier attempt without a response did not.
+		p.requests.Settle(failure.Refused)
 	}
 	return unwritten
 }

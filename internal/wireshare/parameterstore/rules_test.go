@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // service is what the rules of every store on AWS have to know of this one.
@@ -16,7 +16,7 @@ var service = storetest.Service{
 
 func TestTheRulesOfEveryStoreOnAWS(t *testing.T) {
 	service.Rules(t, map[string]storetest.FailedRead{
-		"key unusable":            storetest.ReadRefused("GetParameter", "InvalidKeyId", awscall.Key),
-		"another thing not found": storetest.ReadRefused("GetParameter", "ParameterVersionNotFound", awscall.Other),
+		"key unusable":            storetest.ReadRefused("GetParameter", "InvalidKeyId", failure.Rejected),
+		"another thing not found": storetest.ReadRefused("GetParameter", "ParameterVersionNotFound", failure.Rejected),
 	}, opened(t, func(c *Config) { c.Prefix = "billet" }))
 }

@@ -53,3 +53,16 @@ func TestARefusalAfterALostAnswerTellsOfBoth(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// An overwrite whose response was lost may have been carried out. Repeated without a read, it would
+// write a second version, over whatever another host has published meanwhile.
+func TestOverwrite_IsNotRepeatedAfterALostResponse(t *testing.T) {
+	b := newBench(t)
+	store := b.store()
+	read := publish(t, store, document("A"))
+	b.Proxy.Inject(moto.LoseResponse("PutParameter", 1))
+	if err := store.SwapAuthority(t.Context(), document("B"), read); err != nil {
+		t.Fatal(err)
+	}
+	wantHistory(t, b, document("A"), document("B"))
+}

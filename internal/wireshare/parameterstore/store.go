@@ -104,12 +104,11 @@ func (s *Store) get(ctx context.Context, number int64) (*parameter, error) {
 	output, err := s.client.GetParameter(ctx, &ssm.GetParameterInput{
 		Name: &name, WithDecryption: &decrypt,
 	})
+	if code := awscall.Code(err); code == codeNotFound || number != 0 && code == codeVersionNotFound {
+		return nil, nil
+	}
 	if err != nil {
-		failure := s.site.Fail("GetParameter", err)
-		if isNotFound(failure) || number != 0 && failure.Code == "ParameterVersionNotFound" {
-			return nil, nil
-		}
-		return nil, failure
+		return nil, s.site.Fail("GetParameter", err)
 	}
 	found := output.Parameter
 	switch {

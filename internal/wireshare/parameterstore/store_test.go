@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -302,14 +303,14 @@ func TestShortFailuresAreNotNoticed(t *testing.T) {
 func TestAFailedPublishLeavesTheValue(t *testing.T) {
 	for _, test := range []struct {
 		fault moto.Fault
-		kind  awscall.Kind
+		cause failure.Cause
 	}{
-		{moto.Throttle("PutParameter", 0), awscall.Throttled},
-		{moto.TooManyUpdates(0), awscall.Throttled},
-		{moto.Unavailable("PutParameter", 0), awscall.Unavailable},
-		{moto.LoseRequest("PutParameter", 0), awscall.NoAnswer},
-		{moto.Deny("PutParameter"), awscall.Denied},
-		{moto.DenyKMS("PutParameter"), awscall.Denied},
+		{moto.Throttle("PutParameter", 0), failure.Busy},
+		{moto.TooManyUpdates(0), failure.Busy},
+		{moto.Unavailable("PutParameter", 0), failure.Failing},
+		{moto.LoseRequest("PutParameter", 0), failure.Unreachable},
+		{moto.Deny("PutParameter"), failure.Unauthorised},
+		{moto.DenyKMS("PutParameter"), failure.Unauthorised},
 	} {
 		for _, first := range []bool{true, false} {
 			b := newBench(t)
@@ -321,14 +322,14 @@ func TestAFailedPublishLeavesTheValue(t *testing.T) {
 			b.Proxy.Forget()
 			b.Proxy.Inject(test.fault)
 			err := store.SwapAuthority(t.Context(), document("B"), read)
-			var failure *awscall.Error
-			if !errors.As(err, &failure) || failure.Call != "PutParameter" ||
-				failure.Kind != test.kind {
+			var failed *awscall.Error
+			if !errors.As(err, &failed) || failed.Call != "PutParameter" ||
+				failure.CauseOf(err) != test.cause {
 				t.Errorf("first %v: %v", first, err)
 				continue
 			}
-			if test.kind == awscall.Throttled && failure.Attempts != 6 {
-				t.Errorf("%d attempts in the error", failure.Attempts)
+			if test.cause == failure.Busy && failed.Attempts != 6 {
+				t.Errorf("%d attempts in the error", failed.Attempts)
 			}
 			if len(b.history(t)) != want || b.Proxy.Count("PutParameter") > 6 {
 				t.Errorf("first %v: %d puts", first, b.Proxy.Count("PutParameter"))

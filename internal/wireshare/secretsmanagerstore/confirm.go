@@ -94,20 +94,24 @@ func notPublished(failed error) error {
 
 // settle asks, after a failed call, where AWSCURRENT is. It returns the state when that is our
 // version or still the replaced one, and an error when publishing has become impossible.
-func (p *publication) settle(ctx context.Context, failed *awscall.Error) (state, error) {
+func (p *publication) settle(ctx context.Context, failed error) (state, error) {
 	ctx, cancel := awscall.Settling(ctx)
 	defer cancel()
 	var found state
 	var err error
 	awscall.WhileLagging(ctx, p.sleep, func() bool {
 		found, err = p.describe(ctx)
-		return err == nil && !found.exists && failed.Code == codeExists
+		return err == nil && !found.exists && awscall.Code(failed) == codeExists
 	})
+	if err != nil {
+		return state{}, awscall.Undetermined(failed, err)
+	}
+	if _, stored := found.versions[p.version]; awscall.Code(failed) == codeExists && !stored &&
+		found.current != "" {
+		// Another writer created the secret, so an earlier attempt without a response did not.
+		p.requests.Settle(failure.Refused)
+	}
 	switch {
-	case err != nil:
-		p.requests.Settle(failed.Unsettled())
-		return state{}, fmt.Errorf("%w; could not determine whether the write took effect: %w",
-			failed, err)
 	case found.current == p.version:
 		p.requests.Settle(failure.Written)
 		return found, nil
@@ -116,6 +120,5 @@ func (p *publication) settle(ctx context.Context, failed *awscall.Error) (state,
 	case found.current != p.from:
 		return state{}, p.lost(found.current)
 	}
-	p.requests.Settle(failed.Unsettled()) // what was read may be old
 	return found, nil
 }

@@ -38,10 +38,8 @@ func (s *Store) Delete(
 	var requests awscall.Requests
 	// A destroy that was cut off has marked it already.
 	if !slices.Contains(found.versions[found.current], s.config.withdrawnStage()) {
-		failed := s.markWithdrawn(ctx, found)
-		requests.Add("UpdateSecretVersionStage", s.site.Subject, failed)
-		if failed != nil {
-			return wireshare.Deleted{}, requests.Wrap(failed)
+		if err := s.markWithdrawn(ctx, found, &requests); err != nil {
+			return wireshare.Deleted{}, requests.Wrap(err)
 		}
 	}
 	// The service deletes whatever is there: the look comes right before that.
@@ -50,11 +48,10 @@ func (s *Store) Delete(
 		return wireshare.Deleted{Sent: requests.Record()}, requests.Wrap(err)
 	}
 	due, err := s.schedule(ctx, string(expected), &requests)
-	last := requests.Record()[len(requests.Record())-1]
 	switch {
 	case err == nil:
 		err = s.overtaken(ctx, string(expected))
-	case last.Outcome == failure.Refused: // a deletion that shows later is somebody else's
+	case !failure.OutcomeOf(err).MayHaveWritten(): // a deletion that shows later is somebody else's
 		s.unlabel(ctx, s.config.withdrawnStage(), string(expected))
 	}
 	return wireshare.Deleted{Due: due, Sent: requests.Record()}, requests.Wrap(err)
@@ -93,7 +90,7 @@ func (s *Store) overtaken(ctx context.Context, expected string) error {
 // markWithdrawn puts a stage of this package's own on the current version. It shows also while the
 // secret is in its recovery window, so that a destroy which was killed in the middle can be ended by
 // the next one.
-func (s *Store) markWithdrawn(ctx context.Context, found state) *awscall.Error {
+func (s *Store) markWithdrawn(ctx context.Context, found state, requests *awscall.Requests) error {
 	stage := s.config.withdrawnStage()
 	input := &secretsmanager.UpdateSecretVersionStageInput{
 		SecretId: &s.config.SecretID, VersionStage: &stage, MoveToVersionId: &found.current,
@@ -103,10 +100,8 @@ func (s *Store) markWithdrawn(ctx context.Context, found state) *awscall.Error {
 			input.RemoveFromVersionId = &version // of a deletion that somebody took back
 		}
 	}
-	if _, err := s.client.UpdateSecretVersionStage(ctx, input); err != nil {
-		return s.site.Fail("UpdateSecretVersionStage", err)
-	}
-	return nil
+	_, err := s.client.UpdateSecretVersionStage(ctx, input)
+	return requests.Add(s.site, "UpdateSecretVersionStage", err)
 }
 
 // schedule makes the one call, and looks at what became of it where the answer does not say. It
@@ -119,15 +114,13 @@ func (s *Store) schedule(
 	output, err := s.client.DeleteSecret(ctx, &secretsmanager.DeleteSecretInput{
 		SecretId: &s.config.SecretID, RecoveryWindowInDays: &days,
 	})
-	if err == nil {
-		requests.Add("DeleteSecret", s.site.Subject, nil)
+	failed := requests.Add(s.site, "DeleteSecret", err)
+	if failed == nil {
 		if due := aws.ToTime(output.DeletionDate); !due.IsZero() {
 			return due, nil
 		}
 		return expected, nil
 	}
-	failed := s.site.Fail("DeleteSecret", err)
-	requests.Add("DeleteSecret", s.site.Subject, failed)
 	settling, cancel := awscall.Settling(ctx)
 	defer cancel()
 	// A repeated call whose first answer was lost is refused although it was carried out. The secret
@@ -141,6 +134,5 @@ func (s *Store) schedule(
 		requests.Settle(failure.Written)
 		return expected, nil
 	}
-	requests.Settle(failed.Unsettled()) // what was read may be old
 	return time.Time{}, failed
 }

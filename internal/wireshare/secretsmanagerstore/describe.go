@@ -16,14 +16,13 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 	output, err := s.client.DescribeSecret(ctx, &secretsmanager.DescribeSecretInput{
 		SecretId: &s.config.SecretID,
 	})
+	if isNotFound(err) {
+		s.described.Store(&state{})
+		return state{}, nil
+	}
 	if err != nil {
 		s.described.Store(nil)
-		failure := s.site.Fail("DescribeSecret", err)
-		if isNotFound(failure) {
-			s.described.Store(&state{})
-			return state{}, nil
-		}
-		return state{}, failure
+		return state{}, s.site.Fail("DescribeSecret", err)
 	}
 	if err := s.checkARN(output.ARN); err != nil {
 		return state{}, err

@@ -1,7 +1,6 @@
 package secretsmanagerstore
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
@@ -112,20 +111,12 @@ func (e *AbsentError) Error() string {
 // Unwrap gives wireshare.ErrNoPlace.
 func (e *AbsentError) Unwrap() error { return wireshare.ErrNoPlace }
 
-func codeOf(err error) string {
-	var failure *awscall.Error
-	if !errors.As(err, &failure) {
-		return ""
-	}
-	return failure.Code
-}
-
-func isNotFound(err error) bool { return codeOf(err) == codeNotFound }
+func isNotFound(err error) bool { return awscall.Code(err) == codeNotFound }
 
 // explainable reports whether DescribeSecret can say more about err: each of these codes stands
 // for several states of the secret.
 func explainable(err error) bool {
-	switch codeOf(err) {
+	switch awscall.Code(err) {
 	case codeNotFound, codeInvalidRequest, codeInvalidParameter:
 		return true
 	}

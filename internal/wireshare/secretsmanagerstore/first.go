@@ -62,21 +62,19 @@ func (p *publication) create(ctx context.Context) (emptied bool, err error) {
 			break
 		}
 	}
-	if err == nil {
-		p.requests.Add("CreateSecret", p.site.Subject, nil)
+	failed := p.requests.Add(p.site, "CreateSecret", err)
+	if failed == nil {
 		p.created.Store(true)
 		return false, nil
 	}
-	failure := p.site.Fail("CreateSecret", err)
-	p.requests.Add("CreateSecret", p.site.Subject, failure)
-	found, err := p.settle(ctx, failure)
+	found, err := p.settle(ctx, failed)
 	switch {
 	case err != nil:
 		return false, err
 	case found.current == p.version:
 		return false, nil
-	case found.exists && failure.Code == codeExists && ctx.Err() == nil:
+	case found.exists && awscall.Code(failed) == codeExists && ctx.Err() == nil:
 		return true, nil
 	}
-	return false, failure
+	return false, failed
 }

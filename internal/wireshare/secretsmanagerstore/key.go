@@ -111,16 +111,12 @@ func (p *publication) ensureKey(ctx context.Context) error {
 	case found.refusal() != nil:
 		return found.refusal()
 	case p.mayChangeKey:
-		failure := p.setKey(ctx, p.config.KMSKeyID)
-		p.requests.Add("UpdateSecret", p.site.Subject, failure)
-		if failure == nil {
-			return nil
-		}
-		if failure.Kind != awscall.Denied {
-			return failure
+		err := p.requests.Add(p.site, "UpdateSecret", p.setKey(ctx, p.config.KMSKeyID))
+		if !awscall.IsDenied(err) {
+			return err
 		}
 		if mismatch.Comparison == DifferentKey {
-			return fmt.Errorf("%w. The %w", failure, mismatch)
+			return fmt.Errorf("%w. The %w", err, mismatch)
 		}
 	case mismatch.Comparison == DifferentKey:
 		return mismatch

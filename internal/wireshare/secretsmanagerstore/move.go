@@ -20,14 +20,14 @@ const moves = 4
 // move takes AWSCURRENT from the replaced version to ours. Without a version to take it from, the
 // service refuses if any has it.
 func (p *publication) move(ctx context.Context) error {
-	became := failure.NotSent // all of them
+	outcome := failure.NotSent // of all moves
 	for attempt := 1; ; attempt++ {
 		failed := p.moveOnce(ctx)
 		if failed == nil {
 			return nil
 		}
-		became = became.Combine(failed.Unsettled())
-		again, err := p.settleMove(ctx, failed, became)
+		outcome = outcome.Combine(failure.OutcomeOf(failed))
+		again, err := p.settleMove(ctx, failed, outcome)
 		if !again || attempt == moves {
 			return err
 		}
@@ -37,7 +37,7 @@ func (p *publication) move(ctx context.Context) error {
 	}
 }
 
-func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
+func (p *publication) moveOnce(ctx context.Context) error {
 	stage := currentStage
 	input := &secretsmanager.UpdateSecretVersionStageInput{
 		SecretId: &p.config.SecretID, VersionStage: &stage, MoveToVersionId: &p.version,
@@ -45,7 +45,6 @@ func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
 	if p.from != "" {
 		input.RemoveFromVersionId = &p.from
 	}
-	var failed *awscall.Error
 	var err error
 	awscall.WhileLagging(ctx, p.sleep, func() bool {
 		_, err = p.client.UpdateSecretVersionStage(ctx, input, func(o *secretsmanager.Options) {
@@ -53,21 +52,17 @@ func (p *publication) moveOnce(ctx context.Context) *awscall.Error {
 		})
 		return awscall.Code(err) == codeNotFound // The version was put a moment ago.
 	})
-	if err != nil {
-		failed = p.site.Fail("UpdateSecretVersionStage", err)
-	}
-	p.requests.Add("UpdateSecretVersionStage", p.site.Subject, failed)
-	return failed
+	return p.requests.Add(p.site, "UpdateSecretVersionStage", err)
 }
 
 // settleMove finds out where AWSCURRENT is after a move that failed: the failure itself decides nothing,
-// since the first of two moves may have been carried out, and the second be refused for it. became is
+// since the first of two moves may have been carried out, and the second be refused for it. outcome is
 // what is known of all of them. again says that none was carried out, and another may be sent.
 func (p *publication) settleMove(
-	ctx context.Context, failed *awscall.Error, became failure.Outcome,
+	ctx context.Context, failed error, outcome failure.Outcome,
 ) (again bool, _ error) {
-	stays := error(failed)
-	if !became.MayHaveWritten() {
+	stays := failed
+	if !outcome.MayHaveWritten() {
 		stays = notPublished(failed)
 	}
 	// An old answer of DescribeSecret is possible when the service has just refused because AWSCURRENT
@@ -75,20 +70,20 @@ func (p *publication) settleMove(
 	for _, delay := range append(awscall.Delays()[:visibleAttempts], -1) {
 		found, err := p.settle(ctx, failed)
 		switch {
-		case err != nil && !errors.Is(err, wireshare.ErrChanged) && !became.MayHaveWritten():
+		case err != nil && !errors.Is(err, wireshare.ErrChanged) && !outcome.MayHaveWritten():
 			return false, notPublished(err)
-		case errors.Is(err, wireshare.ErrChanged) && became.MayHaveWritten():
-			return false, p.mayBeReplaced(became, err.Error())
+		case errors.Is(err, wireshare.ErrChanged) && outcome.MayHaveWritten():
+			return false, p.mayBeReplaced(outcome, err.Error())
 		case err != nil:
 			return false, err
 		case found.current == p.version:
 			return false, nil
-		case became.MayHaveWritten() && slices.Contains(found.versions[p.version], previousStage):
-			return false, p.mayBeReplaced(became, "the new version became AWSCURRENT, but the stage was "+
+		case outcome.MayHaveWritten() && slices.Contains(found.versions[p.version], previousStage):
+			return false, p.mayBeReplaced(outcome, "the new version became AWSCURRENT, but the stage was "+
 				"moved back")
-		case failed.Sent().MayHaveWritten():
+		case failure.OutcomeOf(failed).MayHaveWritten():
 			return ctx.Err() == nil, stays
-		case failed.Code != codeInvalidParameter || delay < 0:
+		case awscall.Code(failed) != codeInvalidParameter || delay < 0:
 			return false, stays
 		}
 		if err := p.sleep(ctx, delay); err != nil {
@@ -100,7 +95,7 @@ func (p *publication) settleMove(
 
 // mayBeReplaced is for a document that may have been published, and replaced since: to publish it again
 // would overrule that.
-func (p *publication) mayBeReplaced(became failure.Outcome, why string) error {
-	p.requests.Settle(became)
+func (p *publication) mayBeReplaced(outcome failure.Outcome, why string) error {
+	p.requests.Settle(outcome)
 	return fmt.Errorf("%w: %s", wireshare.ErrPublishUnknown, why)
 }

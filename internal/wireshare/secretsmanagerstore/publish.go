@@ -47,12 +47,10 @@ func (p *publication) put(ctx context.Context) ([]string, error) {
 		SecretId: &p.config.SecretID, SecretString: &p.body,
 		ClientRequestToken: &p.version, VersionStages: []string{pendingStage},
 	})
-	if err == nil {
-		p.requests.Add("PutSecretValue", p.site.Subject, nil)
+	failed := p.requests.Add(p.site, "PutSecretValue", err)
+	if failed == nil {
 		return output.VersionStages, nil
 	}
-	failed := p.site.Fail("PutSecretValue", err)
-	p.requests.Add("PutSecretValue", p.site.Subject, failed)
 	found, err := p.settle(ctx, failed)
 	if err != nil {
 		return nil, err

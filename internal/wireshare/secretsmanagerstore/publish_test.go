@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -205,7 +206,7 @@ func TestAFailedPublishLeavesTheValue(t *testing.T) {
 				t.Errorf("%s: the value changed", operation)
 			}
 			// A move without an answer may still be carried out.
-			known := operation == "PutSecretValue" || !failed.Unsettled().MayHaveWritten()
+			known := operation == "PutSecretValue" || !failure.OutcomeOf(failed).MayHaveWritten()
 			if errors.Is(err, wireshare.ErrNotPublished) != known {
 				t.Errorf("%s: known that nothing is published: %v, %v", operation, known, err)
 			}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // service is what the rules of every store on AWS have to know of this one.
@@ -16,6 +16,6 @@ var service = storetest.Service{
 
 func TestTheRulesOfEveryStoreOnAWS(t *testing.T) {
 	service.Rules(t, map[string]storetest.FailedRead{
-		"key unusable": storetest.ReadRefused("GetSecretValue", "DecryptionFailure", awscall.Key),
+		"key unusable": storetest.ReadRefused("GetSecretValue", "DecryptionFailure", failure.Rejected),
 	}, opened(t, func(c *Config) { c.SecretID = "with space" }))
 }

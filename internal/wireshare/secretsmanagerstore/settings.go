@@ -8,8 +8,6 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
-
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // Settings are the properties of a secret other than its value. An empty field is not managed.
@@ -49,28 +47,29 @@ func (s *Store) UpdateSettings(
 		return before, []error{err}
 	}
 	applied = s.config.Settings()
-	failed := func(failure *awscall.Error) bool {
-		if failure != nil {
-			failure.All = "" // the permissions for publishing would hide the one that is missing
-			failures = append(failures, failure)
+	site := s.site
+	site.All = "" // the permissions for publishing would hide the one that is missing
+	failed := func(call string, err error) bool {
+		if err != nil {
+			failures = append(failures, site.Fail(call, err))
 		}
-		return failure != nil
+		return err != nil
 	}
 	if needsKey(found.kmsKeyID, before.KMSKeyID, wanted.KMSKeyID) &&
-		failed(s.setKey(ctx, cmp.Or(wanted.KMSKeyID, defaultKey))) {
+		failed("UpdateSecret", s.setKey(ctx, cmp.Or(wanted.KMSKeyID, defaultKey))) {
 		applied.KMSKeyID = before.KMSKeyID
 	}
 	if found.description != wanted.Description &&
 		(wanted.Description != "" || found.description == before.Description) &&
-		failed(s.updateSecret(ctx, &secretsmanager.UpdateSecretInput{Description: &wanted.Description})) {
+		failed("UpdateSecret", s.setDescription(ctx, wanted.Description)) {
 		applied.Description = before.Description
 	}
 	set, dropped := tagChanges(found.tags, before.Tags, wanted.Tags)
 	// Removing comes first, so that a secret at the limit of tags has room for the new tags.
-	if failed(s.untag(ctx, dropped)) {
+	if len(dropped) > 0 && failed("UntagResource", s.untag(ctx, dropped)) {
 		maps.Copy(applied.Tags, dropped)
 	}
-	if failed(s.tag(ctx, set)) {
+	if len(set) > 0 && failed("TagResource", s.tag(ctx, set)) {
 		for key := range set {
 			delete(applied.Tags, key)
 			if value, had := before.Tags[key]; had {
@@ -106,44 +105,30 @@ func tagChanges(actual, before, wanted map[string]string) (set, dropped map[stri
 	return set, dropped
 }
 
-func (s *Store) setKey(ctx context.Context, key string) *awscall.Error {
-	failure := s.updateSecret(ctx, &secretsmanager.UpdateSecretInput{KmsKeyId: &key})
-	s.keyChanged.Store(failure == nil)
-	return failure
+func (s *Store) setKey(ctx context.Context, key string) error {
+	_, err := s.client.UpdateSecret(ctx,
+		&secretsmanager.UpdateSecretInput{SecretId: &s.config.SecretID, KmsKeyId: &key})
+	s.keyChanged.Store(err == nil)
+	return err
 }
 
-func (s *Store) updateSecret(
-	ctx context.Context, input *secretsmanager.UpdateSecretInput,
-) *awscall.Error {
-	input.SecretId = &s.config.SecretID
-	if _, err := s.client.UpdateSecret(ctx, input); err != nil {
-		return s.site.Fail("UpdateSecret", err)
-	}
-	return nil
+func (s *Store) setDescription(ctx context.Context, description string) error {
+	_, err := s.client.UpdateSecret(ctx,
+		&secretsmanager.UpdateSecretInput{SecretId: &s.config.SecretID, Description: &description})
+	return err
 }
 
-func (s *Store) tag(ctx context.Context, tags map[string]string) *awscall.Error {
-	if len(tags) == 0 {
-		return nil
-	}
-	input := &secretsmanager.TagResourceInput{SecretId: &s.config.SecretID, Tags: tagList(tags)}
-	if _, err := s.client.TagResource(ctx, input); err != nil {
-		return s.site.Fail("TagResource", err)
-	}
-	return nil
+func (s *Store) tag(ctx context.Context, tags map[string]string) error {
+	_, err := s.client.TagResource(ctx,
+		&secretsmanager.TagResourceInput{SecretId: &s.config.SecretID, Tags: tagList(tags)})
+	return err
 }
 
-func (s *Store) untag(ctx context.Context, tags map[string]string) *awscall.Error {
-	if len(tags) == 0 {
-		return nil
-	}
-	input := &secretsmanager.UntagResourceInput{
+func (s *Store) untag(ctx context.Context, tags map[string]string) error {
+	_, err := s.client.UntagResource(ctx, &secretsmanager.UntagResourceInput{
 		SecretId: &s.config.SecretID, TagKeys: slices.Sorted(maps.Keys(tags)),
-	}
-	if _, err := s.client.UntagResource(ctx, input); err != nil {
-		return s.site.Fail("UntagResource", err)
-	}
-	return nil
+	})
+	return err
 }
 
 func tagList(tags map[string]string) (list []types.Tag) {

@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"unicode/utf8"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // SwapAuthority publishes body if AWSCURRENT is still at read (with the zero Version: if there
@@ -23,9 +23,8 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 	if err := s.checkSize(len(body)); err != nil {
 		return err
 	}
-	if len(body) == 0 || !utf8.Valid(body) {
-		return fmt.Errorf("%s accepts only text: the document is empty or not UTF-8",
-			s.site.Subject)
+	if err := awscall.CheckText(s.site.Subject, body); err != nil {
+		return err
 	}
 	p := &publication{
 		Store: s, body: string(body), from: string(read), version: versionID(body, string(read)),

@@ -1,0 +1,122 @@
+package awsclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/aws/smithy-go"
+	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+)
+
+func createSecret(ctx context.Context, account *Account) error {
+	_, err := account.SecretsManager("").CreateSecret(ctx,
+		&secretsmanager.CreateSecretInput{Name: new("n"), SecretString: new("text")})
+	return err
+}
+
+// A write that may have happened spends a consent, so a request that never left must not count.
+func TestCall_RefusedConnectionIsNotSentAfterRetries(t *testing.T) {
+	bareMachine(t)
+	closed := httptest.NewServer(http.NotFoundHandler())
+	closed.Close()
+	settings := static(closed.URL)
+	settings.SkipCredentialsValidation, settings.MaxRetries = true, new(1)
+	account, dials := mustOpenAWS(t, settings)
+	err := createSecret(t.Context(), account)
+	if len(dials.addresses) != 2 || failure.OutcomeOf(err) != failure.NotSent ||
+		failure.CauseOf(err) != failure.Unreachable {
+		t.Errorf("%d dials, %s, %s: %v", len(dials.addresses), failure.OutcomeOf(err), failure.CauseOf(err), err)
+	}
+}
+
+func TestCall_AdvisesRaisingOnlyTheCallersTimeout(t *testing.T) {
+	bareMachine(t)
+	settings := static("http://" + connecttest.Silent(t))
+	settings.SkipCredentialsValidation = true
+	account, err := opened(t, settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for timeout, wantAdvice := range map[time.Duration]bool{50 * time.Millisecond: true, time.Hour: false} {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
+		advice := failure.Why(createSecret(ctx, account), "the store")
+		cancel()
+		if advice == "" || strings.Contains(advice, "raise the timeout") != wantAdvice {
+			t.Errorf("with a timeout of %s: %q", timeout, advice)
+		}
+	}
+}
+
+func TestCauseOf_PrefersTheErrorCodeToTheStatus(t *testing.T) {
+	for _, test := range []struct {
+		status int
+		code   string // "" for a response that the SDK cannot read
+		want   failure.Cause
+	}{
+		{503, "ServiceUnavailable", failure.Failing},
+		{500, "InternalServerError", failure.Failing},
+		{503, "UnknownError", failure.Unreachable},
+		{400, "ThrottlingException", failure.Busy},
+		{400, "TooManyUpdates", failure.Busy},
+		{429, "SomethingElse", failure.Busy},
+		{400, "AccessDeniedException", failure.Unauthorised},
+		{403, "ExpiredTokenException", failure.Unauthenticated},
+		{400, "UnrecognizedClientException", failure.Unauthenticated},
+		{400, "ResourceNotFoundException", failure.Rejected},
+		{400, "KMSDisabledException", failure.Rejected},
+		{429, "", failure.Busy},
+		{502, "", failure.Unreachable},
+		{200, "", failure.Intercepted},
+		{403, "", failure.Intercepted},
+		{404, "", failure.Intercepted},
+	} {
+		var inner error = &smithy.DeserializationError{Err: errors.New("not JSON")}
+		if test.code != "" {
+			inner = &smithy.GenericAPIError{Code: test.code, Message: "access denied, throttled, not found"}
+		}
+		err := &smithyhttp.ResponseError{
+			Response: &smithyhttp.Response{Response: &http.Response{StatusCode: test.status}}, Err: inner,
+		}
+		if got := causeOf(t.Context(), err); got != test.want {
+			t.Errorf("%d %s: %s, want %s", test.status, test.code, got, test.want)
+		}
+	}
+}
+
+func TestRedactError_KeepsTypesAndLeavesNoSecretInTheChain(t *testing.T) {
+	const secret = "Zk3vQ8mTx1Wp9rLc2yHd"
+	err := redactError(redact.New(secret), fmt.Errorf("sending %s: %w", secret, errors.Join(
+		context.Canceled, errors.New(secret), &smithy.GenericAPIError{Code: "X", Message: secret},
+		&EndpointError{Host: secret, Allowed: []string{secret}}, &WaitError{For: secret},
+		setting.Errors{{Problem: secret, Cause: errors.New(secret)}})))
+	var check func(error)
+	check = func(err error) {
+		for ; err != nil; err = errors.Unwrap(err) {
+			if strings.Contains(err.Error(), secret[4:12]) {
+				t.Errorf("%T shows the secret: %v", err, err)
+			}
+			if joined, ok := err.(interface{ Unwrap() []error }); ok {
+				for _, inner := range joined.Unwrap() {
+					check(inner)
+				}
+			}
+		}
+	}
+	check(err)
+	if !errors.Is(err, context.Canceled) || !answered(err, "X") || !errors.As(err, new(*EndpointError)) ||
+		!errors.As(err, new(*WaitError)) || !errors.As(err, new(setting.Errors)) {
+		t.Errorf("a type is lost: %v", err)
+	}
+}
