@@ -2,21 +2,11 @@ package keys
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-)
-
-const (
-	// attempts bounds how often one call decides anew after it lost a race.
-	attempts = 6
-	// firstPause is the time before the second attempt; it doubles with every further one.
-	firstPause = 100 * time.Millisecond
 )
 
 // EnsureSecret makes sure that the Secret holds keys. With the zero Terms, valid keys are remembered
@@ -38,99 +28,40 @@ func (p *Provisioner) apply(ctx context.Context, c *call) (Result, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c.Provisioner = p
-	result, err := c.run(ctx)
+	c.loop = writeLoop{client: p.client, namespace: p.namespace, name: p.name}
+	result, err := readDecideWrite(ctx, &c.loop, c.step)
 	if err == nil {
 		err = c.refusal
 	}
 	if err != nil {
-		return Result{}, failure.AppendWrites(err, c.record)
+		return Result{}, failure.AppendWrites(err, c.loop.writes)
 	}
-	result.Sent, result.Overruled = c.record, c.overruled
+	result.Sent, result.Overruled = c.loop.writes, c.overruled
 	result.Identity = identity(result.Live.Seen, c.terms)
 	return result, nil
 }
 
-func (c *call) run(ctx context.Context) (Result, error) {
-	for attempt := range attempts {
-		c.again = false
-		secret, found, err := c.look(ctx, attempt)
-		if err != nil {
-			return Result{}, err
+// step decides on the Secret as it was just read, and carries out the decision.
+func (c *call) step(ctx context.Context, secret *corev1.Secret) (Result, error) {
+	found, err := keysOf(secret)
+	if err != nil {
+		if secret.DeletionTimestamp != nil { // nobody can repair a Secret that is being deleted
+			err = deletingError(liveOf(secret, nil).Seen)
 		}
-		sentBefore := len(c.record)
-		result, err := c.step(ctx, secret, found)
-		if err != nil && !c.again && secret == nil && len(c.record) > sentBefore {
-			// RBAC, quotas and admission refuse a create before the server checks for an existing
-			// Secret, so any refusal can hide a lost race. If this read fails, the refusal stands.
-			winner, _, _ := get(ctx, c.client, c.namespace, c.name)
-			c.again = winner != nil
-		}
-		if err == nil || !c.again {
-			return result, err
-		}
-		c.lost = err
+		return Result{}, err
 	}
-	if c.doubted() {
-		return Result{}, c.lost
-	}
-	return Result{}, fmt.Errorf("%w: %s/%s, %d attempts, last error: %w",
-		ErrRace, c.namespace, c.name, attempts, c.lost)
-}
-
-// look reads the Secret, after a pause if it is not the first time. Where a write is in doubt it goes
-// on for a while after the end of ctx.
-func (c *call) look(ctx context.Context, attempt int) (*corev1.Secret, [][]byte, error) {
-	if c.doubted() {
-		var cancel context.CancelFunc
-		ctx, cancel = verificationContext(ctx)
-		defer cancel()
-	}
-	err := rest(ctx, attempt, c.lost)
-	var secret *corev1.Secret
-	var found [][]byte
-	if err == nil {
-		secret, found, err = get(ctx, c.client, c.namespace, c.name)
-	}
-	switch {
-	case err == nil:
-		return secret, found, nil
-	case secret != nil && secret.DeletionTimestamp != nil:
-		return nil, nil, deletingError(liveOf(secret, nil).Seen) // nobody can put right what goes
-	case c.doubted() && !errors.Is(err, ErrInvalidSecret):
-		return nil, nil, c.inDoubt(err)
-	}
-	return nil, nil, err
-}
-
-// rest waits before every attempt but the first, as long as ctx lasts.
-func rest(ctx context.Context, attempt int, lost error) error {
-	if attempt == 0 {
-		return nil
-	}
-	timer := time.NewTimer(firstPause << (attempt - 1))
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return fmt.Errorf("%w, after %w", context.Cause(ctx), lost)
-	case <-timer.C:
-		return nil
-	}
-}
-
-// step decides on the Secret as it was just read, and does it.
-func (c *call) step(ctx context.Context, secret *corev1.Secret, found [][]byte) (Result, error) {
 	live := liveOf(secret, found)
 	c.read = func() *corev1.Secret { return secret }
 	if secret != nil {
 		c.changes.note(secret)
 	}
-	if result, ok := c.carriedOut(secret, found); ok {
+	if result, ok := c.findOwnWrite(secret, live, found); ok {
 		if !live.Deleting.IsZero() {
 			return Result{}, deletingError(live.Seen)
 		}
 		return result, nil
 	}
-	if err := c.mayGoOn(ctx); err != nil {
+	if err := c.loop.checkMayWrite(ctx); err != nil {
 		return Result{}, err
 	}
 	if live.Primary() == "" {
@@ -149,7 +80,7 @@ func (c *call) step(ctx context.Context, secret *corev1.Secret, found [][]byte) 
 		if !c.holds || anew {
 			live, err = c.putMetadata(ctx, secret, live)
 		}
-		return Result{Action: action, Made: c.madeBefore(live), Live: live}, err
+		return Result{Action: action, Made: c.loop.madeBefore(live), Live: live}, err
 	}
 	if action != Promote && action != Drop && c.fresh.Empty() {
 		if err := c.keysToWrite(live); err != nil {
@@ -201,26 +132,25 @@ func (c *call) keysToWrite(live Live) error {
 		return err
 	}
 	c.fresh = NewKeyring([][]byte{key})
-	c.made = c.fresh.Primary()
+	c.generated = c.fresh.Primary()
 	return nil
 }
 
-// carriedOut looks for a write of keys whose outcome was not known.
-func (c *call) carriedOut(secret *corev1.Secret, found [][]byte) (Result, bool) {
-	live := liveOf(secret, found)
-	d, shown := c.settle(secret, func(d doubt) bool {
-		if d.keys == nil {
+// findOwnWrite returns the result of an earlier attempt whose keys turn out to be stored.
+func (c *call) findOwnWrite(secret *corev1.Secret, live Live, found [][]byte) (Result, bool) {
+	write, stored := c.loop.confirmVisible(secret, func(write attemptedWrite) bool {
+		if write.keys == nil {
 			return secret != nil && !c.metadata.put(secret.DeepCopy())
 		}
-		return slices.Equal(live.Fingerprints, d.keys)
+		return slices.Equal(live.Fingerprints, write.keys)
 	})
-	if !shown && c.repeated(live) {
-		d, shown = c.refused, true
+	if !stored {
+		write, stored = c.loop.confirmDuplicate(live, c.generated)
 	}
-	if !shown || d.keys == nil {
+	if !stored || write.keys == nil {
 		return Result{}, false
 	}
 	c.remember(live.UID, found)
 	c.watched.stored(live.UID)
-	return Result{Action: d.action, Made: d.made, Live: live}, true
+	return Result{Action: write.action, Made: write.made, Live: live}, true
 }

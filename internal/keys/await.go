@@ -14,12 +14,11 @@ import (
 func Await(ctx context.Context, client SecretClient, namespace, name string) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	watcher := NewSecretWatcherFor(client, namespace, name)
-	watcher.report = func(err error) {
+	watcher := NewSecretWatcher(client, namespace, name, func(err error) {
 		if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
 			cancel(err)
 		}
-	}
+	})
 	arrived := make(chan struct{})
 	var once sync.Once
 	watcher.Watch(ctx.Done(), func([][]byte) { once.Do(func() { close(arrived) }) })

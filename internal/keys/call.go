@@ -21,7 +21,9 @@ type call struct {
 	holds bool
 	// overruled is Result.Overruled.
 	overruled bool
-	requests
+	// generated is the fingerprint of the key that this call generated, if any.
+	generated string
+	loop      writeLoop
 }
 
 // lossIsSeen says whether the watch has shown the loss of the keys, which were gone when read is what a

@@ -2,7 +2,6 @@ package keys
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -97,150 +96,106 @@ func (e *NotAcceptedError) Error() string {
 func DeleteAccepted(
 	ctx context.Context, client DeleteClient, namespace, name string, deletion Deletion,
 ) (Deleted, error) {
-	d := &removal{client: client, namespace: namespace, name: name, Deletion: deletion}
-	deleted, err := d.run(ctx)
-	deleted.Keys, deleted.Sent = d.keys, d.record
-	return deleted, failure.AppendWrites(err, d.record)
+	d := &removal{
+		Deletion: deletion, deleter: client,
+		loop: writeLoop{client: client, namespace: namespace, name: name},
+	}
+	deleted, err := readDecideWrite(ctx, &d.loop, d.step)
+	deleted.Keys, deleted.Sent = d.keys, d.loop.writes
+	return deleted, failure.AppendWrites(err, d.loop.writes)
 }
 
 // removal is one call of DeleteAccepted.
 type removal struct {
-	client          DeleteClient
-	namespace, name string
 	Deletion
-	keys *Keyring
-	requests
+	deleter SecretDeleter
+	keys    *Keyring
+	loop    writeLoop
 }
 
-func (d *removal) run(ctx context.Context) (Deleted, error) {
-	for attempt := range attempts {
-		d.again = false
-		secret, err := d.look(ctx, attempt)
-		if err != nil {
-			return Deleted{}, err
-		}
-		deleted, done, err := d.judge(secret)
-		if done || err != nil {
-			return deleted, err
-		}
-		if err := d.mayGoOn(ctx); err != nil {
-			return Deleted{}, err
-		}
-		if deleted, err = d.send(ctx, secret); err == nil || !d.again {
-			return deleted, err
-		}
-		d.lost = err
+// step deletes the Secret as it was just read, unless it is gone already or is not the accepted one.
+func (d *removal) step(ctx context.Context, secret *corev1.Secret) (Deleted, error) {
+	if secret == nil {
+		return d.absent(), nil
 	}
-	if d.doubted() {
-		return Deleted{}, d.lost
+	keys, _ := keysOf(secret) // invalid data counts as no key
+	found := NewKeyring(keys)
+	same := secret.UID == d.UID
+	if !same && d.loop.confirmDelete() {
+		return Deleted{End: Gone, Successor: secret.UID}, nil
 	}
-	return Deleted{}, fmt.Errorf("%w: %s/%s, %d attempts, last error: %w",
-		ErrRace, d.namespace, d.name, attempts, d.lost)
-}
-
-// look reads the Secret; nil when it does not exist. Data that nobody can read counts as no key.
-func (d *removal) look(ctx context.Context, attempt int) (*corev1.Secret, error) {
-	if d.doubted() {
-		var cancel context.CancelFunc
-		ctx, cancel = verificationContext(ctx)
-		defer cancel()
-	}
-	err := rest(ctx, attempt, d.lost)
-	if err == nil {
-		var secret *corev1.Secret
-		secret, _, err = get(ctx, d.client, d.namespace, d.name)
-		if err == nil || errors.Is(err, ErrInvalidSecret) {
-			return secret, nil
-		}
-	}
-	if d.doubted() {
-		return nil, d.inDoubt(err)
-	}
-	return nil, err
-}
-
-// judge says whether the Secret has come to its end, and refuses to bring it there if it is not the
-// accepted one.
-func (d *removal) judge(secret *corev1.Secret) (deleted Deleted, done bool, err error) {
-	found := &Keyring{reveal: func() [][]byte { return nil }}
-	if secret != nil {
-		keys, _ := keysOf(secret)
-		found = NewKeyring(keys)
-	}
-	same := secret != nil && secret.UID == d.UID
-	ending := same && secret.DeletionTimestamp != nil
-	sentBefore := d.doubted()
-	_, shown := d.settle(nil, func(doubt) bool { return !same || ending })
-	switch {
-	case secret == nil && sentBefore && shown:
-		return Deleted{End: Gone}, true, nil
-	case secret == nil:
-		return Deleted{End: WasGone}, true, nil
-	case !same && shown:
-		return Deleted{End: Gone, Successor: secret.UID}, true, nil
-	case same && d.keys == nil:
+	if same && d.keys == nil {
 		d.keys = found
 	}
-	if ending {
-		return Deleted{
-			End: Deleting, Since: secret.DeletionTimestamp.Time, Finalizers: secret.Finalizers,
-		}, true, nil
+	if same && secret.DeletionTimestamp != nil {
+		d.loop.confirmDelete()
+		return pendingDeletion(secret), nil
 	}
 	if !same || found.Primary() != d.Accepted {
-		owner := keyOwner(secret)
-		refusal := &NotAcceptedError{
-			Identity:  Identity{AcceptedUID: d.UID, LiveUID: secret.UID},
-			Namespace: d.namespace, Name: d.name, Accepted: d.Accepted, Live: found.Primary(),
-			By: owner.Manager,
-		}
-		if owner.Time != nil {
-			refusal.At = owner.Time.Time
-		}
-		return Deleted{}, false, refusal
+		return Deleted{}, d.notAccepted(secret, found)
 	}
 	d.keys = found
-	return Deleted{}, false, nil
+	if err := d.loop.checkMayWrite(ctx); err != nil {
+		return Deleted{}, err
+	}
+	return d.send(ctx, secret)
 }
 
-// send deletes the Secret as it was read. One with finalizers is still there then, and is looked at.
+// absent is the result for a Secret that does not exist any more.
+func (d *removal) absent() Deleted {
+	if d.loop.confirmDelete() {
+		return Deleted{End: Gone}
+	}
+	return Deleted{End: WasGone}
+}
+
+func pendingDeletion(secret *corev1.Secret) Deleted {
+	return Deleted{End: Deleting, Since: secret.DeletionTimestamp.Time, Finalizers: secret.Finalizers}
+}
+
+func (d *removal) notAccepted(secret *corev1.Secret, found *Keyring) error {
+	owner := keyOwner(secret)
+	refusal := &NotAcceptedError{
+		Identity:  Identity{AcceptedUID: d.UID, LiveUID: secret.UID},
+		Namespace: secret.Namespace, Name: secret.Name, Accepted: d.Accepted, Live: found.Primary(),
+		By: owner.Manager,
+	}
+	if owner.Time != nil {
+		refusal.At = owner.Time.Time
+	}
+	return refusal
+}
+
+// send deletes the Secret only if it is still as it was read.
 func (d *removal) send(ctx context.Context, secret *corev1.Secret) (Deleted, error) {
 	uid, version := secret.UID, secret.ResourceVersion
-	err := d.client.Delete(ctx, d.name, metav1.DeleteOptions{
+	err := d.deleter.Delete(ctx, secret.Name, metav1.DeleteOptions{
 		Preconditions: &metav1.Preconditions{UID: &uid, ResourceVersion: &version},
 	})
-	if isAbsent(err, d.name) {
-		end := WasGone
-		if d.doubted() {
-			end = Gone
-			d.settle(nil, func(doubt) bool { return true })
-		}
-		return Deleted{End: end}, nil
+	if isAbsent(err, secret.Name) {
+		return d.absent(), nil
 	}
-	if err != nil {
-		err = &RequestError{"delete", d.namespace, d.name, err}
-	}
-	d.note(fmt.Sprintf("request to delete Secret %s/%s", d.namespace, d.name), doubt{uid: uid}, err, d.name)
-	if err != nil {
+	if err := d.loop.finishWrite("delete", attemptedWrite{uid: uid}, err); err != nil {
 		return Deleted{}, err
 	}
 	if len(secret.Finalizers) == 0 {
-		return Deleted{End: Gone}, nil // as it was read, by the precondition
+		return Deleted{End: Gone}, nil // the precondition rules out a new finalizer
 	}
-	return d.waits(ctx, slices.Clone(secret.Finalizers)), nil
+	return d.checkFinalizers(ctx, slices.Clone(secret.Finalizers)), nil
 }
 
-// waits tells what a Secret waits for that had finalizers when it was deleted.
-func (d *removal) waits(ctx context.Context, finalizers []string) Deleted {
-	looking, cancel := verificationContext(ctx)
+// checkFinalizers reads whether a deleted Secret still waits for its finalizers.
+func (d *removal) checkFinalizers(ctx context.Context, finalizers []string) Deleted {
+	ctx, cancel := verificationContext(ctx)
 	defer cancel()
-	secret, _, err := get(looking, d.client, d.namespace, d.name)
+	secret, err := getSecret(ctx, d.loop.client, d.loop.namespace, d.loop.name)
 	switch {
 	case err == nil && secret == nil:
 		return Deleted{End: Gone}
 	case secret != nil && secret.UID != d.UID:
 		return Deleted{End: Gone, Successor: secret.UID}
 	case secret != nil && secret.DeletionTimestamp != nil:
-		return Deleted{End: Deleting, Since: secret.DeletionTimestamp.Time, Finalizers: secret.Finalizers}
+		return pendingDeletion(secret)
 	}
 	return Deleted{End: Deleting, Since: time.Now(), Finalizers: finalizers}
 }

@@ -26,7 +26,7 @@ func accepted() *corev1.Secret {
 }
 
 func (f *fixture) delete(t *testing.T) (Deleted, error) {
-	return DeleteAccepted(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName,
+	return DeleteAccepted(t.Context(), ClassifyingClient{f.CoreV1().Secrets(namespace)}, namespace, DefaultName,
 		Deletion{UID: "uid", Accepted: Fingerprint(keyW)})
 }
 

@@ -9,8 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // ErrInvalidSecret says that the Secret holds something which only a person can put right. It was
@@ -67,22 +65,6 @@ func explainNamespace(err error) error {
 		return fmt.Errorf("%w: %w", ErrNamespaceMissing, err)
 	}
 	return err
-}
-
-// outcomeOf is what a failed request that writes came to. An answer of the API server itself below 500
-// says that it did not carry it out, also from a client whose errors do not tell.
-func outcomeOf(err error) failure.Outcome {
-	var teller failure.OutcomeReporter
-	var status apierrors.APIStatus
-	if errors.As(err, &teller) || !errors.As(err, &status) {
-		return failure.OutcomeOf(err)
-	}
-	code := status.Status().Code
-	foreign := apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
-	if code >= 400 && code < 500 && !foreign {
-		return failure.Refused
-	}
-	return failure.OutcomeOf(err)
 }
 
 // isLostRace says whether a write was refused because somebody else was faster. What is in the Secret

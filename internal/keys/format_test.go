@@ -120,7 +120,7 @@ func TestKeyring_prints_a_fingerprint_for_every_verb(t *testing.T) {
 	key := bytes.Repeat([]byte("k"), 32)
 	ring := NewKeyring([][]byte{key})
 	holder := struct{ Ring *Keyring }{ring}
-	provisioner := NewProvisionerWith(nil, "ns", Options{SuppliedKeys: [][]byte{key}})
+	provisioner := NewProvisioner(nil, "ns", Options{SuppliedKeys: [][]byte{key}})
 	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x", "%X", "%d"} {
 		for _, value := range []any{ring, holder, provisioner} {
 			text := fmt.Sprintf(verb, value)

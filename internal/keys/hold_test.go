@@ -198,7 +198,7 @@ func TestRun_does_not_blame_itself_for_a_loss(t *testing.T) {
 				before := version(keyW, "7")
 				before.ManagedFields = []metav1.ManagedFieldsEntry{managed("self", both, 1)}
 				l := newLate(before)
-				l.provisioner = NewProvisionerWith(l.CoreV1().Secrets(namespace), namespace,
+				l.provisioner = NewProvisioner(ClassifyingClient{l.CoreV1().Secrets(namespace)}, namespace,
 					Options{Report: l.said.add, FieldManager: test.manager})
 				if _, err := l.provisioner.EnsureSecret(t.Context(), Terms{}); err != nil {
 					t.Fatal(err)

@@ -25,13 +25,13 @@ func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 func TestEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
 	reported := make([]string, 50)
 	made := make([]keys.Made, 50)
 	var all sync.WaitGroup
 	for i := range reported {
 		all.Go(func() {
-			result, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{})
+			result, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Terms{})
 			if err != nil {
 				t.Error(err)
 			}
@@ -60,11 +60,11 @@ func TestEnsureSecret_50_at_once_end_with_one_key_that_all_report(t *testing.T) 
 func TestRun_puts_a_deleted_Secret_back_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
 	reports := make(chan error, 10)
-	provisioner := keys.NewProvisionerWith(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
+	provisioner := keys.NewProvisioner(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
 	delivered := make(chan [][]byte, 10)
-	keys.NewSecretWatcher(client, namespace).Watch(t.Context().Done(), func(found [][]byte) { delivered <- found })
+	keys.NewSecretWatcher(client, namespace, keys.DefaultName, nil).Watch(t.Context().Done(), func(found [][]byte) { delivered <- found })
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go provisioner.Run(ctx)
@@ -85,9 +85,9 @@ func TestRun_puts_a_deleted_Secret_back_on_a_real_API_server(t *testing.T) {
 func TestRun_says_who_emptied_the_Secret(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
 	reports := make(chan error, 10)
-	provisioner := keys.NewProvisionerWith(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
+	provisioner := keys.NewProvisioner(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
 	if _, err := provisioner.EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
@@ -113,8 +113,8 @@ func TestRun_says_who_emptied_the_Secret(t *testing.T) {
 func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
-	made, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{})
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	made, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Terms{})
 	if err != nil || made.Sent.Outcome() != failure.Written {
 		t.Fatalf("%+v, %v", made, err)
 	}
@@ -156,11 +156,11 @@ func TestDeleteAccepted_on_a_real_API_server(t *testing.T) {
 		t.Errorf("once more: %+v, %v", again, err)
 	}
 	var deleting *keys.DeletingError
-	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); !errors.As(err, &deleting) {
+	if _, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Terms{}); !errors.As(err, &deleting) {
 		t.Errorf("ensured: %v", err)
 	}
 	edit("finalizer", func(s *corev1.Secret) { s.Finalizers = nil })
-	back, err := keys.NewProvisionerWith(client, namespace, keys.Options{Restore: deleted.Keys}).
+	back, err := keys.NewProvisioner(client, namespace, keys.Options{Restore: deleted.Keys}).
 		EnsureSecret(t.Context(), keys.Terms{AcceptedUID: made.Live.UID})
 	if err != nil || back.Action != keys.Restore || back.Live.Primary() != deletion.Accepted || !back.Anew() {
 		t.Errorf("put back: %+v, %v", back, err)
@@ -192,13 +192,13 @@ func (e *editing) Delete(ctx context.Context, name string, options metav1.Delete
 func TestRun_puts_back_a_key_that_was_rotated_and_deleted_at_once(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
 	reports := make(chan error, 100)
 	// Another process of this provider made it: this one does not know the name it writes under.
-	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
+	if _, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
-	provisioner := keys.NewProvisionerWith(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
+	provisioner := keys.NewProvisioner(client, namespace, keys.Options{Report: func(err error) { reports <- err }})
 	if _, err := provisioner.EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
@@ -245,8 +245,8 @@ func receive[T any](t *testing.T, from <-chan T) T {
 func TestEnsureSecret_makes_a_key_that_memberlist_nodes_form_a_cluster_with(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := cluster.Admin.CoreV1().Secrets(namespace)
-	if _, err := keys.NewProvisioner(client, namespace).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	if _, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 		t.Fatal(err)
 	}
 	secret, err := client.Get(t.Context(), keys.DefaultName, metav1.GetOptions{})

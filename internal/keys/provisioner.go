@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"log/slog"
 	"sync"
 	"time"
@@ -58,30 +59,22 @@ type Provisioner struct {
 	unseen  time.Time
 }
 
-// NewProvisioner keeps Antrea's own Secret in the namespace.
-func NewProvisioner(client SecretClient, namespace string) *Provisioner {
-	return NewProvisionerWith(client, namespace, Options{})
+// NewProvisioner keeps the Secret that the options name, by default Antrea's own, in the namespace.
+func NewProvisioner(client SecretClient, namespace string, options Options) *Provisioner {
+	name := cmp.Or(options.Name, DefaultName)
+	return &Provisioner{
+		client: client, namespace: namespace, name: name, metadata: options.Metadata,
+		report: reportOrLog(options.Report, namespace, name), generate: GenerateKey,
+		supplied: NewKeyring(options.SuppliedKeys), restore: options.Restore,
+		changes: changes{own: options.FieldManager}, read: func() *corev1.Secret { return nil },
+	}
 }
 
-// NewProvisionerWith is NewProvisioner with options.
-func NewProvisionerWith(client SecretClient, namespace string, options Options) *Provisioner {
-	p := &Provisioner{
-		client: client, namespace: namespace, name: options.Name, metadata: options.Metadata,
-		report: options.Report, generate: GenerateKey, supplied: NewKeyring(options.SuppliedKeys),
-		restore: options.Restore, changes: changes{own: options.FieldManager},
-		read: func() *corev1.Secret { return nil },
+func reportOrLog(report func(error), namespace, name string) func(error) {
+	if report != nil {
+		return report
 	}
-	if p.name == "" {
-		p.name = DefaultName
-	}
-	if p.report == nil {
-		p.report = func(err error) { logError(p.namespace, p.name, err) }
-	}
-	return p
-}
-
-func logError(namespace, name string, err error) {
-	slog.Error("memberlist keys", "secret", namespace+"/"+name, "error", err)
+	return func(err error) { slog.Error("memberlist keys", "secret", namespace+"/"+name, "error", err) }
 }
 
 // Made is what a call brought into being.

@@ -50,8 +50,8 @@ type fixture struct {
 
 func newFixture(options Options, objects ...runtime.Object) *fixture {
 	clientset := fake.NewClientset(objects...)
-	client := clientset.CoreV1().Secrets(namespace)
-	return &fixture{clientset, NewProvisionerWith(client, namespace, options)}
+	client := ClassifyingClient{clientset.CoreV1().Secrets(namespace)}
+	return &fixture{clientset, NewProvisioner(client, namespace, options)}
 }
 
 func (f *fixture) verbs() []string {

@@ -167,7 +167,7 @@ func TestWatch_delivers_keys_and_their_changes_only(t *testing.T) {
 		client := f.CoreV1().Secrets(namespace)
 		var got []string
 		stop := make(chan struct{})
-		NewSecretWatcher(client, namespace).Watch(stop, func(keys [][]byte) {
+		NewSecretWatcher(client, namespace, DefaultName, nil).Watch(stop, func(keys [][]byte) {
 			got = append(got, Fingerprint(keys[0]))
 			keys[0][0] ^= 1 // a receiver may do as it likes with its copy
 		})

@@ -9,8 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// SecretClient is the access to the Secrets of one namespace. A clientset's
-// CoreV1().Secrets(namespace) is one, and so is a REST client that knows core/v1 alone.
+// SecretClient is the access to the Secrets of one namespace, with client-go's signatures. A failed
+// write should return a *failure.Error. Any other error counts as an unknown outcome, and is verified
+// by a read.
 type SecretClient interface {
 	Get(ctx context.Context, name string, opts metav1.GetOptions) (*corev1.Secret, error)
 	Create(ctx context.Context, secret *corev1.Secret, opts metav1.CreateOptions) (*corev1.Secret, error)
@@ -37,7 +38,11 @@ type Live struct {
 func Reveal(
 	ctx context.Context, client SecretClient, namespace, name string,
 ) (Live, [][]byte, error) {
-	secret, keys, err := get(ctx, client, namespace, name)
+	secret, err := getSecret(ctx, client, namespace, name)
+	if err != nil {
+		return Live{}, nil, err
+	}
+	keys, err := keysOf(secret)
 	return liveOf(secret, keys), keys, err
 }
 
@@ -46,21 +51,19 @@ type getter interface {
 	Get(ctx context.Context, name string, opts metav1.GetOptions) (*corev1.Secret, error)
 }
 
-// get returns the Secret and its keys; both are nil when it does not exist, keys alone when it
-// holds none.
-func get(ctx context.Context, client getter, namespace, name string) (*corev1.Secret, [][]byte, error) {
+// getSecret returns nil if the Secret does not exist.
+func getSecret(ctx context.Context, client getter, namespace, name string) (*corev1.Secret, error) {
 	secret, err := client.Get(ctx, name, metav1.GetOptions{})
 	if isAbsent(err, name) {
-		return nil, nil, nil
+		return nil, nil
 	}
 	if err == nil {
 		err = check(secret, namespace, name)
 	}
 	if err != nil {
-		return nil, nil, &RequestError{Verb: "get", Namespace: namespace, Name: name, Err: err}
+		return nil, &RequestError{Verb: "get", Namespace: namespace, Name: name, Err: err}
 	}
-	keys, err := keysOf(secret)
-	return secret, keys, err
+	return secret, nil
 }
 
 func check(secret *corev1.Secret, namespace, name string) error {
@@ -70,9 +73,12 @@ func check(secret *corev1.Secret, namespace, name string) error {
 	return nil
 }
 
-// keysOf returns the keys of a Secret, nil when the entry is missing or zero bytes long. It refuses
+// keysOf returns the keys of a Secret, nil when the Secret or the entry is missing or empty. It refuses
 // what is no list of keys, and an immutable Secret that has none: it can never get one.
 func keysOf(secret *corev1.Secret) ([][]byte, error) {
+	if secret == nil {
+		return nil, nil
+	}
 	data := secret.Data[dataEntry]
 	if len(data) > 0 {
 		keys, err := ParseKeys(data)

@@ -155,39 +155,25 @@ func TestApply_that_is_refused_says_so(t *testing.T) {
 	}
 }
 
-// tells is an error of a client that knows what became of its request.
-type tells struct {
-	error
-	state failure.Outcome
-}
-
-func (e tells) Sent() failure.Outcome { return e.state }
-
-func TestOutcomeOf_believes_the_client_and_then_the_API_server(t *testing.T) {
-	forbidden := apierrors.NewForbidden(resource, DefaultName, nil)
-	html := apierrors.NewGenericServerResponse(403, "post", resource, DefaultName, "<html>", 0, true)
-	for name, test := range map[string]struct {
-		err  error
-		want failure.Outcome
-	}{
-		"no failure":              {nil, failure.Written},
-		"an answer below 500":     {forbidden, failure.Refused},
-		"a proxy's":               {html, failure.Unknown},
-		"an answer of 500":        {apierrors.NewInternalError(io.EOF), failure.Unknown},
-		"no answer":               {io.EOF, failure.Unknown},
-		"the client knows":        {tells{io.EOF, failure.Refused}, failure.Refused},
-		"the client knows better": {tells{forbidden, failure.Unknown}, failure.Unknown},
-	} {
-		if got := outcomeOf(test.err); got != test.want {
-			t.Errorf("%s: %v, want %v", name, got, test.want)
-		}
+// An earlier attempt of the client may have arrived, whatever the last response says.
+func TestEnsureSecret_BelievesTheOutcomeOfTheClient(t *testing.T) {
+	forbidden := apierrors.NewForbidden(resource, DefaultName, errors.New("RBAC"))
+	for want, cause := range map[failure.Outcome]error{failure.Refused: io.EOF, failure.Unknown: forbidden} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFixture(Options{})
+			f.fail("create", &failure.Error{Outcome: want, Err: cause})
+			_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
+			if got := failure.WritesOf(err).Outcome(); got != want {
+				t.Errorf("%v, want %v: %v", got, want, err)
+			}
+		})
 	}
 }
 
 // A request that never left, as after a guard, is not looked for.
 func TestApply_sends_nothing_past_a_guard(t *testing.T) {
 	f := newFixture(Options{})
-	f.fail("create", tells{errors.New("not this cluster"), failure.NotSent})
+	f.fail("create", &failure.Error{Outcome: failure.NotSent, Err: errors.New("not this cluster")})
 	_, err := f.provisioner.EnsureSecret(t.Context(), Terms{})
 	if err == nil || len(failure.WritesOf(err)) != 0 || !slices.Equal(f.verbs(), []string{"get", "create"}) {
 		t.Errorf("%v, sent %v, after %v", err, failure.WritesOf(err), f.verbs())

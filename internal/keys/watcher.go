@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// SecretWatcher tells of the keys in Antrea's own Secret, and of every change to them.
+// SecretWatcher tells of the keys in one Secret, and of every change to them.
 type SecretWatcher struct {
 	client          SecretClient
 	namespace, name string
@@ -18,16 +18,10 @@ type SecretWatcher struct {
 	report func(error)
 }
 
-// NewSecretWatcher watches Antrea's own Secret in the namespace.
-func NewSecretWatcher(client SecretClient, namespace string) *SecretWatcher {
-	return NewSecretWatcherFor(client, namespace, DefaultName)
-}
-
-// NewSecretWatcherFor watches the named Secret.
-func NewSecretWatcherFor(client SecretClient, namespace, name string) *SecretWatcher {
+// NewSecretWatcher watches the named Secret. If report is nil, failures go to slog's default logger.
+func NewSecretWatcher(client SecretClient, namespace, name string, report func(error)) *SecretWatcher {
 	return &SecretWatcher{
-		client: client, namespace: namespace, name: name,
-		report: func(err error) { logError(namespace, name, err) },
+		client: client, namespace: namespace, name: name, report: reportOrLog(report, namespace, name),
 	}
 }
 

@@ -2,33 +2,32 @@ package keys
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // write stores the keys: in a new Secret, or in that one entry of the one that was read.
 func (c *call) write(
 	ctx context.Context, secret *corev1.Secret, keys *Keyring, action Action,
 ) (Result, error) {
-	made := MadeSecret
-	send := func() (*corev1.Secret, error) { return c.create(ctx, keys) }
-	if secret != nil {
+	made := MadeRotation
+	switch {
+	case secret == nil:
+		made, secret = MadeSecret, c.newSecret()
+	case len(secret.Data[dataEntry]) == 0:
 		made = MadeEntry
-		if len(secret.Data[dataEntry]) > 0 {
-			made = MadeRotation
-		}
-		secret = secret.DeepCopy()
-		if secret.Data == nil {
-			secret.Data = map[string][]byte{}
-		}
-		secret.Data[dataEntry] = FormatKeys(keys.all())
-		c.metadata.put(secret)
-		send = func() (*corev1.Secret, error) { return c.update(ctx, secret) }
 	}
-	stored, found, err := c.send(secret, doubt{keys: keys.Fingerprints(), action: action, made: made}, send)
+	secret = secret.DeepCopy()
+	if secret.Data == nil {
+		secret.Data = map[string][]byte{}
+	}
+	secret.Data[dataEntry] = FormatKeys(keys.all())
+	c.metadata.put(secret)
+	stored, found, err := c.send(ctx, secret, attemptedWrite{keys: keys.Fingerprints(), action: action, made: made})
 	if err != nil {
 		return Result{}, err
 	}
@@ -38,52 +37,60 @@ func (c *call) write(
 	return Result{Action: action, Made: made, Live: liveOf(stored, found), By: c.changes.wrote(stored)}, nil
 }
 
-// create sends no owner reference: the key must outlive whatever created it.
-func (c *call) create(ctx context.Context, keys *Keyring) (*corev1.Secret, error) {
-	secret := &corev1.Secret{
+// newSecret has no owner reference: the key must outlive whatever created it.
+func (c *call) newSecret() *corev1.Secret {
+	return &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: c.namespace, Name: c.name,
 			Labels: map[string]string{"app": "antrea"},
 		},
 		Type: corev1.SecretTypeOpaque,
-		Data: map[string][]byte{dataEntry: FormatKeys(keys.all())},
 	}
-	c.metadata.put(secret)
-	return c.client.Create(ctx, secret, metav1.CreateOptions{})
 }
 
-// update carries the read resourceVersion and UID, so that it fails where somebody else wrote.
-func (c *call) update(ctx context.Context, secret *corev1.Secret) (*corev1.Secret, error) {
-	return c.client.Update(ctx, secret, metav1.UpdateOptions{})
-}
-
-// send sends a request that writes, and believes its answer only when it is the Secret with the keys
-// that were sent: a proxy may have answered, or a webhook may have changed them.
+// send creates or updates the Secret. An update carries the resourceVersion and UID that were read,
+// so that it fails if another writer came first.
 func (c *call) send(
-	secret *corev1.Secret, d doubt, request func() (*corev1.Secret, error),
-) (*corev1.Secret, [][]byte, error) {
+	ctx context.Context, secret *corev1.Secret, write attemptedWrite,
+) (stored *corev1.Secret, found [][]byte, err error) {
 	verb := "create"
-	if secret != nil {
-		verb, d.uid = "update", secret.UID
+	if write.made == MadeSecret {
+		stored, err = c.client.Create(ctx, secret, metav1.CreateOptions{})
+	} else {
+		verb, write.uid = "update", secret.UID
+		stored, err = c.client.Update(ctx, secret, metav1.UpdateOptions{})
 	}
-	stored, err := request()
-	var found [][]byte
 	if err == nil {
-		if err = check(stored, c.namespace, c.name); err == nil {
-			d.answer = stored
-			found, err = keysOf(stored)
-		}
-		if err == nil && d.keys != nil && !slices.Equal(Fingerprints(found), d.keys) {
-			err = errOtherKeys
-		}
-		wanted := Metadata{Labels: c.metadata.Labels, Annotations: c.metadata.Annotations}
-		c.overruled = err == nil && wanted.put(stored.DeepCopy()) // what comes back is somebody else's now
+		found, err = c.checkResponse(stored, &write)
 	}
-	if err != nil {
-		err = &RequestError{verb, c.namespace, c.name, explainNamespace(err)}
+	err = c.loop.finishWrite(verb, write, explainNamespace(err))
+	if verb == "create" && !c.loop.retry && failure.OutcomeOf(err) == failure.Refused {
+		// RBAC, quotas and admission refuse a create before the server checks for an existing
+		// Secret, so any refusal can hide a lost race. If this read fails, the refusal stands.
+		winner, _ := getSecret(ctx, c.client, c.namespace, c.name)
+		c.loop.retry = winner != nil
 	}
-	c.note(fmt.Sprintf("request to %s Secret %s/%s", verb, c.namespace, c.name), d, err, c.name)
 	return stored, found, err
+}
+
+// checkResponse believes a response only if it is the Secret with the keys that were sent: a proxy
+// may have responded, or a webhook may have changed the keys.
+func (c *call) checkResponse(stored *corev1.Secret, write *attemptedWrite) ([][]byte, error) {
+	c.overruled = false
+	if err := check(stored, c.namespace, c.name); err != nil {
+		return nil, err
+	}
+	write.response = stored
+	found, err := keysOf(stored)
+	if err != nil {
+		return nil, err
+	}
+	if write.keys != nil && !slices.Equal(Fingerprints(found), write.keys) {
+		return nil, errOtherKeys
+	}
+	wanted := Metadata{Labels: c.metadata.Labels, Annotations: c.metadata.Annotations}
+	c.overruled = wanted.put(stored.DeepCopy()) // a removed label that comes back is somebody else's now
+	return found, nil
 }
 
 // putMetadata brings labels and annotations in line, if they are not. The keys stay as they are.
@@ -95,9 +102,7 @@ func (c *call) putMetadata(ctx context.Context, secret *corev1.Secret, live Live
 	if !live.Deleting.IsZero() {
 		return live, deletingError(live.Seen)
 	}
-	stored, found, err := c.send(secret, doubt{}, func() (*corev1.Secret, error) {
-		return c.update(ctx, secret)
-	})
+	stored, found, err := c.send(ctx, secret, attemptedWrite{})
 	if err != nil {
 		return live, err
 	}

@@ -112,7 +112,7 @@ func (op *operation) ensure(
 	offered, _, _ := parseSupplied(op.config.KeysWO)       // load has reported invalid keys
 	prior.State.deletedKeys = op.prior().State.deletedKeys // an import can follow a delete too
 	var reports holdReports
-	provisioner := keys.NewProvisionerWith(cluster.Secrets(op.subject.namespace), op.subject.namespace,
+	provisioner := keys.NewProvisioner(cluster.Secrets(op.subject.namespace), op.subject.namespace,
 		keys.Options{
 			Name: op.subject.name, Metadata: metadata(op.plan, op.state), SuppliedKeys: offered,
 			Restore: prior.State.deletedKeys, FieldManager: setting.Product, Report: reports.add,

@@ -106,8 +106,8 @@ func TestTheProvisionerAndTheWatcherWorkOnTheSimulatedCluster(t *testing.T) {
 		cluster := kubesim.New(kubesim.Options{})
 		secrets := clientset(t, network.Direct(cluster)).CoreV1().Secrets("kube-system")
 		stop, seen := make(chan struct{}), make(chan [][]byte, 8)
-		keys.NewSecretWatcher(secrets, "kube-system").Watch(stop, func(k [][]byte) { seen <- k })
-		if _, err := keys.NewProvisioner(secrets, "kube-system").EnsureSecret(t.Context(), keys.Terms{}); err != nil {
+		keys.NewSecretWatcher(secrets, "kube-system", keys.DefaultName, nil).Watch(stop, func(k [][]byte) { seen <- k })
+		if _, err := keys.NewProvisioner(secrets, "kube-system", keys.Options{}).EnsureSecret(t.Context(), keys.Terms{}); err != nil {
 			t.Fatal(err)
 		}
 		select {

@@ -1,0 +1,115 @@
+package keys
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+)
+
+// writeLog holds the writes of one call. The client reports each outcome, and a later read may
+// correct it.
+type writeLog struct {
+	writes failure.Writes
+	// unknown are the writes whose outcome is still unknown.
+	unknown []attemptedWrite
+	// refused is the last write that the server refused.
+	refused attemptedWrite
+}
+
+// attemptedWrite describes what a write leaves behind if it takes effect.
+type attemptedWrite struct {
+	index  int // in writeLog.writes
+	uid    types.UID
+	keys   []string // fingerprints; nil for a delete, or a change of the metadata alone
+	action Action
+	made   Made
+	// response is the Secret that the server returned, which may hold other keys than were sent.
+	response *corev1.Secret
+}
+
+// wasStoredAs reports whether the response to the write named the Secret with this UID.
+func (w attemptedWrite) wasStoredAs(uid types.UID) bool {
+	return w.response != nil && uid != "" && w.response.UID == uid
+}
+
+func (l *writeLog) record(what string, write attemptedWrite, outcome failure.Outcome) {
+	if outcome == failure.NotSent {
+		return // as after a guard said no
+	}
+	write.index = len(l.writes)
+	l.writes = append(l.writes, failure.Write{What: what, Outcome: outcome})
+	switch outcome {
+	case failure.Written:
+		l.confirm(write)
+	case failure.Unknown:
+		l.unknown = append(l.unknown, write)
+	default:
+		l.refused = write
+	}
+}
+
+// confirm marks a write as stored. No other write of the call can take effect after that, because
+// it would meet another resourceVersion.
+func (l *writeLog) confirm(write attemptedWrite) {
+	l.writes[write.index].Outcome = failure.Written
+	for _, other := range l.unknown {
+		if l.writes[other.index].Outcome == failure.Unknown {
+			l.writes[other.index].Outcome = failure.Refused
+		}
+	}
+	l.unknown = nil
+}
+
+func (l *writeLog) inDoubt() bool { return len(l.unknown) > 0 }
+
+// confirmDelete reports whether a delete was in doubt, now that a read has shown the deletion.
+func (l *writeLog) confirmDelete() bool {
+	if !l.inDoubt() {
+		return false
+	}
+	l.confirm(l.unknown[len(l.unknown)-1])
+	return true
+}
+
+// confirmVisible confirms the latest write in doubt whose effect the Secret shows. A write whose
+// response is the stored version took effect even if a webhook changed the content: that write is
+// marked as written, but stays in doubt.
+func (l *writeLog) confirmVisible(
+	secret *corev1.Secret, visible func(attemptedWrite) bool,
+) (attemptedWrite, bool) {
+	for _, write := range slices.Backward(l.unknown) {
+		if visible(write) {
+			l.confirm(write)
+			return write, true
+		}
+		if secret != nil && write.wasStoredAs(secret.UID) &&
+			write.response.ResourceVersion == secret.ResourceVersion {
+			l.writes[write.index].Outcome = failure.Written
+		}
+	}
+	return attemptedWrite{}, false
+}
+
+// confirmDuplicate recognizes a write that was refused because a proxy had already sent the same
+// request. Only a generated key, which no other writer can know, proves that.
+func (l *writeLog) confirmDuplicate(live Live, generated string) (attemptedWrite, bool) {
+	if generated == "" || !slices.Contains(live.Fingerprints, generated) ||
+		!slices.Equal(live.Fingerprints, l.refused.keys) {
+		return attemptedWrite{}, false
+	}
+	l.writes[l.refused.index].Outcome = failure.Written
+	return l.refused, true
+}
+
+// madeBefore returns MadeSecret if this call created the Secret, whose keys have changed since.
+func (l *writeLog) madeBefore(live Live) Made {
+	for _, write := range l.unknown {
+		if write.made == MadeSecret && write.wasStoredAs(live.UID) {
+			return MadeSecret
+		}
+	}
+	return MadeNothing
+}
