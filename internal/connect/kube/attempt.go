@@ -19,14 +19,14 @@ type operation struct {
 type exchange struct {
 	credential *credential
 	watch      bool
+	attempt    int // counts from 1
 
 	connected   atomic.Bool // a connection was there, so bytes may have been sent
 	status      int         // 0: no answer
 	contentType string
-	warnings    []string // the Warning headers
-	retryAfter  time.Duration
-	wait        bool // retryAfter was in the answer
-	timedOut    bool // request_timeout ended the attempt
+	warnings    []string       // the Warning headers
+	retryAfter  *time.Duration // nil without a Retry-After header
+	timedOut    bool           // request_timeout ended the attempt
 	err         error
 	body        io.Closer
 }

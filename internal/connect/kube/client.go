@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
-	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
 
 // Cluster is the client of one cluster. It knows the Secrets and the one namespace of the guard,
@@ -29,7 +27,7 @@ type Cluster struct {
 	remedy   string // for a 401; may be empty
 	usesExec bool
 	timeout  time.Duration
-	pause    func(context.Context, time.Duration) error
+	sleep    func(context.Context, time.Duration) error
 	redactor *redact.Redactor // what no message may repeat
 	guard    guard
 	trace    func(context.Context, setting.Event)
@@ -49,10 +47,3 @@ func (c *Cluster) Address() string { return c.address }
 // Identity says which configured credential is used, for messages. Who the user is only the server
 // knows: its answer 403 names the user.
 func (c *Cluster) Identity() string { return c.identity }
-
-// guard is the state of CheckAllowed.
-type guard struct {
-	allowed []string
-	passed  atomic.Bool
-	shared  wait.Singleflight[struct{}]
-}

@@ -144,7 +144,7 @@ func TestNoAnswerButTheSecretIsASecretAndNoneButNotFoundIsAbsence(t *testing.T) 
 		}
 	}
 	const (
-		answer  = "answer"  // *AnswerError, no StatusError
+		answer  = "answer"  // *ResponseError, no StatusError
 		genuine = "status"  // *StatusError as the server sent it
 		foreign = "foreign" // *StatusError with the cause UnexpectedServerResponse
 	)
@@ -195,9 +195,9 @@ func TestNoAnswerButTheSecretIsASecretAndNoneButNotFoundIsAbsence(t *testing.T) 
 				t.Fatalf("got %v", got)
 			}
 			var request *RequestError
-			var answered *AnswerError
+			var answered *ResponseError
 			var api *apierrors.StatusError
-			if !errors.As(err, &request) || request.Verb != "get" || request.Attempts != 1 {
+			if !errors.As(err, &request) || request.Verb != "get" || attemptsOf(err) != 1 {
 				t.Errorf("error: %#v", err)
 			}
 			isAnswer, isStatus := errors.As(err, &answered), errors.As(err, &api)
@@ -253,15 +253,15 @@ func TestAnEndlessAnswerIsNotHeldInMemory(t *testing.T) {
 	server := newServer(t, func(w http.ResponseWriter, _ *http.Request, _ int) {
 		w.Header().Set("Content-Type", "application/json")
 		chunk := make([]byte, 1<<20)
-		for range maxAnswer>>20 + 1 {
+		for range maxResponse>>20 + 1 {
 			if _, err := w.Write(chunk); err != nil {
 				return
 			}
 		}
 	})
 	_, err := get(t, mustOpen(t, server.settings(), openerIn(connecttest.Variables{})))
-	var answered *AnswerError
-	if !errors.As(err, &answered) || answered.Problem != errAnswerTooLarge.Error() {
+	var answered *ResponseError
+	if !errors.As(err, &answered) || answered.Problem != errResponseTooLarge.Error() {
 		t.Errorf("error: %v", err)
 	}
 }
@@ -331,7 +331,7 @@ func TestAWatchThatLosesItsConnectionAtOnceIsAnError(t *testing.T) {
 			return nil, io.EOF
 		}).open(t, kubeconfig.Settings{})
 		events, err := c.Secrets(testNamespace).Watch(t.Context(), metav1.ListOptions{})
-		if events != nil || !errors.Is(err, io.EOF) || calls != maxFailed+1 {
+		if events != nil || !errors.Is(err, io.EOF) || calls != maxTransient+1 {
 			t.Errorf("%d requests: %v", calls, err)
 		}
 	})
@@ -360,7 +360,7 @@ func TestALostAnswerToAWriteIsReportedAsUnknown(t *testing.T) {
 	c := mustOpen(t, server.settings(), openerIn(connecttest.Variables{}))
 	_, err := c.Secrets(testNamespace).Create(t.Context(), theSecret(), metav1.CreateOptions{})
 	var request *RequestError
-	if !errors.As(err, &request) || request.Sent() != failure.Unknown || request.Attempts != 1 ||
+	if !errors.As(err, &request) || failure.OutcomeOf(err) != failure.Unknown || attemptsOf(err) != 1 ||
 		len(server.seen()) != 1 {
 		t.Errorf("%d requests: %v", len(server.seen()), err)
 	}
@@ -408,7 +408,7 @@ func TestTheBodyOfAnAnswerThatIsNoStreamIsClosed(t *testing.T) {
 	})
 	_, err := page.open(t, kubeconfig.Settings{}).Secrets(testNamespace).Watch(
 		t.Context(), metav1.ListOptions{})
-	var answered *AnswerError
+	var answered *ResponseError
 	if !errors.As(err, &answered) || !closed {
 		t.Errorf("closed %t: %v", closed, err)
 	}

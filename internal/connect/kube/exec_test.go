@@ -114,7 +114,7 @@ func TestErrorSaysThatTheCredentialExpiredWhenTheRepeatedRequestIsRefusedToo(t *
 	c := mustOpen(t, server.execSettings(p.exec(t, "v1")), openerIn(connecttest.Variables{}))
 	_, err := get(t, c)
 	var request *RequestError
-	if !errors.As(err, &request) || request.Attempts != 2 ||
+	if !errors.As(err, &request) || attemptsOf(err) != 2 ||
 		!strings.Contains(request.Note, "expired") {
 		t.Errorf("error: %v", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -32,8 +33,13 @@ func (e *RefusedError) Error() string {
 		e.Target, e.Found, strings.Join(e.Allowed, ", "))
 }
 
-// Sent implements failure.OutcomeReporter.
-func (e *RefusedError) Sent() failure.Outcome { return failure.NotSent }
+// guard is the state of CheckAllowed. client-go trusts whichever cluster responds at an address, so
+// a kubeconfig that was switched or a reused address would get another cluster's keys.
+type guard struct {
+	allowed []string
+	passed  atomic.Bool
+	shared  wait.Singleflight[struct{}]
+}
 
 // readGuard is the one operation of the guard.
 var readGuard = operation{verb: "get", resource: "namespaces", name: guardNamespace, read: true}
@@ -47,9 +53,9 @@ func (c *Cluster) CheckAllowed(ctx context.Context) error {
 	}
 	_, err := c.guard.shared.Do(ctx,
 		func() (struct{}, bool) { return struct{}{}, c.guard.passed.Load() }, c.compare)
-	var left *wait.AbandonedError
-	if errors.As(err, &left) {
-		return c.fail(readGuard, nil, left.Err)
+	if _, classified := errors.AsType[*failure.Error](err); err != nil && !classified {
+		// ctx ended while the shared read was still running.
+		return c.newError(readGuard, failure.Error{Cause: failure.CauseOf(err), Err: ctx.Err()}, "", nil)
 	}
 	return err
 }
@@ -60,9 +66,9 @@ func (c *Cluster) compare(ctx context.Context) (struct{}, error) {
 	case err != nil:
 		return struct{}{}, err
 	case !slices.Contains(c.guard.allowed, uid):
-		return struct{}{}, &RefusedError{
-			Found: uid, Allowed: slices.Clone(c.guard.allowed), Target: c.target,
-		}
+		return struct{}{}, &failure.Error{Outcome: failure.NotSent, Err: &RefusedError{
+			Found: uid, Allowed: slices.Clone(c.guard.allowed), Target: c.redactor.CleanMessage(c.target),
+		}}
 	}
 	c.guard.passed.Store(true)
 	return struct{}{}, nil
@@ -81,7 +87,7 @@ func (c *Cluster) UID(ctx context.Context) (string, error) {
 			return err
 		}
 		if found.UID == "" {
-			return x.answerError("the Namespace has no UID")
+			return x.responseError("the Namespace has no UID")
 		}
 		return nil
 	})

@@ -134,7 +134,7 @@ func TestTheGuardFailsClosed(t *testing.T) {
 			k := server.settings()
 			k.AllowedClusterUIDs = []string{"one"}
 			err := mustOpen(t, k, openerIn(connecttest.Variables{})).CheckAllowed(t.Context())
-			var answered *AnswerError
+			var answered *ResponseError
 			if !errors.As(err, &answered) {
 				t.Errorf("error: %v", err)
 			}

@@ -34,7 +34,7 @@ type nameList struct {
 }
 
 // SecretsNamed lists the Secrets of this name in one namespace, or in all for "", and stops at
-// limit unless that is 0. Errors are *RequestError.
+// limit unless that is 0.
 func (c *Cluster) SecretsNamed(
 	ctx context.Context, namespace, name string, limit int64,
 ) ([]SecretName, error) {
@@ -78,7 +78,7 @@ func (c *Cluster) namesPage(
 		}
 		*page = nameList{}
 		if json.Unmarshal(body, page) != nil {
-			return x.answerError("not a valid PartialObjectMetadataList")
+			return x.responseError("not a valid PartialObjectMetadataList")
 		}
 		return nil
 	})

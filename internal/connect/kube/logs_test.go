@@ -221,11 +221,9 @@ func TestAnErrorThatRepeatsThePasswordOfTheProxyIsCleaned(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := openerIn(test.env)
-			o.wrap = func(http.RoundTripper) http.RoundTripper {
-				return transportFunc(func(*http.Request) (*http.Response, error) {
-					return nil, fmt.Errorf("%w: no route by way of %s", context.Canceled, proxy)
-				})
-			}
+			o.network = transportFunc(func(*http.Request) (*http.Response, error) {
+				return nil, fmt.Errorf("%w: no route by way of %s", context.Canceled, proxy)
+			})
 			_, err := get(t, mustOpen(t, test.k, o))
 			if err == nil || !strings.Contains(err.Error(), "no route") ||
 				strings.Contains(err.Error(), "proxy-password") {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"io"
 	"log"
 	"net/http"
@@ -21,6 +22,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 const (
@@ -44,7 +46,7 @@ func openerIn(v connecttest.Variables) opener {
 		machine:   kubeconfig.Machine{Env: v.Lookup, PodDirectory: "/nonexistent/pod"},
 		userAgent: testAgent, now: time.Now,
 		execTimeout: 20 * time.Second,
-		pause:       func(ctx context.Context, _ time.Duration) error { return ctx.Err() },
+		sleep:       func(ctx context.Context, _ time.Duration) error { return ctx.Err() },
 	}
 }
 
@@ -170,4 +172,12 @@ func authorizations(calls []call) string {
 		all = append(all, strings.TrimPrefix(c.header.Get("Authorization"), "Bearer "))
 	}
 	return strings.Join(all, " ")
+}
+
+// attemptsOf returns -1 for an error that is not classified.
+func attemptsOf(err error) int {
+	if failed, ok := errors.AsType[*failure.Error](err); ok {
+		return failed.Attempts
+	}
+	return -1
 }

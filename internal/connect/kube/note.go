@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/x509"
 	"errors"
-	"fmt"
 	"net/http"
 	"time"
 
@@ -12,35 +11,42 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-// pauseNote explains why there was no other attempt, when the one before is what the error shows.
-func pauseNote(stopped error, wait time.Duration) string {
+// joinSentences joins two sentences without a final period. Either may be empty.
+func joinSentences(first, second string) string {
+	if first == "" || second == "" {
+		return first + second
+	}
+	return first + ". " + second
+}
+
+// pendingRetryNote explains why a retry that was due did not happen.
+func pendingRetryNote(stopped error, delay time.Duration) string {
 	if errors.Is(stopped, context.Canceled) {
 		return "The operation was cancelled before the next attempt"
 	}
-	return fmt.Sprintf("The operation would time out before the next attempt, due in "+
-		"%s", wait.Round(time.Millisecond))
+	return "The operation would time out before the next attempt, due in " +
+		delay.Round(time.Millisecond).String()
 }
 
-// stopNote explains an end that the last error does not explain by itself.
-func (c *Cluster) stopNote(x *exchange, err error) string {
+// noRetryNote explains an end that the last error does not explain by itself.
+func (c *Cluster) noRetryNote(x *exchange, failed failure.Error) string {
 	switch {
 	case x.timedOut:
 		return "Waited " + c.timeout.String() + " for " + c.awaited(x) + " (request_timeout)"
-	case failure.CauseOf(err) == failure.Exhausted:
+	case failed.Cause == failure.Exhausted:
 		return failure.Exhausted.Cure()
-	case x.wait && x.retryAfter > maxRetryAfter:
-		return "The server asked for a retry after " + x.retryAfter.String() + ", which is too " +
-			"long to wait"
+	case x.retryAfter != nil && *x.retryAfter > maxRetryAfter:
+		return "The server asked for a retry after " + x.retryAfter.String() + ", which is too long to wait"
 	}
-	return trustNote(err)
+	return trustNote(failed.Err)
 }
 
-// overNote says what was waited for when the time of the whole operation was over.
-func (c *Cluster) overNote(ctx context.Context, x *exchange, waited time.Duration) string {
-	if !errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+// deadlineNote says what the operation was waiting for when it timed out.
+func (c *Cluster) deadlineNote(stopped error, x *exchange, began time.Time) string {
+	if !errors.Is(stopped, context.DeadlineExceeded) {
 		return ""
 	}
-	return "Waited " + waited.Round(time.Millisecond).String() + " for " + c.awaited(x) +
+	return "Waited " + time.Since(began).Round(time.Millisecond).String() + " for " + c.awaited(x) +
 		" until the operation timed out"
 }
 
@@ -76,21 +82,30 @@ func trustNote(err error) string {
 	return ""
 }
 
-// refusedNote says what is known of a credential that the server answered with 401.
-func (c *Cluster) refusedNote(g *credential) string {
+// renewalNote explains why a new credential was needed. last is nil before the first attempt.
+func renewalNote(last *exchange) string {
+	if last == nil || last.status != http.StatusUnauthorized {
+		return ""
+	}
+	return "The server rejected the previous credential (HTTP 401), which may have expired or been revoked"
+}
+
+// credentialNote says what is known of a credential that got a 401.
+func (c *Cluster) credentialNote(x *exchange) string {
+	if x.status != http.StatusUnauthorized {
+		return ""
+	}
+	expires := x.credential.expires
 	note := "The server does not accept " + c.identity
 	switch {
 	case c.identity == kubeconfig.Anonymous:
 		return "No credential was sent: none is set in the configuration or environment"
-	case g != nil && !g.expires.IsZero() && !time.Now().Before(g.expires):
-		note += ": it expired at " + g.expires.Format(time.RFC3339)
+	case !expires.IsZero() && !time.Now().Before(expires):
+		note += ": it expired at " + expires.Format(time.RFC3339)
 	case c.usesExec:
 		note += ", even after renewal: it has expired or is for another cluster"
 	default:
 		note += ": it has expired, was revoked, or is for another cluster"
 	}
-	if c.remedy != "" {
-		note += ". " + c.remedy
-	}
-	return note
+	return joinSentences(note, c.remedy)
 }

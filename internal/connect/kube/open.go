@@ -30,11 +30,7 @@ func Open(k kubeconfig.Settings, process setting.Process) (*Cluster, error) {
 			PodDirectory: cmp.Or(process.PodDirectory, kubeconfig.PodDirectory),
 		},
 		userAgent: process.UserAgent, execTimeout: ExecTimeout,
-		now: time.Now, pause: sleepBeforeDeadline,
-	}
-	o.trace = process.Trace
-	if process.Transport != nil {
-		o.wrap = func(http.RoundTripper) http.RoundTripper { return process.Transport }
+		now: time.Now, sleep: sleepBeforeDeadline, trace: process.Trace, network: process.Transport,
 	}
 	return o.open(k)
 }
@@ -45,11 +41,11 @@ type opener struct {
 	userAgent   string
 	execTimeout time.Duration
 	now         func() time.Time // of the expiry of a program's credential
-	pause       func(context.Context, time.Duration) error
+	sleep       func(context.Context, time.Duration) error
 	// trace gets each attempt; nil for nobody.
 	trace func(context.Context, setting.Event)
-	// wrap, if not nil, stands around each transport, inside the part that adds the credential.
-	wrap func(http.RoundTripper) http.RoundTripper
+	// network, if not nil, replaces the real connections.
+	network http.RoundTripper
 }
 
 func (o opener) open(k kubeconfig.Settings) (*Cluster, error) {
@@ -59,10 +55,9 @@ func (o opener) open(k kubeconfig.Settings) (*Cluster, error) {
 	}
 	e, credential, err := k.Resolve(o.machine)
 	if err != nil {
-		return nil, setting.CleanMessage(err, o.machine.Redactor)
+		return nil, err
 	}
-	cluster, err := newCluster(k, e, credential, o)
-	return cluster, setting.CleanMessage(err, o.machine.Redactor)
+	return newCluster(k, e, credential, o)
 }
 
 func newCluster(
@@ -80,7 +75,7 @@ func newCluster(
 		// No rate limiter: 30 resources at once are 30 requests at once, and the server is the
 		// one who knows whether that is too many.
 	}, nil, &http.Client{
-		Transport: newSender(e, c, o.userAgent, o.wrap),
+		Transport: newAuthTransport(e, c, o.userAgent, o.network),
 		// A redirect would carry the credential to wherever the answer says.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	})
@@ -92,7 +87,7 @@ func newCluster(
 		source: newCredentialSource(c, e, o.machine.Redactor, o.execTimeout, o.now),
 		target: e.Target, address: e.Server.Redacted() + " " + e.ServerName,
 		identity: c.Describe, remedy: c.Remedy, usesExec: c.Exec != nil,
-		timeout: k.RequestTimeout, pause: o.pause,
+		timeout: k.RequestTimeout, sleep: o.sleep,
 		redactor: o.machine.Redactor, trace: o.trace,
 	}
 	cluster.guard.allowed = slices.Clone(k.AllowedClusterUIDs)

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
@@ -49,8 +50,8 @@ func TestAKeyThatARefusalQuotesIsWithheld(t *testing.T) {
 		key := base64.StdEncoding.EncodeToString([]byte("0123456789abcdefghijklmnopqrstuv")[:size])
 		for _, quoted := range []string{key, base64.StdEncoding.EncodeToString([]byte(key + "\n"))} {
 			c := &Cluster{redactor: redact.New()}
-			err := c.fail(operation{verb: "get", resource: "secrets"}, nil, errors.New(
-				`the value "`+quoted+`" of `+fingerprint+" is not allowed"))
+			err := c.newError(operation{verb: "get", resource: "secrets"}, failure.Error{Err: errors.New(
+				`the value "` + quoted + `" of ` + fingerprint + " is not allowed")}, "", nil)
 			if text := err.Error(); strings.Contains(text, quoted[:6]) || !strings.Contains(text, fingerprint) {
 				t.Errorf("%d bytes: %s", size, text)
 			}

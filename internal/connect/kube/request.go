@@ -15,58 +15,50 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-// do runs an operation: a credential, an attempt, and the decision whether there is another. The
-// attempt builds its request anew, so that a repeated one has its whole body.
-func (c *Cluster) do(
-	ctx context.Context, op operation, attempt func(context.Context, *exchange) error,
-) error {
+// do runs an operation: a credential, an attempt, and the decision whether there is another. send
+// builds its request anew, so that a repeated request has its whole body. Every error is a
+// *failure.Error around a *RequestError.
+func (c *Cluster) do(ctx context.Context, op operation, send sendFunc) error {
 	var (
-		tried   tries
-		refused *credential
-		last    *exchange
-		lastErr error
-		became  failure.Outcome
+		failed   failure.Error
+		budget   retryBudget
+		rejected *credential // the credential that got a 401
+		last     *exchange
 	)
 	began := time.Now()
-	for attempts := 0; ; attempts++ {
-		g, err := c.source.Next(ctx, refused)
+	for {
+		current, err := c.source.Next(ctx, rejected)
 		if err != nil {
-			e := c.credentialError(op, last, err)
-			e.Attempts, e.became = attempts, became
-			return e
+			failed.Cause, failed.Err = failure.CauseOf(err), err
+			return c.newError(op, failed, renewalNote(last), nil)
 		}
-		x := &exchange{credential: g, watch: op.watch}
-		start := time.Now()
-		lastErr = c.once(ctx, op, x, attempt)
-		c.report(ctx, op, setting.Event{
-			Status: x.status, Took: time.Since(start), Attempt: attempts + 1,
-		})
-		if lastErr == nil {
+		failed.Attempts++
+		last = &exchange{credential: current, watch: op.watch, attempt: failed.Attempts}
+		if err = c.attempt(ctx, op, last, send); err == nil {
 			return nil
 		}
-		last, became = x, became.Combine(x.became(op, lastErr))
-		if x.status == http.StatusUnauthorized && refused == nil && c.source.Renews() {
-			refused = g // one more attempt, with a credential that is not this one
+		class := classify(op, last, err)
+		failed.Cause, failed.Outcome, failed.Err = class.cause, failed.Outcome.Combine(class.outcome), err
+		if last.status == http.StatusUnauthorized && rejected == nil && c.source.Renews() {
+			rejected = current // one more attempt, with a different credential
 			continue
 		}
-		wait, again := tried.next(x.outcome(op, lastErr))
-		failed := func(stopped error, note string) error {
-			e := c.fail(op, x, lastErr)
-			e.Attempts, e.stopped, e.became = attempts+1, stopped, became
-			e.Note = strings.Trim(e.Note+". "+note, ". ")
-			return e
+		note := c.credentialNote(last)
+		if stopped := context.Cause(ctx); stopped != nil {
+			return c.newError(op, failed, joinSentences(note, c.deadlineNote(stopped, last, began)), stopped)
 		}
-		switch {
-		case ctx.Err() != nil:
-			return failed(context.Cause(ctx), c.overNote(ctx, x, time.Since(began)))
-		case !again:
-			return failed(nil, c.stopNote(x, lastErr))
+		delay, retry := budget.next(class)
+		if !retry {
+			return c.newError(op, failed, joinSentences(note, c.noRetryNote(last, failed)), nil)
 		}
-		if err := c.pause(ctx, wait); err != nil {
-			return failed(err, pauseNote(err, wait))
+		if stopped := c.sleep(ctx, delay); stopped != nil {
+			return c.newError(op, failed, pendingRetryNote(stopped, delay), stopped)
 		}
 	}
 }
+
+// sendFunc sends one request and reads its response.
+type sendFunc func(context.Context, *exchange) error
 
 // report traces one attempt.
 func (c *Cluster) report(ctx context.Context, op operation, event setting.Event) {
@@ -78,13 +70,11 @@ func (c *Cluster) report(ctx context.Context, op operation, event setting.Event)
 	c.trace(ctx, event)
 }
 
-// once makes one attempt, within request_timeout unless it is a watch.
-func (c *Cluster) once(
-	ctx context.Context, op operation, x *exchange, attempt func(context.Context, *exchange) error,
-) error {
+// attempt sends once, within request_timeout unless the operation is a watch.
+func (c *Cluster) attempt(ctx context.Context, op operation, x *exchange, send sendFunc) error {
+	outer := ctx
 	// client-go logs bodies when klog is verbose; with this logger it has nothing to log to.
 	ctx = klog.NewContext(withExchange(ctx, x), logr.Discard())
-	outer := ctx
 	if op.watch {
 		// Its stream goes on, but its beginning has to come in time.
 		var cancel context.CancelCauseFunc
@@ -96,33 +86,14 @@ func (c *Cluster) once(
 		ctx, cancel = context.WithTimeout(ctx, c.timeout)
 		defer cancel()
 	}
-	err := attempt(ctx, x)
+	start := time.Now()
+	err := send(ctx, x)
+	c.report(outer, op, setting.Event{Status: x.status, Took: time.Since(start), Attempt: x.attempt})
 	c.warn(ctx, x)
 	// The end of the whole operation is told by its own error.
 	x.timedOut = err != nil && outer.Err() == nil &&
 		errors.Is(context.Cause(ctx), context.DeadlineExceeded)
 	return err
-}
-
-func (x *exchange) outcome(op operation, err error) outcome {
-	return outcome{
-		read: op.read, connected: x.connected.Load(), status: x.status,
-		wait: x.retryAfter, hasWait: x.wait, err: err,
-	}
-}
-
-// credentialError reports that there is no credential. After a 401 both belong into the error: that the
-// server refused the old credential, and why there is no new one.
-func (c *Cluster) credentialError(op operation, last *exchange, err error) *RequestError {
-	e := c.fail(op, nil, err)
-	if c.usesExec {
-		e.PluginFailure = e.Message
-	}
-	if last != nil && last.status == http.StatusUnauthorized {
-		e.Note = "The server rejected the previous credential (HTTP 401), which may have expired " +
-			"or been revoked"
-	}
-	return e
 }
 
 // request starts a request of client-go with everything switched off that is decided here.

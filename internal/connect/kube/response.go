@@ -11,36 +11,36 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// maxAnswer bounds the body of an answer, watches aside, in bytes. A Secret is at most about 1 MiB,
+// maxResponse bounds the body of an answer, watches aside, in bytes. A Secret is at most about 1 MiB,
 // and what is listed here is selected by name.
-const maxAnswer = 32 << 20
+const maxResponse = 32 << 20
 
-var errAnswerTooLarge = fmt.Errorf("the response is larger than %d MiB", maxAnswer>>20)
+var errResponseTooLarge = fmt.Errorf("the response is larger than %d MiB", maxResponse>>20)
 
-// AnswerError is an answer with the status of a success that is not what was asked for: a page of a
+// ResponseError is a successful response that is not what was asked for: a page of a
 // proxy, an empty object, another kind or another name. It is never taken for an empty Secret, nor
 // for the absence of one.
-type AnswerError struct {
+type ResponseError struct {
 	Status      int    // of HTTP
 	ContentType string // the media type that the answer claims
 	Problem     string // never quotes the answer
 }
 
 // Error says what the answer was instead.
-func (e *AnswerError) Error() string {
+func (e *ResponseError) Error() string {
 	return fmt.Sprintf("not a Kubernetes API response: HTTP %d, content type %q, %s. "+
 		"A proxy or login page may have responded", e.Status, e.ContentType, e.Problem)
 }
 
-func (x *exchange) answerError(problem string) *AnswerError {
+func (x *exchange) responseError(problem string) *ResponseError {
 	media, _, err := mime.ParseMediaType(x.contentType)
 	if err != nil {
 		media = "unknown"
 	}
-	return &AnswerError{Status: x.status, ContentType: media, Problem: problem}
+	return &ResponseError{Status: x.status, ContentType: media, Problem: problem}
 }
 
-// body is the body of an answer that claims success.
+// success returns the body of a response that claims success.
 func (x *exchange) success(result rest.Result) ([]byte, error) {
 	err := result.Error()
 	var status *apierrors.StatusError
@@ -49,9 +49,9 @@ func (x *exchange) success(result rest.Result) ([]byte, error) {
 		return nil, x.err
 	case errors.As(err, &status) && x.status >= 200 && x.status < 300:
 		// client-go's own, for a content type that cannot be parsed.
-		return nil, x.answerError("no valid content type")
-	case errors.Is(err, errAnswerTooLarge):
-		return nil, x.answerError(errAnswerTooLarge.Error())
+		return nil, x.responseError("no valid content type")
+	case errors.Is(err, errResponseTooLarge):
+		return nil, x.responseError(errResponseTooLarge.Error())
 	case err != nil:
 		return nil, err
 	}
@@ -66,13 +66,13 @@ func (x *exchange) kindIn(body []byte, version, wanted string) error {
 	var is metav1.TypeMeta
 	switch err := json.Unmarshal(body, &is); {
 	case len(body) == 0:
-		return x.answerError("no body")
+		return x.responseError("no body")
 	case err != nil:
-		return x.answerError("a body that is not a JSON object")
+		return x.responseError("a body that is not a JSON object")
 	case is.Kind == "" || is.APIVersion == "":
-		return x.answerError("an object without kind or apiVersion")
+		return x.responseError("an object without kind or apiVersion")
 	case is.Kind != wanted || is.APIVersion != version:
-		return x.answerError(fmt.Sprintf("not a %s %s but another kind of object", version, wanted))
+		return x.responseError(fmt.Sprintf("not a %s %s but another kind of object", version, wanted))
 	}
 	return nil
 }
@@ -89,10 +89,10 @@ func (x *exchange) decode(body []byte, kind, namespace, name string, into object
 		return err
 	}
 	if err := json.Unmarshal(body, into); err != nil {
-		return x.answerError("not a valid " + kind)
+		return x.responseError("not a valid " + kind)
 	}
 	if into.GetName() != name || into.GetNamespace() != namespace {
-		return x.answerError("the " + kind + " has a different name or namespace")
+		return x.responseError("the " + kind + " has a different name or namespace")
 	}
 	return nil
 }
@@ -106,7 +106,7 @@ func (x *exchange) deleted(body []byte, namespace, name string) error {
 		if json.Unmarshal(body, &status) == nil && status.Status == metav1.StatusSuccess {
 			return nil
 		}
-		return x.answerError("a Status that is not a success")
+		return x.responseError("a Status that is not a success")
 	}
 	var kept metav1.PartialObjectMetadata
 	return x.decode(body, "Secret", namespace, name, &kept)

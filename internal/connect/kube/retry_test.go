@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -23,80 +24,101 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-func TestRetryDecisionRowByRow(t *testing.T) {
-	refused := &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+// failedAttempt is an exchange and its error, as plain values.
+type failedAttempt struct {
+	read, connected, hasWait bool
+	status                   int
+	wait                     time.Duration
+	err                      error
+}
+
+func (a failedAttempt) classify() classification {
+	x := &exchange{status: a.status}
+	x.connected.Store(a.connected)
+	if a.hasWait {
+		x.retryAfter = &a.wait
+	}
+	return classify(operation{read: a.read}, x, a.err)
+}
+
+func TestClassify_WriteOutcomeOfResponses(t *testing.T) {
+	secrets := corev1.Resource("secrets")
+	page := apierrors.NewGenericServerResponse(403, "post", secrets, testName, "<html>", 0, true)
 	for name, test := range map[string]struct {
-		o     outcome
-		again bool
+		attempt failedAttempt
+		want    failure.Outcome
 	}{
-		"read, 429":                   {outcome{read: true, status: 429, connected: true}, true},
-		"write, 429":                  {outcome{status: 429, connected: true}, true},
-		"write, 503 with Retry-After": {outcome{status: 503, connected: true, hasWait: true}, true},
-		"write, 503":                  {outcome{status: 503, connected: true}, false},
-		"read, 503":                   {outcome{read: true, status: 503, connected: true}, true},
-		"write, 500 with Retry-After": {outcome{status: 500, connected: true, hasWait: true}, false},
-		"write, 504":                  {outcome{status: 504, connected: true}, false},
-		"read, 504":                   {outcome{read: true, status: 504, connected: true}, true},
-		"read, 501":                   {outcome{read: true, status: 501, connected: true}, false},
-		"read, 401":                   {outcome{read: true, status: 401, err: io.EOF}, false},
-		"read, 409":                   {outcome{read: true, status: 409, err: io.EOF}, false},
-		"a wait of an hour": {outcome{read: true, status: 429, hasWait: true, wait: time.Hour},
-			false},
-		"read, refused":                {outcome{read: true, err: refused}, true},
-		"write, refused":               {outcome{err: refused}, true},
-		"write, lost after connecting": {outcome{connected: true, err: io.EOF}, false},
-		"read, lost after connecting":  {outcome{read: true, connected: true, err: io.EOF}, true},
-		"read, body cut short": {outcome{read: true, connected: true, status: 200,
-			err: io.ErrUnexpectedEOF}, true},
-		"write, body cut short": {outcome{connected: true, status: 201, err: io.ErrUnexpectedEOF},
-			false},
-		"write, answered without one": {outcome{status: 201, err: io.ErrUnexpectedEOF}, false},
-		"read, a page": {outcome{read: true, connected: true, status: 200,
-			err: &AnswerError{}}, false},
-		"read, bad certificate": {outcome{read: true,
-			err: &tls.CertificateVerificationError{Err: io.EOF}}, false},
-		"read, no such host": {outcome{read: true, err: &net.DNSError{IsNotFound: true}},
-			false},
-		"read, name server down": {outcome{read: true, err: &net.DNSError{IsTemporary: true}},
-			true},
-		"read, timed out": {outcome{read: true, err: context.DeadlineExceeded}, false},
-		"read, cancelled": {outcome{read: true, err: context.Canceled}, false},
+		"the API server's 403": {failedAttempt{status: 403, err: apierrors.NewForbidden(secrets, testName, nil)}, failure.Refused},
+		"a proxy's 403":        {failedAttempt{status: 403, err: page}, failure.Unknown},
+		"a 500":                {failedAttempt{status: 500, err: apierrors.NewInternalError(io.EOF)}, failure.Unknown},
+		"an unreachable webhook": {failedAttempt{status: 500,
+			err: apierrors.NewInternalError(errors.New("failed calling webhook"))}, failure.Refused},
+		"no response": {failedAttempt{connected: true, err: io.EOF}, failure.Unknown},
 	} {
-		t.Run(name, func(t *testing.T) {
-			if _, again := new(tries).next(test.o); again != test.again {
-				t.Errorf("again: %t", again)
-			}
-		})
-	}
-	var all tries
-	for try := range maxThrottled + 1 {
-		wait, again := all.next(outcome{status: 429, hasWait: true, wait: time.Second})
-		if again != (try < maxThrottled) || wait < time.Second || wait > 2*time.Second {
-			t.Errorf("try %d: again %t after %s", try, again, wait)
-		}
-	}
-	var failing tries
-	for try := range maxFailed + 1 {
-		wait, again := failing.next(outcome{read: true, err: io.EOF})
-		if again != (try < maxFailed) || wait > maxBackoff {
-			t.Errorf("try %d: again %t after %s", try, again, wait)
+		class := test.attempt.classify()
+		if _, retry := new(retryBudget).next(class); class.outcome != test.want || retry {
+			t.Errorf("%s: %v, retry %t; want %v and no retry", name, class.outcome, retry, test.want)
 		}
 	}
 }
 
-func TestRetryAfterIsSecondsOrADate(t *testing.T) {
-	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	for text, want := range map[string]time.Duration{
-		"0": 0, "7": 7 * time.Second, now.Add(time.Minute).Format(http.TimeFormat): time.Minute,
-		now.Add(-time.Minute).Format(http.TimeFormat): 0,
+func TestRetryDecisionRowByRow(t *testing.T) {
+	refused := &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+	for name, test := range map[string]struct {
+		attempt failedAttempt
+		again   bool
+	}{
+		"read, 429":                   {failedAttempt{read: true, status: 429, connected: true}, true},
+		"write, 429":                  {failedAttempt{status: 429, connected: true}, true},
+		"write, 503 with Retry-After": {failedAttempt{status: 503, connected: true, hasWait: true}, true},
+		"write, 503":                  {failedAttempt{status: 503, connected: true}, false},
+		"read, 503":                   {failedAttempt{read: true, status: 503, connected: true}, true},
+		"write, 500 with Retry-After": {failedAttempt{status: 500, connected: true, hasWait: true}, false},
+		"write, 504":                  {failedAttempt{status: 504, connected: true}, false},
+		"read, 504":                   {failedAttempt{read: true, status: 504, connected: true}, true},
+		"read, 501":                   {failedAttempt{read: true, status: 501, connected: true}, false},
+		"read, 401":                   {failedAttempt{read: true, status: 401, err: io.EOF}, false},
+		"read, 409":                   {failedAttempt{read: true, status: 409, err: io.EOF}, false},
+		"a wait of an hour": {failedAttempt{read: true, status: 429, hasWait: true, wait: time.Hour},
+			false},
+		"read, refused":                {failedAttempt{read: true, err: refused}, true},
+		"write, refused":               {failedAttempt{err: refused}, true},
+		"write, lost after connecting": {failedAttempt{connected: true, err: io.EOF}, false},
+		"read, lost after connecting":  {failedAttempt{read: true, connected: true, err: io.EOF}, true},
+		"read, body cut short": {failedAttempt{read: true, connected: true, status: 200,
+			err: io.ErrUnexpectedEOF}, true},
+		"write, body cut short": {failedAttempt{connected: true, status: 201, err: io.ErrUnexpectedEOF},
+			false},
+		"write, answered without one": {failedAttempt{status: 201, err: io.ErrUnexpectedEOF}, false},
+		"read, a page": {failedAttempt{read: true, connected: true, status: 200,
+			err: &ResponseError{}}, false},
+		"read, bad certificate": {failedAttempt{read: true,
+			err: &tls.CertificateVerificationError{Err: io.EOF}}, false},
+		"read, no such host": {failedAttempt{read: true, err: &net.DNSError{IsNotFound: true}},
+			false},
+		"read, name server down": {failedAttempt{read: true, err: &net.DNSError{IsTemporary: true}},
+			true},
+		"read, timed out": {failedAttempt{read: true, err: context.DeadlineExceeded}, false},
+		"read, cancelled": {failedAttempt{read: true, err: context.Canceled}, false},
 	} {
-		if got, ok := retryAfter(text, now); !ok || got != want {
-			t.Errorf("%q: %s %t", text, got, ok)
+		t.Run(name, func(t *testing.T) {
+			if _, again := new(retryBudget).next(test.attempt.classify()); again != test.again {
+				t.Errorf("again: %t", again)
+			}
+		})
+	}
+	var all retryBudget
+	for try := range maxThrottled + 1 {
+		wait, again := all.next(failedAttempt{status: 429, hasWait: true, wait: time.Second}.classify())
+		if again != (try < maxThrottled) || wait < time.Second || wait > 2*time.Second {
+			t.Errorf("try %d: again %t after %s", try, again, wait)
 		}
 	}
-	for _, text := range []string{"", "-1", "soon", "1.5", "99999999999999"} {
-		if _, ok := retryAfter(text, now); ok {
-			t.Errorf("%q is taken for a wait", text)
+	var failing retryBudget
+	for try := range maxTransient + 1 {
+		wait, again := failing.next(failedAttempt{read: true, err: io.EOF}.classify())
+		if again != (try < maxTransient) || wait > maxBackoff {
+			t.Errorf("try %d: again %t after %s", try, again, wait)
 		}
 	}
 }
@@ -109,8 +131,8 @@ func (f transportFunc) RoundTrip(r *http.Request) (*http.Response, error) { retu
 func (f transportFunc) open(t *testing.T, k kubeconfig.Settings) *Cluster {
 	t.Helper()
 	o := openerIn(connecttest.Variables{})
-	o.pause = sleepBeforeDeadline
-	o.wrap = func(http.RoundTripper) http.RoundTripper { return f }
+	o.sleep = sleepBeforeDeadline
+	o.network = f
 	if k.Host == "" {
 		k.Host, k.Token = "https://cluster", setting.NewSecret(testToken)
 	}
@@ -187,7 +209,7 @@ func TestTheLastErrorOfAThrottledOperationIsTheServers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, err := get(t, throttle.open(t, kubeconfig.Settings{}))
 		var request *RequestError
-		if !errors.As(err, &request) || request.Attempts != maxThrottled+1 ||
+		if !errors.As(err, &request) || attemptsOf(err) != maxThrottled+1 ||
 			!strings.Contains(err.Error(), message) || !strings.Contains(err.Error(), "11 attempts") ||
 			!apierrors.IsTooManyRequests(err) {
 			t.Errorf("error: %v", err)
@@ -243,7 +265,7 @@ func TestReadsAreRepeatedAfterLostConnectionsAndServerErrors(t *testing.T) {
 			return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
 		})
 		_, err := get(t, down.open(t, kubeconfig.Settings{}))
-		if !errors.Is(err, syscall.ECONNREFUSED) || calls != maxFailed+1 ||
+		if !errors.Is(err, syscall.ECONNREFUSED) || calls != maxTransient+1 ||
 			time.Since(started) > 10*time.Second {
 			t.Errorf("%d requests in %s: %v", calls, time.Since(started), err)
 		}
@@ -270,7 +292,7 @@ func TestAWriteIsRepeatedOnlyIfItDidNotArrive(t *testing.T) {
 func TestThrottledOperationsDoNotComeBackTogether(t *testing.T) {
 	waits := map[time.Duration]bool{}
 	for range 30 {
-		wait, _ := new(tries).next(outcome{status: 429, hasWait: true, wait: time.Second})
+		wait, _ := new(retryBudget).next(failedAttempt{status: 429, hasWait: true, wait: time.Second}.classify())
 		waits[wait] = true
 	}
 	if len(waits) < 20 {

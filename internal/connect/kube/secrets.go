@@ -14,7 +14,7 @@ import (
 )
 
 // Secrets are the Secrets of one namespace. The methods have the signatures of client-go's typed
-// client. Errors are *RequestError, and *ClusterRefusedError from the methods that write.
+// client. Every error is a *failure.Error around a *RequestError or, from the guard, a *RefusedError.
 type Secrets struct {
 	c         *Cluster
 	namespace string
@@ -134,7 +134,7 @@ func (s *Secrets) List(
 			}
 			found = &corev1.SecretList{}
 			if json.Unmarshal(body, found) != nil {
-				return x.answerError("not a valid SecretList")
+				return x.responseError("not a valid SecretList")
 			}
 			for i := range found.Items {
 				s.c.registerSecret(&found.Items[i])
@@ -184,7 +184,7 @@ func (x *exchange) noWatch(stream watch.Interface, err error) error {
 	}
 	if x.status == http.StatusOK && x.body != nil {
 		_ = x.body.Close()
-		return x.answerError("a body that is not a stream of events")
+		return x.responseError("a body that is not a stream of events")
 	}
 	return err
 }

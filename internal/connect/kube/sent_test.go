@@ -40,7 +40,7 @@ func TestAWriteWithoutASecondCredentialTellsWhatTheFirstAttemptCameTo(t *testing
 	c := mustOpen(t, kubeconfig.Settings{ConfigPath: path}, openerIn(connecttest.Variables{}))
 	_, err := c.Secrets(testNamespace).Update(t.Context(), theSecret(), metav1.UpdateOptions{})
 	var request *RequestError
-	if !errors.As(err, &request) || request.Attempts != 1 || failure.OutcomeOf(err) != failure.Refused {
+	if !errors.As(err, &request) || attemptsOf(err) != 1 || failure.OutcomeOf(err) != failure.Refused {
 		t.Errorf("%v: %v", failure.OutcomeOf(err), err)
 	}
 	_, err = c.Secrets(testNamespace).Update(t.Context(), theSecret(), metav1.UpdateOptions{})
@@ -54,11 +54,11 @@ func TestALostAnswerIsNotForgottenOverALaterRefusal(t *testing.T) {
 	x.connected.Store(true)
 	lost.connected.Store(true)
 	write, read := operation{verb: "update"}, operation{verb: "get", read: true}
-	if x.became(write, nil) != failure.Refused || lost.became(write, nil) != failure.Unknown ||
-		lost.became(write, nil).Combine(x.became(write, nil)) != failure.Unknown {
+	if classify(write, x, nil).outcome != failure.Refused || classify(write, lost, nil).outcome != failure.Unknown ||
+		classify(write, lost, nil).outcome.Combine(classify(write, x, nil).outcome) != failure.Unknown {
 		t.Error("a refusal makes the one before it known")
 	}
-	if lost.became(read, nil) != failure.NotSent {
+	if classify(read, lost, nil).outcome != failure.NotSent {
 		t.Error("a read wrote")
 	}
 }

@@ -95,12 +95,10 @@ func TestTheWordsOfAProgramAreShownWhenTheTimeOrTheRunIsOver(t *testing.T) {
 func TestRunningOutOfDescriptorsIsNamedAsThat(t *testing.T) {
 	server := newServer(t, answerSecret)
 	o := openerIn(connecttest.Variables{})
-	o.wrap = func(http.RoundTripper) http.RoundTripper {
-		return roundTripper(func(*http.Request) (*http.Response, error) {
-			return nil, &net.OpError{Op: "dial", Net: "tcp",
-				Err: os.NewSyscallError("socket", syscall.EMFILE)}
-		})
-	}
+	o.network = roundTripper(func(*http.Request) (*http.Response, error) {
+		return nil, &net.OpError{Op: "dial", Net: "tcp",
+			Err: os.NewSyscallError("socket", syscall.EMFILE)}
+	})
 	_, err := get(t, mustOpen(t, server.settings(), o))
 	if failure.CauseOf(err) != failure.Exhausted || !strings.Contains(err.Error(), "ulimit -n") {
 		t.Errorf("%v: %v", failure.CauseOf(err), err)

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"strconv"
 	"sync"
 	"time"
 
@@ -18,78 +17,76 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-// sender is the http.RoundTripper of a Cluster. It adds the credential of the attempt. It is not
-// one of client-go's, because those print headers and bodies when klog is told to.
-type sender struct {
-	build     func(*tls.Certificate) http.RoundTripper
+// authTransport adds the credential of the attempt to a request, and records the response in the
+// exchange. client-go's round trippers would print headers and bodies when klog is verbose.
+type authTransport struct {
+	build     func(clientCert *tls.Certificate) http.RoundTripper
 	base      http.RoundTripper
 	userAgent string
-	acting    transport.ImpersonationConfig
 
-	mu   sync.Mutex
-	pair *tls.Certificate // that of of
-	of   http.RoundTripper
+	mu         sync.Mutex
+	clientCert *tls.Certificate
+	// clientCertTransport is rebuilt when the plugin returns a new certificate.
+	clientCertTransport http.RoundTripper
 }
 
-func newSender(
-	e *kubeconfig.Endpoint, c *kubeconfig.Credential, userAgent string,
-	wrap func(http.RoundTripper) http.RoundTripper,
-) *sender {
-	if wrap == nil {
-		wrap = func(rt http.RoundTripper) http.RoundTripper { return rt }
-	}
-	s := &sender{userAgent: userAgent, acting: c.Acting}
-	s.build = func(pair *tls.Certificate) http.RoundTripper {
-		if s.acting.UserName == "" {
-			return wrap(newTransport(e, pair))
+func newAuthTransport(
+	e *kubeconfig.Endpoint, c *kubeconfig.Credential, userAgent string, network http.RoundTripper,
+) *authTransport {
+	build := func(clientCert *tls.Certificate) http.RoundTripper {
+		next := network
+		if next == nil {
+			next = newTransport(e, clientCert)
 		}
-		return transport.NewImpersonatingRoundTripper(s.acting, wrap(newTransport(e, pair)))
+		if c.Acting.UserName == "" {
+			return next
+		}
+		return transport.NewImpersonatingRoundTripper(c.Acting, next)
 	}
-	s.base = s.build(c.Pair)
-	return s
+	return &authTransport{build: build, base: build(c.Pair), userAgent: userAgent}
 }
 
 // RoundTrip implements http.RoundTripper.
-func (s *sender) RoundTrip(request *http.Request) (*http.Response, error) {
+func (t *authTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	x, _ := request.Context().Value(exchangeKey{}).(*exchange)
 	if x == nil || x.credential == nil {
 		return nil, errNoCredential
 	}
 	request = request.Clone(request.Context())
-	request.Header.Set("User-Agent", s.userAgent)
+	request.Header.Set("User-Agent", t.userAgent)
 	if x.credential.authorization.IsSet() {
 		request.Header.Set("Authorization", x.credential.authorization.Reveal())
 	}
-	response, err := s.transport(x.credential.clientCert).RoundTrip(request)
+	response, err := t.forClientCert(x.credential.clientCert).RoundTrip(request)
 	x.record(response, err)
 	return response, err
 }
 
 // CloseIdleConnections is what http.Client looks for.
-func (s *sender) CloseIdleConnections() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	utilnet.CloseIdleConnectionsFor(s.base)
-	if s.of != nil {
-		utilnet.CloseIdleConnectionsFor(s.of)
+func (t *authTransport) CloseIdleConnections() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	utilnet.CloseIdleConnectionsFor(t.base)
+	if t.clientCertTransport != nil {
+		utilnet.CloseIdleConnectionsFor(t.clientCertTransport)
 	}
 }
 
 var errNoCredential = errors.New("a request outside an operation")
 
-// transport is the one for a client certificate of a credential program. A connection speaks for
+// forClientCert returns the transport for a plugin's certificate. A connection speaks for
 // the certificate that it was made with, so a new certificate needs new connections.
-func (s *sender) transport(pair *tls.Certificate) http.RoundTripper {
-	if pair == nil {
-		return s.base
+func (t *authTransport) forClientCert(clientCert *tls.Certificate) http.RoundTripper {
+	if clientCert == nil {
+		return t.base
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.pair != pair {
-		utilnet.CloseIdleConnectionsFor(s.of)
-		s.pair, s.of = pair, s.build(pair)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.clientCert != clientCert {
+		utilnet.CloseIdleConnectionsFor(t.clientCertTransport)
+		t.clientCert, t.clientCertTransport = clientCert, t.build(clientCert)
 	}
-	return s.of
+	return t.clientCertTransport
 }
 
 func (x *exchange) record(response *http.Response, err error) {
@@ -99,22 +96,13 @@ func (x *exchange) record(response *http.Response, err error) {
 	x.status = response.StatusCode
 	x.contentType = response.Header.Get("Content-Type")
 	x.warnings = response.Header.Values("Warning")
-	x.retryAfter, x.wait = retryAfter(response.Header.Get("Retry-After"), time.Now())
+	if delay, ok := failure.RetryAfter(response.Header.Get("Retry-After"), time.Now()); ok {
+		x.retryAfter = &delay
+	}
 	if !x.watch {
-		response.Body = &cappedBody{ReadCloser: response.Body, left: maxAnswer}
+		response.Body = &cappedBody{ReadCloser: response.Body, left: maxResponse}
 	}
 	x.body = response.Body
-}
-
-// retryAfter reads seconds or a date.
-func retryAfter(text string, now time.Time) (time.Duration, bool) {
-	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
-		return time.Duration(seconds) * time.Second, true
-	}
-	if at, err := http.ParseTime(text); err == nil {
-		return max(0, at.Sub(now)), true
-	}
-	return 0, false
 }
 
 // cappedBody fails a body that is longer than any real answer, instead of holding it in memory.
@@ -126,7 +114,7 @@ type cappedBody struct {
 func (b *cappedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	if b.left -= n; b.left < 0 {
-		return 0, errAnswerTooLarge
+		return 0, errResponseTooLarge
 	}
 	return n, err
 }
@@ -136,7 +124,7 @@ func (b *cappedBody) Read(p []byte) (int, error) {
 const idleTimeout = 15 * time.Second
 
 // newTransport makes connections like client-go's: HTTP/2 where the server speaks it, with pings.
-func newTransport(e *kubeconfig.Endpoint, pair *tls.Certificate) *http.Transport {
+func newTransport(e *kubeconfig.Endpoint, clientCert *tls.Certificate) *http.Transport {
 	config := &tls.Config{
 		MinVersion: tls.VersionTLS12, ServerName: e.ServerName, InsecureSkipVerify: e.Insecure,
 	}
@@ -144,11 +132,11 @@ func newTransport(e *kubeconfig.Endpoint, pair *tls.Certificate) *http.Transport
 		config.RootCAs = x509.NewCertPool()
 		config.RootCAs.AppendCertsFromPEM(e.CA)
 	}
-	if pair != nil {
+	if clientCert != nil {
 		// As client-go does: it is sent also where the server does not list who issued it. Without it the
 		// request would be anonymous, and denied for a reason that is none.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return pair, nil
+			return clientCert, nil
 		}
 	}
 	dialer := &net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}

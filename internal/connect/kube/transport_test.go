@@ -124,8 +124,8 @@ func TestServerCertificatesAreCheckedBySettings(t *testing.T) {
 				t.Errorf("error: %v", err)
 			}
 			var request *RequestError
-			if errors.As(err, &request) && (request.Attempts != 1 || len(server.seen()) != before) {
-				t.Errorf("%d attempts in %s", request.Attempts, time.Since(started))
+			if errors.As(err, &request) && (attemptsOf(err) != 1 || len(server.seen()) != before) {
+				t.Errorf("%d attempts in %s", attemptsOf(err), time.Since(started))
 			}
 		})
 	}
@@ -194,7 +194,7 @@ func TestAnHTTPServerBehindAnHTTPSAddressIsNamedSo(t *testing.T) {
 	_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
 	var request *RequestError
 	var record tls.RecordHeaderError
-	if !errors.As(err, &request) || request.Attempts != 1 ||
+	if !errors.As(err, &request) || attemptsOf(err) != 1 ||
 		!(errors.Is(err, http.ErrSchemeMismatch) || errors.As(err, &record)) {
 		t.Errorf("error: %v", err)
 	}
@@ -220,7 +220,7 @@ func TestARefusedHandshakeIsNotRepeated(t *testing.T) {
 		Token: setting.NewSecret(testToken)}
 	_, err = get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
 	var request *RequestError
-	if !errors.As(err, &request) || request.Attempts != 1 ||
+	if !errors.As(err, &request) || attemptsOf(err) != 1 ||
 		!strings.Contains(err.Error(), "certificate required") {
 		t.Errorf("error: %v", err)
 	}

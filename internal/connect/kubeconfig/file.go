@@ -48,7 +48,9 @@ func fileFault(at place, file string, err error) *setting.Error {
 		}
 	}
 	fault := at.err(setting.Wrong(file+" "+problem, cure))
-	fault.Cause = err
+	if errors.As(err, &inPath) {
+		fault.Cause = inPath.Err // without the path, which may be a misplaced credential
+	}
 	return fault
 }
 

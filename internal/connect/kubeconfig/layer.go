@@ -45,7 +45,7 @@ func (m Machine) resolveCredential(layers []layer, chosen *selection) (*Credenti
 	u := user{describe: Anonymous}
 	for _, l := range layers {
 		found, err := l.user()
-		m.learnPrivateKeys(found.cert.text)
+		m.registerPrivateKeys(found.cert.text)
 		if err != nil {
 			return nil, err
 		}

@@ -36,20 +36,40 @@ type Machine struct {
 //
 // The first row that applies is the one in force. If none does the error is ErrNotConfigured. All
 // other faults are *setting.Error as well; errors.As finds the first one.
+// Their texts are redacted.
 func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 	m.registerSettings(k)
-	if faults := k.Validate(); len(faults) > 0 {
-		return nil, nil, setting.Errors(faults)
-	}
-	if len(k.Unknown) > 0 {
-		var faults setting.Errors
+	faults := setting.Errors(k.Validate())
+	if len(faults) == 0 {
 		for _, attribute := range k.Unknown {
 			faults = append(faults, &setting.Error{Attribute: attribute,
 				Problem: "its value is not known yet",
 				Cure:    "First apply the resource that provides the value"})
 		}
+	}
+	if len(faults) > 0 {
+		m.redact(faults...)
 		return nil, nil, faults
 	}
+	endpoint, credential, fault := m.resolve(k)
+	if fault != nil {
+		m.redact(fault)
+		return nil, nil, fault
+	}
+	return endpoint, credential, nil
+}
+
+// redact runs after all credentials are registered, because a path or the name of an entry may be a
+// misplaced credential. The Cause of a fault holds no text of the settings.
+func (m Machine) redact(faults ...*setting.Error) {
+	for _, fault := range faults {
+		fault.Problem, fault.Cure = m.Redactor.CleanMessage(fault.Problem), m.Redactor.CleanMessage(fault.Cure)
+	}
+}
+
+// resolve applies the layers. clientcmd's own merge would fall back to localhost or to the pod's
+// service account, and would combine a token of one source with a certificate of another.
+func (m Machine) resolve(k Settings) (*Endpoint, *Credential, *setting.Error) {
 	layers, chosen, err := m.layers(k)
 	if err != nil {
 		return nil, nil, err
@@ -58,7 +78,7 @@ func (k Settings) Resolve(m Machine) (*Endpoint, *Credential, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	m.learnPrivateKeys(s.ca.text)
+	m.registerPrivateKeys(s.ca.text)
 	credential, err := m.resolveCredential(layers, chosen)
 	if err != nil {
 		return nil, nil, err
@@ -179,7 +199,7 @@ func (m Machine) registerSettings(k Settings) {
 	m.Redactor.AddToken(m.Env.Get("KUBE_TOKEN"))
 	m.Redactor.AddPEM(k.ClientKey.Reveal())
 	m.Redactor.AddPEM(m.Env.Get("KUBE_CLIENT_KEY_DATA"))
-	m.learnPrivateKeys(k.ClientCertificate, k.ClusterCACertificate,
+	m.registerPrivateKeys(k.ClientCertificate, k.ClusterCACertificate,
 		m.Env.Get("KUBE_CLIENT_CERT_DATA"), m.Env.Get("KUBE_CLUSTER_CA_CERT_DATA"))
 	m.Redactor.AddProxy(k.ProxyURL)
 	m.Redactor.AddProxy(m.Env.Get("KUBE_PROXY_URL"))
@@ -204,11 +224,11 @@ func (m Machine) registerKey(user *clientcmdapi.AuthInfo) {
 	if data, err := setting.ReadLimited(user.ClientKey, setting.MaxFileSize); err == nil {
 		m.Redactor.AddPEM(string(data))
 	}
-	m.learnPrivateKeys(string(user.ClientCertificateData))
+	m.registerPrivateKeys(string(user.ClientCertificateData))
 }
 
-// learnPrivateKeys registers for redaction the keys that stand among certificates.
-func (m Machine) learnPrivateKeys(texts ...string) {
+// registerPrivateKeys registers for redaction the keys that stand among certificates.
+func (m Machine) registerPrivateKeys(texts ...string) {
 	for _, text := range texts {
 		for _, key := range setting.PrivateKeys(text) {
 			m.Redactor.AddPEM(key)

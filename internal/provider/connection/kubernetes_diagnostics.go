@@ -28,11 +28,11 @@ func Diagnostics(own types.Object, err error) diag.Diagnostics {
 	var fault *setting.Error
 	var request *kube.RequestError
 	switch {
-	case errors.As(err, &request) && request.PluginFailure != "":
+	case errors.As(err, &request) && request.PluginFailed():
 		return report.One(diag.NewErrorDiagnostic("Kubernetes credential plugin failed", fmt.Sprintf(
 			"Error from %s\n\nThe %s request to %s needed the credential. %s Run the plugin in "+
 				"a terminal to check its output and whether it needs a login.\n\n%s",
-			request.PluginFailure, request.Verb, request.Target,
+			request.Message, request.Verb, request.Target,
 			report.Sentence(failure.WritesOf(err), "The next plan reads the Secret again."),
 			request.Note)))
 	case errors.As(err, &refused):

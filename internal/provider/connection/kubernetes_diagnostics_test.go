@@ -31,11 +31,6 @@ func (c cannedServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return recorder.Result(), nil
 }
 
-type failedBy failure.Cause
-
-func (f failedBy) Error() string        { return f.Cause().String() }
-func (f failedBy) Cause() failure.Cause { return failure.Cause(f) }
-
 func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	const host, fragment = "https://prod.test", "(part of a resource's diagnostic)"
 	type settings = kubeconfig.Settings
@@ -98,7 +93,7 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("Bearer x7Qk")},
 		status(401, "Unauthorized")).Error())
 	for c := failure.Unreachable; c <= failure.Cancelled; c++ {
-		diags.AddError(fragment, strings.TrimSpace(failure.Why(failedBy(c), "the API server")))
+		diags.AddError(fragment, strings.TrimSpace(failure.Why(&failure.Error{Cause: c}, "the API server")))
 	}
 	golden.Check(t, "kubernetes", diags)
 }

@@ -47,7 +47,7 @@ func sampleOperation(t *testing.T) *operation {
 func sampleRequest(verb string, err error) *kube.RequestError {
 	return &kube.RequestError{
 		Verb: verb, Resource: "secrets", Namespace: keys.DefaultNamespace, Name: keys.DefaultName,
-		Target: `context "prod"`, Identity: `user "ci"`, Attempts: 1, Err: err, Message: err.Error(),
+		Target: `context "prod"`, Identity: `user "ci"`, Err: err, Message: err.Error(),
 	}
 }
 
@@ -64,6 +64,7 @@ func TestGoldenErrors(t *testing.T) {
 		return failure.AppendWrites(&keys.InDoubtError{Lost: lost, Reread: errors.New("connection refused")},
 			failure.Writes{{What: "request to " + verb + " " + a.String(), Outcome: failure.Unknown}})
 	}
+	errTimeout := &failure.Error{Cause: failure.Slow, Err: sampleRequest("get", context.DeadlineExceeded)}
 	var diags []diag.Diagnostic
 	for _, err := range []error{
 		&keys.GoneError{Accepted: oldKey}, &keys.GoneError{Accepted: oldKey, Identity: recreated},
@@ -78,7 +79,7 @@ func TestGoldenErrors(t *testing.T) {
 		&keys.DeletingError{Since: sampleTime, Finalizers: finalizers},
 		fmt.Errorf("%w: %w", keys.ErrInvalidSecret, &keys.KeyError{Length: 20}),
 		keys.ErrNamespaceMissing, keys.ErrNamespaceTerminating, keys.ErrRace, context.Canceled,
-		inDoubt("update"), inDoubt("delete"), sampleRequest("get", context.DeadlineExceeded), errWaiting,
+		inDoubt("update"), inDoubt("delete"), errTimeout, errWaiting,
 		errImportedKeyMissing, errNothingToImport, errNoCredentialsToDelete, errNoConnectionToDelete,
 	} {
 		diags = append(diags, op.explain(err)...)

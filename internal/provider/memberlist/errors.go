@@ -69,7 +69,7 @@ func (op *operation) explain(err error) diag.Diagnostics {
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
 	return failure.WritesOf(err).Outcome() == failure.NotSent && (connection.IsUnasked(err) || failed &&
-		request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(request) != failure.Cancelled)
+		request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(err) != failure.Cancelled)
 }
 
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
@@ -166,7 +166,7 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
 		return report.One(namespaceDiagnostic(a, err))
 	case errors.As(err, &request) && apierrors.IsForbidden(err) &&
-		failure.CauseOf(request) == failure.Unauthorised: // no Role changes a quota, a webhook or a login page
+		failure.CauseOf(err) == failure.Unauthorised: // no Role changes a quota, a webhook or a login page
 		if errors.Is(err, errClusterUnidentified) && request.Identity != kubeconfig.Anonymous {
 			return report.One(identityDenied(a, request))
 		}
@@ -232,13 +232,13 @@ func refusalDiagnostic(a subject, err error) diag.Diagnostic {
 func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagnostic {
 	next := "The state is unchanged."
 	switch {
-	case failure.CauseOf(request) == failure.Rejected:
+	case failure.CauseOf(err) == failure.Rejected:
 		next = ""
 	case request.Verb != "get":
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
-		a, failure.Why(request, "the API server"), outcome(err), next, request)
+		a, failure.Why(err, "the API server"), outcome(err), next, request)
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {

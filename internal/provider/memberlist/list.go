@@ -123,7 +123,7 @@ func includeSecret(
 // listDiagnostics explains why no Secrets could be listed.
 func listDiagnostics(model model, err error) diag.Diagnostics {
 	var request *kube.RequestError
-	if !errors.As(err, &request) || request.PluginFailure != "" {
+	if !errors.As(err, &request) || request.PluginFailed() {
 		return diagnostics(subject{
 			namespace: model.Namespace.ValueString(), name: model.Name.ValueString(), own: model.Kubernetes,
 		}, err)
@@ -132,7 +132,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 	if !model.Namespace.IsNull() {
 		where = "namespace " + model.Namespace.ValueString()
 	}
-	remedy := failure.Why(request, "the API server")
+	remedy := failure.Why(err, "the API server")
 	if apierrors.IsForbidden(err) {
 		if model.Namespace.IsNull() {
 			remedy = " To avoid a ClusterRole, set namespace."
