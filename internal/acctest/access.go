@@ -84,6 +84,9 @@ type Request struct {
 	User       struct {
 		Username string `json:"username"`
 	} `json:"user"`
+	ResponseStatus struct {
+		Code int `json:"code"`
+	} `json:"responseStatus"`
 	StageTimestamp time.Time `json:"stageTimestamp"`
 }
 
