@@ -17,6 +17,8 @@ const (
 	CorrectStateDir
 	// MoveStore means to keep the store's file outside the state directory.
 	MoveStore
+	// TrimSpace means to remove the white space around a value.
+	TrimSpace
 )
 
 type remedyError struct {

@@ -64,7 +64,7 @@ func parse(args []string) (options, error) {
 	var errs []error
 	flags.Visit(func(f *flag.Flag) { // in alphabetical order, so state-dir comes before store
 		if err := o.set(f.Name, f.Value.String()); err != nil {
-			errs = append(errs, fmt.Errorf("--%s: %w", f.Name, err))
+			errs = append(errs, fmt.Errorf("--%s: %s", f.Name, errorText(err)))
 		}
 	})
 	switch {

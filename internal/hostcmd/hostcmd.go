@@ -62,7 +62,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		fmt.Fprint(streams.Out, Usage)
 		return 0
 	case err != nil:
-		err = errors.New(errorText(err) + "\nSee terraform-provider-billet --help")
+		err = fmt.Errorf("%w\nSee terraform-provider-billet --help", err)
 	default:
 		redactor.Show(o.deployment)
 		ctx, cancel := context.WithTimeout(ctx, o.timeout)

@@ -57,6 +57,7 @@ var sharedRemedies = map[failure.Remedy]string{
 		"mounted at the wrong path, correct the mount. Only if the directories are unrelated, write " +
 		"the deployment id to the file deployment-id in --state-dir.",
 	failure.MoveStore: "Choose a path outside --state-dir, on a disk that the hosts share.",
+	failure.TrimSpace: "Remove the white space.",
 }
 
 // withRemedy appends the remedy that err carries to the text that describes err.

@@ -3,14 +3,16 @@ package wirecert
 import (
 	"fmt"
 	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // CheckDeployment returns ErrDeployment unless id is 32 lower-case hex characters, as billet mints
 // them.
 func CheckDeployment(id string) error {
 	if trimmed := strings.TrimSpace(id); trimmed != id && CheckDeployment(trimmed) == nil {
-		return fmt.Errorf("%w: there is white space around the id, as when it comes from a file; "+
-			"remove it with trimspace()", ErrDeployment)
+		return failure.WithRemedy(fmt.Errorf("%w: there is white space around the id, as when it "+
+			"comes from a file", ErrDeployment), failure.TrimSpace)
 	}
 	if len(id) != 32 || strings.Trim(id, "0123456789abcdef") != "" {
 		return fmt.Errorf("%w: a deployment id is 32 lower-case hexadecimal characters",

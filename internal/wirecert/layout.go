@@ -8,6 +8,7 @@ package wirecert
 
 import (
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -56,13 +57,7 @@ func Names() []string {
 	}
 }
 
-func allowed(name string) bool {
-	switch name {
-	case KeyName, CertificateName, PreviousKeyName, PreviousCertificateName, MarkerName:
-		return true
-	}
-	return false
-}
+func allowed(name string) bool { return slices.Contains(Names(), name) }
 
 // private says whether the file holds a private key.
 func private(name string) bool { return name == KeyName || name == PreviousKeyName }

@@ -52,14 +52,8 @@ func (s snapshot) conclude(stateDir, deployment string) (State, error) {
 				"on its first start, stop billet and move the directory's contents aside", err)
 		}
 	}
-	state := State{
-		Interrupted: s.interrupted, Leftovers: s.leftovers, IDMissing: !s.hasID,
-		Elsewhere: s.elsewhere, Obstacle: s.obstacle, Unlockable: s.unlockable,
-		Misowned: misowned(stateDir),
-	}
-	if s.interrupted {
-		state.Staging = filepath.Join(stateDir, StagingName)
-	}
+	state := s.State
+	state.IDMissing, state.Misowned = !s.hasID, misowned(stateDir)
 	if marker, ok := s.files[MarkerName]; ok {
 		state.Marker = true
 		// billet checks only that the marker exists. A published document needs the id in it.
@@ -161,22 +155,22 @@ func (o observer) observe(ctx context.Context) (State, error) {
 			continue
 		}
 		state, err := next.conclude(o.stateDir, o.deployment)
-		if next.restful(state, err) || time.Since(since) >= settle {
+		if next.isConclusive(state, err) || time.Since(since) >= settle {
 			return state, err
 		}
 	}
 	return State{}, &FileError{Place: filepath.Join(o.stateDir, dirName), Err: ErrChanging}
 }
 
-// restful says whether two agreeing reads are enough. A whole authority is; so is absence where no
+// isConclusive reports whether two agreeing reads are enough. A whole authority is; so is absence where no
 // writer has ever been. Anything else may be the middle of somebody's write, except an error
 // that no writer causes.
-func (s snapshot) restful(state State, err error) bool {
+func (s snapshot) isConclusive(state State, err error) bool {
 	if err != nil {
 		return s.err != nil && !safefile.Transient(s.err)
 	}
 	if state.Authority != nil {
-		return !s.interrupted
+		return !s.Interrupted
 	}
-	return !s.written && !state.Marker && !s.interrupted
+	return !s.written && !state.Marker && !s.Interrupted
 }

@@ -44,16 +44,13 @@ type State struct {
 
 // snapshot is one read of a state directory, before anything is concluded from it.
 type snapshot struct {
-	files       Files
-	id          []byte
-	hasID       bool
-	written     bool // a writer has been here: the lock exists
-	interrupted bool
-	elsewhere   string
-	obstacle    error
-	unlockable  error
-	leftovers   []string
-	err         error
+	// State lacks the fields that conclude derives from the files.
+	State
+	files   Files
+	id      []byte
+	hasID   bool
+	written bool // a writer has been here: the lock exists
+	err     error
 }
 
 // equal says whether two reads saw the same. Errors are equal when they say the same.
@@ -62,8 +59,8 @@ func (s snapshot) equal(o snapshot) bool {
 		return false
 	}
 	return s.files.Equal(o.files) && string(s.id) == string(o.id) && s.hasID == o.hasID &&
-		s.interrupted == o.interrupted && s.elsewhere == o.elsewhere && s.written == o.written &&
-		slices.Equal(s.leftovers, o.leftovers)
+		s.Interrupted == o.Interrupted && s.Elsewhere == o.Elsewhere && s.written == o.written &&
+		slices.Equal(s.Leftovers, o.Leftovers)
 }
 
 // take reads everything under the state directory once.
@@ -77,8 +74,8 @@ func take(stateDir string) snapshot {
 		return snapshot{err: err}
 	}
 	if !exists {
-		s.elsewhere, s.err = elsewhere(stateDir)
-		s.unlockable = unlockable(existing(stateDir), false)
+		s.Elsewhere, s.err = elsewhere(stateDir)
+		s.Unlockable = unlockable(existing(stateDir), false)
 		return s
 	}
 	for _, step := range []func(*snapshot, string) error{
@@ -89,7 +86,7 @@ func take(stateDir string) snapshot {
 			return snapshot{err: err}
 		}
 	}
-	slices.Sort(s.leftovers)
+	slices.Sort(s.Leftovers)
 	return s
 }
 
@@ -161,7 +158,7 @@ func readDir(s *snapshot, stateDir string) error {
 	}
 	for _, e := range entries {
 		if !allowed(e.Name()) || e.Name() == MarkerName {
-			s.leftovers = append(s.leftovers, e.Name())
+			s.Leftovers = append(s.Leftovers, e.Name())
 		}
 	}
 	return nil
@@ -180,8 +177,10 @@ func readStaging(s *snapshot, stateDir string) error {
 		if err != nil {
 			return statErr(filepath.Join(stateDir, name), err)
 		}
-		s.leftovers = append(s.leftovers, name)
-		s.interrupted = s.interrupted || name == StagingName
+		s.Leftovers = append(s.Leftovers, name)
+		if name == StagingName {
+			s.Interrupted, s.Staging = true, filepath.Join(stateDir, name)
+		}
 	}
 	return nil
 }
@@ -209,14 +208,14 @@ func ignoreAbsent(err error) error {
 
 func readElsewhere(s *snapshot, stateDir string) (err error) {
 	if !s.hasID {
-		s.elsewhere, err = elsewhere(stateDir)
+		s.Elsewhere, err = elsewhere(stateDir)
 	}
 	return err
 }
 
 // readObstacle looks for what would stop an installation halfway.
 func readObstacle(s *snapshot, stateDir string) error {
-	s.obstacle = obstacle(filepath.Clean(stateDir))
-	s.unlockable = unlockable(filepath.Clean(stateDir), s.written)
+	s.Obstacle = obstacle(filepath.Clean(stateDir))
+	s.Unlockable = unlockable(filepath.Clean(stateDir), s.written)
 	return nil
 }

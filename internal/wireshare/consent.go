@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -201,89 +200,4 @@ func moved(o Observation, d Decision) Side {
 		return o.Published
 	}
 	return Side{}
-}
-
-// remarks are the warnings of what was found.
-func remarks(o Observation, d Decision, now time.Time) []Warning {
-	var list []Warning
-	if side := moved(o, d); side.State == Whole {
-		list = append(list, validity(side, now)...)
-	}
-	if names := removable(o.Local); len(names) > 0 {
-		list = append(list, Warning{Kind: WarnLeftovers, Names: names})
-	}
-	if len(o.Local.Misowned) > 0 {
-		list = append(list, Warning{Kind: WarnMisowned, Names: o.Local.Misowned})
-	}
-	if o.Published.Exposed != "" {
-		list = append(list, Warning{
-			Kind: WarnStoreExposed, Names: []string{o.Published.Exposed},
-		})
-	}
-	return list
-}
-
-// announcements are the warnings of what is done, beside those of the table's rows.
-func announcements(o Observation, d Decision, prior string, s Settings) []Warning {
-	var list []Warning
-	if prior != "" && d.Fingerprint != "" && d.Fingerprint != prior {
-		list = append(list, Warning{
-			Kind: WarnAcceptedChanged, Fingerprint: d.Fingerprint, Other: prior,
-		})
-	}
-	installs := d.Action == ActionMint || d.Action == ActionAdopt
-	switch {
-	case !o.Local.DeploymentIDMissing:
-	case installs && (prior == "" || s.Moved):
-		list = append(list, Warning{Kind: WarnFirstRun})
-	case !installs:
-		list = append(list, Warning{Kind: WarnNoIdentity})
-	}
-	return list
-}
-
-// replacements say of every replacement what comes and what goes, also of one that was consented to.
-// Where the two have one key, it is the previous pair that goes.
-func replacements(o Observation, d Decision) []Warning {
-	var list []Warning
-	for _, side := range []struct {
-		name, goes string
-		was        Side
-	}{{"local", d.ReplacesLocal, o.Local}, {"published", d.ReplacesPublished, o.Published}} {
-		if side.goes == "" {
-			continue
-		}
-		kept, previous := moved(o, d).Info.PreviousFingerprint, side.was.Info.PreviousFingerprint
-		if previous == kept || previous == d.Fingerprint {
-			previous = "" // it stays
-		}
-		drops := side.goes == d.Fingerprint && previous != ""
-		if drops {
-			side.goes, previous = previous, ""
-		}
-		list = append(list, Warning{Kind: WarnReplaces, Fingerprint: d.Fingerprint, Other: side.goes,
-			Names: []string{side.name}, Carried: kept == side.goes, Drops: drops, Along: previous})
-	}
-	return list
-}
-
-// standing warns of a consent that names an authority in use and is not spent: it would let the next
-// change through without anybody being asked. The one that this host is retiring is in use, too.
-func standing(o Observation, d Decision, given consents) []Warning {
-	if d.Action != ActionHold {
-		return nil
-	}
-	var list []Warning
-	for _, one := range []step{
-		{attribute: AllowReplacingPublished, fingerprint: d.Fingerprint},
-		{attribute: AllowReplacingLocal, fingerprint: d.Fingerprint},
-		{attribute: AllowReplacingLocal, fingerprint: o.Local.Info.PreviousFingerprint},
-	} {
-		if given.allows(one) {
-			list = append(list, Warning{
-				Kind: WarnStandingConsent, Fingerprint: one.fingerprint, Other: one.attribute,
-			})
-		}
-	}
-	return list
 }

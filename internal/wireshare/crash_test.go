@@ -59,7 +59,7 @@ func crashes(t *testing.T) []crash {
 	}
 }
 
-// Every single change on disk, of the engine, the writer and the file store alike, is
+// Every single change on disk, of the transfer, the writer and the file store alike, is
 // where a run is killed, the disk is full from then on, one write fails, or something stands in the
 // way. billet never takes what that leaves for a first day, unless it was one; the next run finishes,
 // the lock is free, no key is lost, and there is one authority.

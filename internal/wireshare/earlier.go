@@ -2,8 +2,8 @@ package wireshare
 
 import "github.com/billetdev/terraform-provider-billet/internal/wirecert"
 
-// Since adds to a look what an earlier one found. moved says that it found it in another store. A look
-// that could not read, on whichever side, forgets nothing.
+// Since adds to an observation what an earlier one found. moved says that it found it in another store.
+// A failed read, on whichever side, forgets nothing.
 func (o Observation) Since(earlier Observation, moved bool) Observation {
 	found := earlier.Published.Info
 	switch {

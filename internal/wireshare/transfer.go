@@ -9,7 +9,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 // maxRounds bounds how often a transfer decides again after losing a race for the store.
@@ -164,18 +163,4 @@ func (s snapshot) alreadyHeld() Result {
 func isMissing(path string) bool {
 	_, err := os.Lstat(path)
 	return errors.Is(err, fs.ErrNotExist)
-}
-
-// ownerWarnings warn that billet, running as a different user, cannot read what was written. A state
-// directory that root owns may come from an earlier run that was killed before it could warn.
-func ownerWarnings(stateDir string, created bool, outcome Outcome) []Warning {
-	if created {
-		return []Warning{{Kind: WarnStateDirMade, Names: []string{stateDir}}}
-	}
-	installed := outcome == OutcomeMinted || outcome == OutcomeAdopted
-	if uid, _, err := safefile.Owner(stateDir); !installed || err != nil || uid != 0 ||
-		os.Geteuid() != 0 {
-		return nil
-	}
-	return []Warning{{Kind: WarnStateDirOfRoot, Names: []string{stateDir}}}
 }

@@ -1,10 +1,12 @@
 package wireshare
 
 import (
+	"os"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 // WarningKind says what a plan should say aloud although it goes on.
@@ -121,4 +123,103 @@ func validity(s Side, now time.Time) []Warning {
 
 func previousExpired(i wirecert.Info, now time.Time) bool {
 	return !i.PreviousNotAfter.IsZero() && now.After(i.PreviousNotAfter)
+}
+
+// remarks are the warnings of what was found.
+func remarks(o Observation, d Decision, now time.Time) []Warning {
+	var list []Warning
+	if side := moved(o, d); side.State == Whole {
+		list = append(list, validity(side, now)...)
+	}
+	if names := removable(o.Local); len(names) > 0 {
+		list = append(list, Warning{Kind: WarnLeftovers, Names: names})
+	}
+	if len(o.Local.Misowned) > 0 {
+		list = append(list, Warning{Kind: WarnMisowned, Names: o.Local.Misowned})
+	}
+	if o.Published.Exposed != "" {
+		list = append(list, Warning{
+			Kind: WarnStoreExposed, Names: []string{o.Published.Exposed},
+		})
+	}
+	return list
+}
+
+// announcements are the warnings of what is done, beside those of the table's rows.
+func announcements(o Observation, d Decision, prior string, s Settings) []Warning {
+	var list []Warning
+	if prior != "" && d.Fingerprint != "" && d.Fingerprint != prior {
+		list = append(list, Warning{
+			Kind: WarnAcceptedChanged, Fingerprint: d.Fingerprint, Other: prior,
+		})
+	}
+	installs := d.Action == ActionMint || d.Action == ActionAdopt
+	switch {
+	case !o.Local.DeploymentIDMissing:
+	case installs && (prior == "" || s.Moved):
+		list = append(list, Warning{Kind: WarnFirstRun})
+	case !installs:
+		list = append(list, Warning{Kind: WarnNoIdentity})
+	}
+	return list
+}
+
+// replacements say of every replacement what comes and what goes, also of one that was consented to.
+// Where the two have one key, it is the previous pair that goes.
+func replacements(o Observation, d Decision) []Warning {
+	var list []Warning
+	for _, side := range []struct {
+		name, goes string
+		was        Side
+	}{{"local", d.ReplacesLocal, o.Local}, {"published", d.ReplacesPublished, o.Published}} {
+		if side.goes == "" {
+			continue
+		}
+		kept, previous := moved(o, d).Info.PreviousFingerprint, side.was.Info.PreviousFingerprint
+		if previous == kept || previous == d.Fingerprint {
+			previous = "" // it stays
+		}
+		drops := side.goes == d.Fingerprint && previous != ""
+		if drops {
+			side.goes, previous = previous, ""
+		}
+		list = append(list, Warning{Kind: WarnReplaces, Fingerprint: d.Fingerprint, Other: side.goes,
+			Names: []string{side.name}, Carried: kept == side.goes, Drops: drops, Along: previous})
+	}
+	return list
+}
+
+// standing warns of a consent that names an authority in use and is not spent: it would let the next
+// change through without anybody being asked. The one that this host is retiring is in use, too.
+func standing(o Observation, d Decision, given consents) []Warning {
+	if d.Action != ActionHold {
+		return nil
+	}
+	var list []Warning
+	for _, one := range []step{
+		{attribute: AllowReplacingPublished, fingerprint: d.Fingerprint},
+		{attribute: AllowReplacingLocal, fingerprint: d.Fingerprint},
+		{attribute: AllowReplacingLocal, fingerprint: o.Local.Info.PreviousFingerprint},
+	} {
+		if given.allows(one) {
+			list = append(list, Warning{
+				Kind: WarnStandingConsent, Fingerprint: one.fingerprint, Other: one.attribute,
+			})
+		}
+	}
+	return list
+}
+
+// ownerWarnings warn that billet, running as a different user, cannot read what was written. A state
+// directory that root owns may come from an earlier run that was killed before it could warn.
+func ownerWarnings(stateDir string, created bool, outcome Outcome) []Warning {
+	if created {
+		return []Warning{{Kind: WarnStateDirMade, Names: []string{stateDir}}}
+	}
+	installed := outcome == OutcomeMinted || outcome == OutcomeAdopted
+	if uid, _, err := safefile.Owner(stateDir); !installed || err != nil || uid != 0 ||
+		os.Geteuid() != 0 {
+		return nil
+	}
+	return []Warning{{Kind: WarnStateDirOfRoot, Names: []string{stateDir}}}
 }

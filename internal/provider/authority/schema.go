@@ -19,6 +19,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -213,7 +214,8 @@ func (exactlyOneStore) Description(context.Context) string {
 func isDeployment() validator.String {
 	return attrs.TextCheck("valid", func(id string) []string {
 		if err := wirecert.CheckDeployment(id); err != nil {
-			return []string{strings.TrimPrefix(err.Error(), wirecert.ErrDeployment.Error()+": ")}
+			finding := strings.TrimPrefix(err.Error(), wirecert.ErrDeployment.Error()+": ")
+			return []string{finding + report.Remedy(err)}
 		}
 		return nil
 	})

@@ -2,7 +2,7 @@ package report
 
 import "github.com/billetdev/terraform-provider-billet/internal/failure"
 
-// Remedy returns the words that continue the text of err, for a remedy that names an argument. Like
+// Remedy returns the words that continue the text of err, for a remedy in Terraform's terms. Like
 // an error's text, the words have no final period.
 func Remedy(err error) string {
 	switch failure.RemedyOf(err) {
@@ -12,6 +12,8 @@ func Remedy(err error) string {
 			"id to the file deployment-id in state_dir"
 	case failure.MoveStore:
 		return "; choose a path outside state_dir, on a disk that the hosts share"
+	case failure.TrimSpace:
+		return "; remove it with trimspace()"
 	default:
 		return ""
 	}

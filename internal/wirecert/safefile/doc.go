@@ -46,8 +46,13 @@ func (e *PathError) Error() string { return e.Path + ": " + e.Err.Error() }
 // Unwrap returns the reason.
 func (e *PathError) Unwrap() error { return e.Err }
 
-// pathErr names path once: the operating system's own error would repeat it.
-func pathErr(path string, err error) error { return &PathError{Path: path, Err: reason(err)} }
+// pathErr names path once: the operating system's own error would repeat it. A nil err stays nil.
+func pathErr(path string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &PathError{Path: path, Err: reason(err)}
+}
 
 // reason is err without the path, and with the cure where the cure is always the same.
 func reason(err error) error {

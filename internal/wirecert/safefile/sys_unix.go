@@ -107,8 +107,5 @@ func SyncDir(path string) error {
 
 // RemoveEmptyDir removes a directory only if it is one and is empty.
 func RemoveEmptyDir(path string) error {
-	if err := unix.Rmdir(path); err != nil {
-		return pathErr(path, err)
-	}
-	return nil
+	return pathErr(path, unix.Rmdir(path))
 }

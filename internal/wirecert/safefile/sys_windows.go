@@ -44,10 +44,7 @@ func RemoveEmptyDir(path string) error {
 	if err == nil {
 		err = windows.RemoveDirectory(name)
 	}
-	if err != nil {
-		return pathErr(path, err)
-	}
-	return nil
+	return pathErr(path, err)
 }
 
 func renameExclusive(oldpath, newpath string) error {

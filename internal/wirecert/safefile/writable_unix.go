@@ -27,8 +27,5 @@ func CheckWritable(dir string) error {
 	for errors.Is(err, unix.EINTR) {
 		err = unix.Access(dir, unix.W_OK|unix.X_OK)
 	}
-	if err != nil {
-		return pathErr(dir, err)
-	}
-	return nil
+	return pathErr(dir, err)
 }

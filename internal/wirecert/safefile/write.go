@@ -73,10 +73,7 @@ func CreateFile(path string, data []byte, mode fs.FileMode, step Step) (err erro
 	if err := f.Chmod(mode); err != nil {
 		return pathErr(path, err)
 	}
-	if err := f.Sync(); err != nil {
-		return pathErr(path, err)
-	}
-	return nil
+	return pathErr(path, f.Sync())
 }
 
 // MakeDir makes one directory, which must not exist, with DirMode whatever the umask and whatever
@@ -111,10 +108,7 @@ func complete(path string, mode fs.FileMode, next func(*os.File) error) error {
 	if err := d.Chmod(mode); err != nil {
 		return pathErr(path, err)
 	}
-	if err := next(d); err != nil {
-		return pathErr(path, err)
-	}
-	return nil
+	return pathErr(path, next(d))
 }
 
 // handOver is inherit for a directory that was just made. One that holds something is another one,
@@ -175,10 +169,7 @@ func RenameNew(oldpath, newpath string) error {
 	if errors.Is(err, errors.ErrUnsupported) {
 		err = linkNew(oldpath, newpath)
 	}
-	if err != nil {
-		return pathErr(newpath, err)
-	}
-	return nil
+	return pathErr(newpath, err)
 }
 
 // linkNew is RenameNew for file systems without such a call, as NFS: a second name is refused by the
@@ -203,16 +194,10 @@ func linkNew(oldpath, newpath string) error {
 // Exchange gives each of two paths the other's file or directory, in one step:
 // errors.ErrUnsupported where the file system has no such call.
 func Exchange(a, b string) error {
-	if err := exchange(a, b); err != nil {
-		return pathErr(b, err)
-	}
-	return nil
+	return pathErr(b, exchange(a, b))
 }
 
 // Replace renames oldpath over newpath in one step: a reader finds the old file or the new one.
 func Replace(oldpath, newpath string) error {
-	if err := os.Rename(oldpath, newpath); err != nil {
-		return pathErr(newpath, err)
-	}
-	return nil
+	return pathErr(newpath, os.Rename(oldpath, newpath))
 }
