@@ -93,7 +93,8 @@ func TestGoldenErrors(t *testing.T) {
 		identityDenied(a, namespace), noKeys(a, keys.Live{}), badKeys(&keys.KeyError{Length: -2}),
 		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
 		notManaged("annotations"),
-	}, op.plan.rejectStoredKeys([][]byte{[]byte(key)}), listDiagnostics(op.state, sampleDenial("list"))))
+	}, op.plan.rejectStoredKeys([][]byte{[]byte(key)}), listDiagnostics(op.state,
+		&failure.Error{Cause: failure.Unauthorised, Err: sampleDenial("list")})))
 }
 
 func TestGoldenWarnings(t *testing.T) {
