@@ -32,7 +32,7 @@ linters:
           files: ["**/internal/{failure,redact,wait}/**", "!$test"]
           list-mode: strict
           # Every layer uses these packages, so they know no layer, no service and no other library.
-          allow: [$gostd, github.com/aws/smithy-go$]
+          allow: [$gostd]
         keys:
           files: ["**/internal/keys/**", "!$test"]
           deny:

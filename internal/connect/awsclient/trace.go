@@ -15,24 +15,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// traced is what the attempts of one call have in common.
-type traced struct {
-	object   string
-	attempts int
-}
-
-type tracedKey struct{}
-
 // addTrace reports each attempt of each call.
 func (o *opening) addTrace(stack *middleware.Stack) error {
 	if o.trace == nil {
 		return nil
 	}
+	// The SDK builds a new stack for each call, so these are shared by the attempts of one call only.
+	object, attempts := "", 0
 	whole := middleware.InitializeMiddlewareFunc("BilletTraced", func(
 		ctx context.Context, in middleware.InitializeInput, next middleware.InitializeHandler,
 	) (middleware.InitializeOutput, middleware.Metadata, error) {
-		return next.HandleInitialize(
-			context.WithValue(ctx, tracedKey{}, &traced{object: objectOf(in.Parameters)}), in)
+		object = objectOf(in.Parameters)
+		return next.HandleInitialize(ctx, in)
 	})
 	if err := stack.Initialize.Add(whole, middleware.Before); err != nil {
 		return err
@@ -42,13 +36,11 @@ func (o *opening) addTrace(stack *middleware.Stack) error {
 	) (middleware.DeserializeOutput, middleware.Metadata, error) {
 		start := time.Now()
 		out, metadata, err := next.HandleDeserialize(ctx, in)
+		attempts++
 		event := setting.Event{
 			Where: o.redactor.Text(awsmiddleware.GetServiceID(ctx) + " in " + awsmiddleware.GetRegion(ctx)),
-			Verb:  awsmiddleware.GetOperationName(ctx), Took: time.Since(start), Attempt: 1,
-		}
-		if call, ok := ctx.Value(tracedKey{}).(*traced); ok {
-			call.attempts++
-			event.Object, event.Attempt = o.redactor.Text(call.object), call.attempts
+			Verb:  awsmiddleware.GetOperationName(ctx), Object: o.redactor.Text(object),
+			Took: time.Since(start), Attempt: attempts,
 		}
 		if answer, ok := out.RawResponse.(*smithyhttp.Response); ok && answer != nil &&
 			answer.Response != nil {

@@ -2,9 +2,11 @@ package awscall
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // Delays are the pauses between the reads that wait for a write to show: 16 seconds in all,
@@ -36,4 +38,33 @@ func WhileLagging(
 		}
 	}
 	call()
+}
+
+// Confirm reads a write back. For a stale read, readBack returns what the read showed as lag, and
+// Confirm reads again after each of Delays. Otherwise readBack's err is the result. written names the
+// version and its subject.
+func Confirm(
+	ctx context.Context, sleep func(context.Context, time.Duration) error, written string,
+	readBack func() (lag, err error),
+) error {
+	lag, err := readBack()
+	for _, delay := range Delays() {
+		if lag == nil {
+			break
+		}
+		if err := sleep(ctx, delay); err != nil {
+			return Unconfirmed(written, err)
+		}
+		lag, err = readBack()
+	}
+	if lag != nil {
+		return Unconfirmed(written, lag)
+	}
+	return err
+}
+
+// Unconfirmed is the error for a write that the service accepted and that no read has shown.
+func Unconfirmed(written string, cause error) error {
+	return fmt.Errorf("%w: %s was written, and need not be published again: %w",
+		wireshare.ErrNotConfirmed, written, cause)
 }

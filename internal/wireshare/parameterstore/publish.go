@@ -187,7 +187,7 @@ func (p *publication) between(ctx context.Context, before *parameter, number int
 	// Made anew, it counts from 1 again: the number before may be another writer's by now.
 	switch found, err := p.get(ctx, before.number); {
 	case err != nil:
-		return p.unconfirmed(number, err)
+		return awscall.Unconfirmed(p.versionName(number), err)
 	case found != nil && found.body != before.body: // nothing may be an old answer
 		return p.overwritten(number, before.number)
 	}
@@ -241,32 +241,24 @@ func (p *publication) moved(read wireshare.Version, now *parameter) error {
 // confirm reads until the version with that number is shown. A smaller number, or nothing yet, is
 // an old answer and no drift.
 func (p *publication) confirm(ctx context.Context, number int64) error {
-	last := errors.New("reads do not return the parameter yet")
-	for _, delay := range append(awscall.Delays(), -1) {
-		found, err := p.get(ctx, 0)
-		switch {
+	written := p.versionName(number)
+	return awscall.Confirm(ctx, p.sleep, written, func() (lag, _ error) {
+		switch found, err := p.get(ctx, 0); {
 		case err != nil:
-			return p.unconfirmed(number, err)
-		case found != nil && found.number >= number && found.body == p.body:
-			return nil
-		case found != nil && found.number > number:
-			return p.overwritten(number, found.number)
-		case found != nil && found.number == number:
-			return p.unconfirmed(number, errors.New("the version holds another document"))
-		case found != nil:
-			last = fmt.Errorf("reads still return version %d", found.number)
+			return nil, awscall.Unconfirmed(written, err)
+		case found == nil:
+			return errors.New("reads do not return the parameter yet"), nil
+		case found.number < number:
+			return fmt.Errorf("reads still return version %d", found.number), nil
+		case found.body == p.body:
+			return nil, nil
+		case found.number > number:
+			return nil, p.overwritten(number, found.number)
 		}
-		if delay < 0 {
-			break
-		}
-		if err := p.sleep(ctx, delay); err != nil {
-			return p.unconfirmed(number, err)
-		}
-	}
-	return p.unconfirmed(number, last)
+		return nil, awscall.Unconfirmed(written, errors.New("the version holds another document"))
+	})
 }
 
-func (p *publication) unconfirmed(number int64, cause error) error {
-	return fmt.Errorf("%w: version %d of %s was written, and need not be published again: %w",
-		wireshare.ErrNotConfirmed, number, p.site.Subject, cause)
+func (p *publication) versionName(number int64) string {
+	return fmt.Sprintf("version %d of %s", number, p.site.Subject)
 }

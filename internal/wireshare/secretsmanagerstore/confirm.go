@@ -26,50 +26,32 @@ type publication struct {
 // confirm reads AWSCURRENT until it is our version. The replaced version, or no value yet, is an
 // old answer and no drift.
 func (p *publication) confirm(ctx context.Context) error {
-	strangers := 0
-	var last error
-	for _, delay := range append(awscall.Delays(), -1) {
+	written, strangers := fmt.Sprintf("version %s of %s", p.version, p.site.Subject), 0
+	return awscall.Confirm(ctx, p.sleep, written, func() (lag, _ error) {
 		_, version, err := p.value(ctx)
 		switch {
-		case err == nil && version == p.version:
-			return nil
-		case err == nil && version == p.from:
-			last = fmt.Errorf("reads still return version %s", version)
-		case err == nil:
-			strangers++
-			last = fmt.Errorf("reads return version %s", version)
-			if strangers < strangerLimit {
-				break
-			}
+		case isNotFound(err):
+			return err, nil
+		case err != nil:
+			return nil, awscall.Unconfirmed(written, err)
+		case version == p.version:
+			return nil, nil
+		case version == p.from:
+			return fmt.Errorf("reads still return version %s", version), nil
+		}
+		if strangers++; strangers >= strangerLimit {
 			// A read that lags behind shows any older version. Where AWSCURRENT is decides.
 			found, err := p.describe(ctx)
 			if err != nil {
-				return p.unconfirmed(err)
+				return nil, awscall.Unconfirmed(written, err)
 			}
 			if found.current != p.version && found.current != "" {
-				return fmt.Errorf("%w: version %s of %s was published, but another writer replaced it with "+
-					"version %s. To undo that, "+
-					"%s", wireshare.ErrOverwritten, p.version, p.site.Subject, found.current,
-					p.HowToRestore())
+				return nil, fmt.Errorf("%w: %s was published, but another writer replaced it with "+
+					"version %s. To undo that, %s", wireshare.ErrOverwritten, written, found.current, p.HowToRestore())
 			}
-		case isNotFound(err):
-			last = err
-		default:
-			return p.unconfirmed(err)
 		}
-		if delay < 0 {
-			break
-		}
-		if err := p.sleep(ctx, delay); err != nil {
-			return p.unconfirmed(err)
-		}
-	}
-	return p.unconfirmed(last)
-}
-
-func (p *publication) unconfirmed(cause error) error {
-	return fmt.Errorf("%w: version %s of %s was written, and need not be published again: %w",
-		wireshare.ErrNotConfirmed, p.version, p.site.Subject, cause)
+		return fmt.Errorf("reads return version %s", version), nil
+	})
 }
 
 // lost says that another writer was faster. Version ids say nothing about a document.

@@ -57,7 +57,7 @@ func TestADeletionOfAnotherVersionIsNotTakenForOurs(t *testing.T) {
 	}
 }
 
-// Rule 20, for the deletion: what came in between the last look and the call goes, with a way back.
+// A version published between the last read and the deletion is deleted too, with a way back.
 func TestAPublishThatADeletionTakesAlongIsAnError(t *testing.T) {
 	b := newBench(t)
 	store := b.store()

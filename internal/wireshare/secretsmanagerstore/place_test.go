@@ -7,7 +7,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// Rule 2
 func TestANameAndItsARNAreOnePlace(t *testing.T) {
 	const arn = "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"
 	if Place(arn, "us-east-1") != Place("billet/ca", "eu-west-1") {

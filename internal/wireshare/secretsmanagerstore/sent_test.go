@@ -8,7 +8,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// Rule 9: what a message says of a publish is what is known of its writes.
+// What a message says of a publish is what is known of its writes.
 func TestAFailedPublishTellsWhatBecameOfItsWrites(t *testing.T) {
 	const create, put, move = "CreateSecret", "PutSecretValue", "UpdateSecretVersionStage"
 	blind := moto.Deny("DescribeSecret")
