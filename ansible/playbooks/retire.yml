@@ -14,7 +14,9 @@
 
     - name: Require nodes
       ansible.builtin.assert:
-        that: _nodes | length > 0 or hostvars[_active].authority_no_nodes | default(false) | bool
+        that: >-
+          _nodes | length > 0
+          or hostvars[_active].authority_no_nodes | default(authority_no_nodes) | default(false) | bool
         fail_msg: >-
           The inventory has no nodes in the groups linux and macos, so no renewal can be checked.
           Add the nodes. If no node holds a certificate, set authority_no_nodes=true. Nothing was

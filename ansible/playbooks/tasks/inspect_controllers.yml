@@ -55,6 +55,24 @@
       Nothing was changed.
     quiet: true
 
+# The status command compares the files with their directory, and does not know billet's account.
+- name: Read the state directory's owner
+  ansible.builtin.command:
+    argv: [stat, --dereference, --format=%U, --, "{{ _state_dir }}"]
+    expand_argument_vars: false
+  register: _owner
+  check_mode: false
+  changed_when: false
+
+- name: Refuse a state directory that billet could not use after a restart
+  ansible.builtin.assert:
+    that: _owner.stdout == _user
+    fail_msg: >-
+      {{ _state_dir }} belongs to {{ _owner.stdout }}, not to {{ _user }}. Set billet_service_user to
+      the account that billet runs as, or give the directory and its files to {{ _user }}. Nothing
+      was changed.
+    quiet: true
+
 - name: Read which overlap the server has loaded
   ansible.builtin.stat:
     path: "{{ _overlap_file }}"

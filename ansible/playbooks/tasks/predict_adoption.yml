@@ -24,6 +24,8 @@
 
 - name: Report the adoption that a real run would make
   ansible.builtin.debug:
-    msg: Would adopt {{ _fingerprint }} into {{ _state_dir }}, unless that authority is already there.
+    msg: >-
+      Would adopt {{ _fingerprint }} into {{ _state_dir }}.{{ '' if _status is defined else
+      ' The store was not checked, because the binary or the directory does not exist yet.' }}
   changed_when: true
   when: _status.outcome | default('') != 'agree'

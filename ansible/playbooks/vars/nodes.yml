@@ -8,7 +8,8 @@ _nodes: >-
         | map(attribute='inventory_hostname') | list) | unique }}
 
 # "-e name=a,b" gives a string, in which "n1" would match "n10".
-_abandoned_value: "{{ hostvars[_active].authority_abandoned_nodes | default([], true) }}"
+_abandoned_value: >-
+  {{ hostvars[_active].authority_abandoned_nodes | default(authority_abandoned_nodes) | default([], true) }}
 _abandoned: >-
   {{ (_abandoned_value.split(',') if _abandoned_value is string else _abandoned_value)
      | map('string') | map('trim') | select | list }}

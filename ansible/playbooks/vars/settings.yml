@@ -3,14 +3,20 @@
 # names differ from the names that users set.
 _controller_groups: "{{ ['control_plane', 'controllers'] | select('in', groups) | list }}"
 _controllers: "{{ _controller_groups | map('extract', groups) | flatten | unique }}"
-_active: "{{ hostvars[_controllers[0]].authority_active_controller | default(_controllers[0]) }}"
+# All hosts must agree, so the first controller's value wins. hostvars lacks the vars of import_playbook.
+_active: >-
+  {{ hostvars[_controllers[0]].authority_active_controller | default(authority_active_controller)
+     | default(_controllers[0]) }}
 
 _user: "{{ billet_service_user | default('billet') }}"
 _group: "{{ billet_service_group | default('billet') }}"
 _home: "{{ billet_service_home | default('/var/lib/billet') }}"
+# The default filter would also hide an undefined variable inside billet_config. The authority would
+# then go to the default directory, and billet would mint its own authority in the real directory.
 _state_dir: >-
-  {{ authority_dir | default(billet_config.server.identity_dir, true)
-     | default(billet_config.server.state_dir, true) | default('/var/lib/billet/server', true) }}
+  {{ (query('ansible.builtin.varnames', '^authority_dir$') and authority_dir)
+     or _server.get('identity_dir') or _server.get('state_dir') or '/var/lib/billet/server' }}
+_server: "{{ billet_config.get('server', {}) if query('ansible.builtin.varnames', '^billet_config$') else {} }}"
 
 _binary: "{{ authority_binary | default('/usr/local/bin/terraform-provider-billet') }}"
 _environment: "{{ authority_environment | default({}) }}"

@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 // installFromDirectory makes adopt install the binary, from a relative path.
@@ -62,14 +61,14 @@ func TestAdopt_Refusals(t *testing.T) {
 	f.refuses("adopt", "authority_deployment is not set", "-e", "authority_deployment=")
 	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
 	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
+	f.refuses("adopt", "'data_root' is undefined", "-e", `{"billet_config":{"server":{"state_dir":"{{ data_root }}/server"}}}`)
 	f.refuses("adopt", "does not belong to other", "-e", "billet_service_user=other")
 	f.refuses("adopt", "billet fleet converge -inventory INVENTORY -limit a -extra-vars", "-e", "billet_ledger_volume_id=vol-12345678")
 
 	for _, mode := range []string{"--check", "--diff"} {
 		f.refuses("adopt", harness.Print("a"), "-e", "authority_fingerprint="+harness.Print("a"), mode)
 	}
-	_, err := wirecerttest.Mint(dir, wirecerttest.Options{})
-	must(t, err)
+	f.mintUnrelated(f.controllers[0])
 	for _, mode := range []string{"--check", "--diff"} {
 		f.refuses("adopt", "hold different authorities", mode)
 	}

@@ -113,6 +113,15 @@ func (f *fleet) rotateByHand() {
 	f.controllers[0].serve()
 }
 
+// mintUnrelated gives the controller an authority of its own, as billet would on an early start.
+func (f *fleet) mintUnrelated(c *controller) (fingerprint string) {
+	f.t.Helper()
+	pair, err := wirecerttest.Mint(c.stateDir, wirecerttest.Options{})
+	must(f.t, err)
+	must(f.t, exec.Command("chown", "-R", f.billet.account().User, c.stateDir).Run())
+	return pair.Fingerprint
+}
+
 // makeUnreachable replaces the host's connection by an ssh that fails without dialling.
 func (f *fleet) makeUnreachable(name string) (restore func()) {
 	host := f.inventory.host(name)

@@ -98,7 +98,15 @@ func TestRetire_Refusals(t *testing.T) {
 	f.refuses("retire", "The controller b is unreachable", noNodes)
 	restore()
 
-	f.play("retire", noNodes)
+	// A user's own playbook passes the variables with the import.
+	f.variables.ActiveController = ""
+	must(t, os.WriteFile(filepath.Join(f.ansible.Home, "site.yml"), []byte(`
+- import_playbook: billetdev.authority.retire
+  vars: {authority_active_controller: a, authority_no_nodes: true}`), 0o644))
+	arguments := f.arguments("retire")
+	arguments[len(arguments)-1] = "site.yml"
+	f.succeeded(f.ansible.Play(arguments...))
+	f.variables.ActiveController = "a"
 	f.wantAuthority(hostsim.Judge(a.stateDir).Fingerprint, "")
 	// The fingerprint is now out of date, so it must not start a second rotation.
 	f.refuses("rotate", "If authority_fingerprint is out of date")

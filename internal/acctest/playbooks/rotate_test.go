@@ -7,7 +7,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestRotate_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
@@ -73,6 +72,7 @@ func TestRotate_Refusals(t *testing.T) {
 	f.variables.ActiveController = ""
 	f.refuses("rotate", "Set authority_active_controller")
 	f.variables.ActiveController = "a"
+	f.refuses("rotate", "not to other", "-e", "billet_service_user=other")
 
 	a.ca("rotate")
 	b.ca("rotate")
@@ -80,7 +80,5 @@ func TestRotate_Refusals(t *testing.T) {
 
 	must(t, os.RemoveAll(filepath.Join(b.stateDir, "ca")))
 	f.refuses("rotate", "b holds no authority")
-	unrelated, err := wirecerttest.Mint(b.stateDir, wirecerttest.Options{})
-	must(t, err)
-	f.refuses("rotate", "b holds "+unrelated.Fingerprint)
+	f.refuses("rotate", "b holds "+f.mintUnrelated(b))
 }
