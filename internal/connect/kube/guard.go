@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
@@ -77,12 +78,8 @@ func (c *Cluster) compare(ctx context.Context) (struct{}, error) {
 // UID reads the UID of kube-system. It is not cached, because an apply can rebuild the cluster.
 func (c *Cluster) UID(ctx context.Context) (string, error) {
 	var found corev1.Namespace
-	err := c.do(ctx, readGuard, func(ctx context.Context, x *exchange) error {
-		body, err := x.success(c.request(http.MethodGet, readGuard.resource).Name(guardNamespace).Do(ctx))
-		if err != nil {
-			return err
-		}
-		found = corev1.Namespace{}
+	request := func() *rest.Request { return c.request(http.MethodGet, readGuard.resource).Name(guardNamespace) }
+	err := c.fetch(ctx, readGuard, request, func(x *exchange, body []byte) error {
 		if err := x.decode(body, "Namespace", "", guardNamespace, &found); err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/client-go/rest"
 )
 
 // SecretName is what a list tells of one Secret.
@@ -63,24 +63,12 @@ func (c *Cluster) namesPage(
 	ctx context.Context, namespace, name string, options metav1.ListOptions,
 ) (*nameList, error) {
 	page := new(nameList)
-	op := operation{
-		verb: "list", resource: secretsResource, namespace: namespace, name: name, read: true,
+	secrets := c.Secrets(namespace)
+	request := func() *rest.Request {
+		return secrets.request(http.MethodGet).SetHeader("Accept", namesOnly).VersionedParams(&options, c.params)
 	}
-	err := c.do(ctx, op, func(ctx context.Context, x *exchange) error {
-		request := c.request(http.MethodGet, secretsResource).Namespace(namespace).
-			SetHeader("Accept", namesOnly).VersionedParams(&options, c.params)
-		body, err := x.success(request.Do(ctx))
-		if err != nil {
-			return err
-		}
-		if err := x.kindIn(body, "meta.k8s.io/v1", "PartialObjectMetadataList"); err != nil {
-			return err
-		}
-		*page = nameList{}
-		if json.Unmarshal(body, page) != nil {
-			return x.responseError("not a valid PartialObjectMetadataList")
-		}
-		return nil
+	err := c.fetch(ctx, secrets.operation("list", name), request, func(x *exchange, body []byte) error {
+		return x.unmarshal(body, "meta.k8s.io/v1", "PartialObjectMetadataList", page)
 	})
 	return page, err
 }

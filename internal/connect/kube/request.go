@@ -57,6 +57,19 @@ func (c *Cluster) do(ctx context.Context, op operation, send sendFunc) error {
 	}
 }
 
+// fetch runs an operation that has one response. decode gets the body of a successful response.
+func (c *Cluster) fetch(
+	ctx context.Context, op operation, request func() *rest.Request, decode func(*exchange, []byte) error,
+) error {
+	return c.do(ctx, op, func(ctx context.Context, x *exchange) error {
+		body, err := x.success(request().Do(ctx))
+		if err != nil {
+			return err
+		}
+		return decode(x, body)
+	})
+}
+
 // sendFunc sends one request and reads its response.
 type sendFunc func(context.Context, *exchange) error
 

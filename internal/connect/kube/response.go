@@ -58,11 +58,9 @@ func (x *exchange) success(result rest.Result) ([]byte, error) {
 	return result.Raw()
 }
 
-// kindOf checks the kind of an answer, which is of core/v1.
-func (x *exchange) kindOf(body []byte, wanted string) error { return x.kindIn(body, "v1", wanted) }
-
-// kindIn checks the kind of an answer and the version of its group.
-func (x *exchange) kindIn(body []byte, version, wanted string) error {
+// unmarshal reads a body of the wanted version and kind. client-go would decode "{}" into an empty
+// object of any kind, which reads as a Secret without keys.
+func (x *exchange) unmarshal(body []byte, version, wanted string, into any) error {
 	var is metav1.TypeMeta
 	switch err := json.Unmarshal(body, &is); {
 	case len(body) == 0:
@@ -73,6 +71,8 @@ func (x *exchange) kindIn(body []byte, version, wanted string) error {
 		return x.responseError("an object without kind or apiVersion")
 	case is.Kind != wanted || is.APIVersion != version:
 		return x.responseError(fmt.Sprintf("not a %s %s but another kind of object", version, wanted))
+	case json.Unmarshal(body, into) != nil:
+		return x.responseError("not a valid " + wanted)
 	}
 	return nil
 }
@@ -85,11 +85,8 @@ type object interface {
 
 // decode reads an object and checks that it is the one that was asked for.
 func (x *exchange) decode(body []byte, kind, namespace, name string, into object) error {
-	if err := x.kindOf(body, kind); err != nil {
+	if err := x.unmarshal(body, "v1", kind, into); err != nil {
 		return err
-	}
-	if err := json.Unmarshal(body, into); err != nil {
-		return x.responseError("not a valid " + kind)
 	}
 	if into.GetName() != name || into.GetNamespace() != namespace {
 		return x.responseError("the " + kind + " has a different name or namespace")
@@ -101,13 +98,11 @@ func (x *exchange) decode(body []byte, kind, namespace, name string, into object
 // run.
 func (x *exchange) deleted(body []byte, namespace, name string) error {
 	var status metav1.Status
-	err := x.kindOf(body, "Status")
-	if err == nil {
-		if json.Unmarshal(body, &status) == nil && status.Status == metav1.StatusSuccess {
-			return nil
-		}
+	if x.unmarshal(body, "v1", "Status", &status) != nil {
+		return x.decode(body, "Secret", namespace, name, &metav1.PartialObjectMetadata{})
+	}
+	if status.Status != metav1.StatusSuccess {
 		return x.responseError("a Status that is not a success")
 	}
-	var kept metav1.PartialObjectMetadata
-	return x.decode(body, "Secret", namespace, name, &kept)
+	return nil
 }

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
 )
@@ -72,11 +71,8 @@ func (s *Secrets) Delete(ctx context.Context, name string, options metav1.Delete
 	if err := s.c.CheckAllowed(ctx); err != nil {
 		return err
 	}
-	return s.c.do(ctx, s.operation("delete", name), func(ctx context.Context, x *exchange) error {
-		body, err := x.success(s.request(http.MethodDelete).Name(name).Body(&options).Do(ctx))
-		if err != nil {
-			return err
-		}
+	request := func() *rest.Request { return s.request(http.MethodDelete).Name(name).Body(&options) }
+	return s.c.fetch(ctx, s.operation("delete", name), request, func(x *exchange, body []byte) error {
 		return x.deleted(body, s.namespace, name)
 	})
 }
@@ -98,14 +94,9 @@ func (s *Secrets) write(
 func (s *Secrets) single(
 	ctx context.Context, op operation, request func() *rest.Request,
 ) (*corev1.Secret, error) {
-	var found *corev1.Secret
-	err := s.c.do(ctx, op, func(ctx context.Context, x *exchange) error {
-		body, err := x.success(request().Do(ctx))
-		if err != nil {
-			return err
-		}
-		found = &corev1.Secret{}
-		err = x.decode(body, "Secret", s.namespace, op.name, found)
+	found := &corev1.Secret{}
+	err := s.c.fetch(ctx, op, request, func(x *exchange, body []byte) error {
+		err := x.decode(body, "Secret", s.namespace, op.name, found)
 		s.c.registerSecret(found) // also of an answer that is another Secret
 		return err
 	})
@@ -121,28 +112,15 @@ func (s *Secrets) single(
 func (s *Secrets) List(
 	ctx context.Context, options metav1.ListOptions,
 ) (*corev1.SecretList, error) {
-	var found *corev1.SecretList
-	err := s.c.do(ctx, s.operation("list", selectedName(options)),
-		func(ctx context.Context, x *exchange) error {
-			request := s.request(http.MethodGet).VersionedParams(&options, s.c.params)
-			body, err := x.success(request.Do(ctx))
-			if err != nil {
-				return err
-			}
-			if err := x.kindOf(body, "SecretList"); err != nil {
-				return err
-			}
-			found = &corev1.SecretList{}
-			if json.Unmarshal(body, found) != nil {
-				return x.responseError("not a valid SecretList")
-			}
-			for i := range found.Items {
-				s.c.registerSecret(&found.Items[i])
-			}
-			return nil
-		})
+	found := &corev1.SecretList{}
+	request := func() *rest.Request { return s.request(http.MethodGet).VersionedParams(&options, s.c.params) }
+	err := s.c.fetch(ctx, s.operation("list", selectedName(options)), request,
+		func(x *exchange, body []byte) error { return x.unmarshal(body, "v1", "SecretList", found) })
 	if err != nil {
 		return nil, err
+	}
+	for i := range found.Items {
+		s.c.registerSecret(&found.Items[i])
 	}
 	found.TypeMeta = metav1.TypeMeta{}
 	return found, nil
