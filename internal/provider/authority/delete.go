@@ -46,7 +46,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	switch {
 	case err != nil:
 		op.diags.Append(report.TimeIsOver(ctx, timeout)...)
-		return &deleteError{err, deleted.Sent}
+		return &deleteError{err}
 	case !deleted.Found:
 		op.diags.Append(nothingToDelete(op.state)...)
 	default:

@@ -34,10 +34,7 @@ type (
 	accountChangedError struct{ was, now storeID }
 	notAcceptedError    struct{ state model }
 	spentConsentError   struct{ argument string }
-	deleteError         struct {
-		error
-		sent failure.Writes
-	}
+	deleteError         struct{ error }
 )
 
 func (e *accountChangedError) Error() string { return "the AWS account is now " + e.now.account }
@@ -256,9 +253,6 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 			attrs.Fingerprint(state.Fingerprint), finding(err), report.Sentence(record, ""),
 			howToDeleteUnaccepted))
 	}
-	if len(failed.sent) > 0 && record == nil {
-		record = failure.Writes{{What: "deletion of " + state.store().String(), Outcome: failure.OutcomeOf(err)}}
-	}
 	summary := summaryOf(err)
 	remedy := "If the store is gone for good, remove the resource from the configuration and run:" +
 		stateRemoveCommand
@@ -269,7 +263,8 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	case errors.Is(err, secretsmanagerstore.ErrReplicated):
 		remedy = ""
 	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock), // a file store's lock
-		summary == summaryFallback && (len(record) == 0 || record[len(record)-1].Outcome == failure.Refused):
+		summary == summaryFallback &&
+			(len(record) == 0 || record[len(record)-1].Outcome == failure.Refused):
 		summary = "The published authority was not deleted"
 	case summary == summaryFallback:
 		summary, remedy = "The published authority may not have been deleted", ""

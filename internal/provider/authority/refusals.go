@@ -157,7 +157,8 @@ func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
 
 func storeInside(err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store is inside the state directory",
-		"The store's file is inside state_dir: "+err.Error()+report.Remedy(err)+". "+failure.NothingWritten)
+		"The store's file is inside state_dir: "+err.Error()+report.Remedy(err)+". "+
+			failure.NothingWritten)
 }
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
@@ -184,5 +185,6 @@ func accountChanged(was, now storeID) diag.Diagnostic {
 func spentConsent(argument string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Replacement would reuse a spent consent", fmt.Sprintf(
 		"%s was used before, and this replacement cannot inherit that record. %s\n\nRemove the "+
-			"consent from the configuration, and plan without -refresh=false.", argument, failure.NothingWritten))
+			"consent from the configuration, and plan without -refresh=false.",
+		argument, failure.NothingWritten))
 }
