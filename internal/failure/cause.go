@@ -7,140 +7,91 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"strings"
 	"syscall"
 )
 
-// Cause is one of the reasons for which a call fails.
+// Cause is why a call failed. Each cause has one remedy, which the caller puts into its own words.
 type Cause int
 
 const (
-	// Other: none of those below, such as an answer that makes no sense.
+	// Other is none of the causes below, such as a response that makes no sense.
 	Other Cause = iota
-	// Unreachable: no answer of the service itself, by its address or through the proxy.
+	// Unreachable means that the service did not respond, directly or through the proxy.
 	Unreachable
-	// Intercepted: something else answered, such as a proxy or a login page.
+	// Intercepted means that something else responded, such as a proxy or a login page.
 	Intercepted
-	// Untrusted: whoever answers there has a certificate that nobody here trusts.
+	// Untrusted means that the server's certificate is not trusted.
 	Untrusted
-	// Anonymous: there is no credential to ask with, or none that works.
+	// Anonymous means that there is no usable credential.
 	Anonymous
-	// Unauthenticated: the service does not know who asks.
+	// Unauthenticated means that the service does not accept the credential.
 	Unauthenticated
-	// Unauthorised: it knows, and does not allow it.
+	// Unauthorised means that the service knows the caller and denies the request.
 	Unauthorised
-	// Rejected: by admission, quota, size or another rule. Running again does not help.
+	// Rejected means a refusal by admission control, a quota or another rule. Retrying does not help.
 	Rejected
-	// Changed: another writer was there first.
+	// Changed means that another writer came first.
 	Changed
-	// Slow: it took longer than there was time for.
+	// Slow means that a timeout which the user can raise has passed.
 	Slow
-	// Busy: it asks to come back later.
+	// Busy means that the service is throttling requests.
 	Busy
-	// Failing: it has a fault on its own side.
+	// Failing means that the service reported a fault of its own.
 	Failing
-	// Exhausted: this process has as many files and connections open as it may.
+	// Exhausted means that this process has reached its limit of open files and connections.
 	Exhausted
-	// Cancelled: the run was interrupted.
+	// Cancelled means that the run was interrupted.
 	Cancelled
 )
 
-// SameApplyGrant is the remedy for a denial that depends_on does not prevent, because a plan reads
-// before anything is applied.
-const SameApplyGrant = "If the same apply grants this access, apply the grant first with -target, " +
-	"or see the provider's Recipes guide."
+// RaiseFileLimit is the remedy for Exhausted.
+const RaiseFileLimit = "Raise the open file limit (ulimit -n), or lower -parallelism."
 
-// messages has each cause's short name, a predicate whose subject is the service, and a remedy.
-var messages = [...]struct{ name, finding, remedy string }{
-	Other:       {name: "failed"},
-	Unreachable: {"not reachable", "is not reachable", "Check the address, proxy and network."},
-	Intercepted: {"intercepted", "was not reached: a proxy or login page may have responded",
-		"Check the address and proxy."},
-	Untrusted: {"not trusted", "has a TLS certificate that is not trusted",
-		"Check the address and the configured CA certificate."},
-	Anonymous: {"without a credential", "was not contacted because there is no usable credential",
-		"Configure a credential."},
-	Unauthenticated: {"not authenticated", "does not accept the credential",
-		"Renew or replace the credential."},
-	Unauthorised: {"not authorised", "denied access",
-		"Grant the missing permission, or use another credential. " + SameApplyGrant},
-	Rejected: {"rejected by a rule", "rejected the request under a policy, quota or validation rule",
-		"Retrying will not help: change the configuration or the rule."},
-	Changed: {"changed by another writer", "reported a conflict with another writer",
-		"Plan again to see the change."},
-	Slow:    {"not responding", "did not respond in time", "Check the network, or raise the timeout."},
-	Busy:    {"throttled", "is throttling requests", "Retry later, or lower -parallelism."},
-	Failing: {"failing", "reported an internal error", "Retry later."},
-	Exhausted: {"too many open files", "was not contacted because too many files are open",
-		"Raise the open file limit (ulimit -n), or lower -parallelism."},
-	Cancelled: {"interrupted", "had not responded when the run was interrupted",
-		"Run the command again."},
+var causeNames = [...]string{
+	Other: "failed", Unreachable: "not reachable", Intercepted: "intercepted", Untrusted: "not trusted",
+	Anonymous: "without a credential", Unauthenticated: "not authenticated",
+	Unauthorised: "not authorised", Rejected: "rejected by a rule", Changed: "changed by another writer",
+	Slow: "not responding", Busy: "throttled", Failing: "failing", Exhausted: "too many open files",
+	Cancelled: "interrupted",
 }
 
-// String is the cause in a few words.
-func (c Cause) String() string { return messages[c].name }
+func (c Cause) String() string { return causeNames[c] }
 
-// Cure returns the remedy as a sentence; "" for Other.
-func (c Cause) Cure() string { return messages[c].remedy }
-
-// Why returns the finding and the remedy for a failed call to service, such as "the API server".
-// The result begins with a space, and is empty if the cause is Other.
-func Why(err error, service string) string {
-	found := CauseOf(err)
-	if found == Other {
-		return ""
-	}
-	subject := strings.ToUpper(service[:1]) + service[1:]
-	return " " + subject + " " + messages[found].finding + ". " + found.Cure()
-}
-
-// CauseReporter is an error that knows its cause.
-type CauseReporter interface{ Cause() Cause }
-
-// CauseOf is the cause of err. For nil it is Other.
+// CauseOf returns the cause that a transport gave err. An error of the context, the system or the
+// network, which is what the transports pass in, is classified by its type and never by its text.
 func CauseOf(err error) Cause {
-	var teller CauseReporter
-	if classified, ok := errors.AsType[*Error](err); ok {
-		return classified.Cause
-	}
+	var (
+		classified  *Error
+		file        *fs.PathError
+		timeout     net.Error
+		certificate *tls.CertificateVerificationError
+	)
 	switch {
-	case errors.As(err, &teller):
-		return teller.Cause()
+	case errors.As(err, &classified):
+		return classified.Cause
+	case errors.As(err, new(*ProxyError)):
+		return Unreachable
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
 		return Exhausted
 	case errors.Is(err, context.Canceled):
 		return Cancelled
 	case errors.Is(err, context.DeadlineExceeded):
 		return Slow
-	}
-	return ofNetwork(err)
-}
-
-// ofNetwork tells errors of the network from those of the file system, which have the same interface.
-func ofNetwork(err error) Cause {
-	var (
-		file *fs.PathError
-		far  net.Error
-		op   *net.OpError
-		name *net.DNSError
-		cert *tls.CertificateVerificationError
-	)
-	switch {
-	case errors.As(err, &file):
+	case errors.As(err, &file): // a file's error can implement net.Error too
 		return Other
-	case errors.As(err, &far) && far.Timeout():
+	case errors.As(err, &timeout) && timeout.Timeout():
 		return Slow
-	case errors.As(err, &cert):
+	case errors.As(err, &certificate):
 		return Untrusted
-	case errors.As(err, &op), errors.As(err, &name),
+	case errors.As(err, new(*net.OpError)), errors.As(err, new(*net.DNSError)),
 		errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		return Unreachable
 	}
 	return Other
 }
 
-// CauseOfStatus is the cause that a status of HTTP tells of by itself. A gateway's status says that
-// something before the service answered.
+// CauseOfStatus returns the cause that an HTTP status implies by itself. A gateway's status means
+// that the service was not reached.
 func CauseOfStatus(status int) Cause {
 	switch status {
 	case 401:

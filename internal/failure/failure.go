@@ -19,9 +19,6 @@ type Error struct {
 func (e *Error) Error() string { return e.Err.Error() }
 func (e *Error) Unwrap() error { return e.Err }
 
-// OutcomeReporter is an error of a single request that knows the request's outcome.
-type OutcomeReporter interface{ Sent() Outcome }
-
 // OutcomeOf returns the outcome of one write that ended with err. An error that no transport
 // classified is Unknown, because only a response of the service proves that nothing happened.
 func OutcomeOf(err error) Outcome {
@@ -30,10 +27,6 @@ func OutcomeOf(err error) Outcome {
 	}
 	if classified, ok := errors.AsType[*Error](err); ok {
 		return classified.Outcome
-	}
-	var reporter OutcomeReporter
-	if errors.As(err, &reporter) {
-		return reporter.Sent()
 	}
 	return Unknown
 }

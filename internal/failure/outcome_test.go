@@ -8,11 +8,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
-type refused struct{}
-
-func (refused) Error() string         { return "refused" }
-func (refused) Sent() failure.Outcome { return failure.Refused }
-
 func TestOneUnknownOutcomeMakesTheWholeRecordUnknown(t *testing.T) {
 	for name, c := range map[string]struct {
 		record failure.Writes
@@ -48,7 +43,7 @@ func TestAnErrorThatDoesNotKnowIsUnknown(t *testing.T) {
 	if got := failure.OutcomeOf(errors.New("reset")); got != failure.Unknown {
 		t.Errorf("got %v", got)
 	}
-	if got := failure.OutcomeOf(fmt.Errorf("update: %w", refused{})); got != failure.Refused {
+	if got := failure.OutcomeOf(fmt.Errorf("update: %w", &failure.Error{Outcome: failure.Refused, Err: errors.New("denied")})); got != failure.Refused {
 		t.Errorf("got %v", got)
 	}
 	if got := failure.OutcomeOf(nil); got != failure.Written {

@@ -25,12 +25,6 @@ func (e *ProxyError) Error() string {
 	return text
 }
 
-// Cause implements Teller.
-func (e *ProxyError) Cause() Cause { return Unreachable }
-
-// Sent implements failure.OutcomeReporter: there was no connection.
-func (e *ProxyError) Sent() Outcome { return NotSent }
-
 // OnProxyConnectResponse is a Transport's OnProxyConnectResponse that makes a ProxyError of a refusal.
 func OnProxyConnectResponse(
 	_ context.Context, proxy *url.URL, asked *http.Request, answer *http.Response,

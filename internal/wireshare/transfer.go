@@ -58,6 +58,9 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 		}
 	}
 	result, err := t.withLock(ctx, func() (Result, error) { return t.converge(ctx, write) })
+	if t.stateDir != "" && (result.Outcome == OutcomeMinted || result.Outcome == OutcomeAdopted) {
+		result.Installed = result.Fingerprint
+	}
 	if err != nil { // the unlock can fail after a success
 		result.Outcome, result.Fingerprint = "", ""
 	}

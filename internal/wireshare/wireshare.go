@@ -92,6 +92,9 @@ type Result struct {
 	Outcome Outcome
 	// Fingerprint is the accepted authority.
 	Fingerprint string
+	// Installed is the fingerprint of the authority that was installed on the host, or "". It is set
+	// even if the unlock then failed, because the server still needs a restart.
+	Installed   string
 	Observation Observation
 	// Decision is the last decision, with its warnings.
 	Decision Decision

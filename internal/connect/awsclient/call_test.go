@@ -49,12 +49,14 @@ func TestCall_AdvisesRaisingOnlyTheCallersTimeout(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for timeout, wantAdvice := range map[time.Duration]bool{50 * time.Millisecond: true, time.Hour: false} {
+	for timeout, want := range map[time.Duration]failure.Cause{
+		50 * time.Millisecond: failure.Slow, time.Hour: failure.Unreachable,
+	} {
 		ctx, cancel := context.WithTimeout(t.Context(), timeout)
-		advice := failure.Why(createSecret(ctx, account), "the store")
+		cause := failure.CauseOf(createSecret(ctx, account))
 		cancel()
-		if advice == "" || strings.Contains(advice, "raise the timeout") != wantAdvice {
-			t.Errorf("with a timeout of %s: %q", timeout, advice)
+		if cause != want { // only the remedy for Slow is to raise the timeout
+			t.Errorf("with a timeout of %s: %q", timeout, cause)
 		}
 	}
 }

@@ -59,9 +59,6 @@ func causeOf(ctx context.Context, err error) failure.Cause {
 	if cause == failure.Cancelled || cause == failure.Exhausted {
 		return cause
 	}
-	if _, refused := errors.AsType[*failure.ProxyError](err); refused {
-		return failure.Unreachable
-	}
 	if responded := responseCause(err); responded != failure.Other {
 		return responded
 	}

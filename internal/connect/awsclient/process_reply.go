@@ -32,7 +32,8 @@ func parseReply(printed []byte) (aws.Credentials, error) {
 		return aws.Credentials{}, fmt.Errorf("%s in its output has the wrong JSON type. Version is a "+
 			"number, and the other fields are strings", name)
 	case err != nil:
-		return aws.Credentials{}, errors.New("standard output is not a JSON object")
+		return aws.Credentials{}, errors.New("standard output is not a JSON object with Version 1, " +
+			"AccessKeyId and SecretAccessKey")
 	case reply.Version != 1:
 		return aws.Credentials{}, errors.New(`its output lacks "Version": 1`)
 	case reply.AccessKeyID == "":

@@ -23,7 +23,7 @@ import (
 // httpClient builds the client that every call goes through, those for credentials too.
 func (o *opening) httpClient() aws.HTTPClient {
 	if o.instead != nil {
-		return &http.Client{Transport: guarded{o.guard, o.instead}}
+		return &http.Client{Transport: o.instead}
 	}
 	return awshttp.NewBuildableClient().WithTransportOptions(func(t *http.Transport) {
 		if t.TLSClientConfig == nil {
@@ -57,19 +57,6 @@ func (o *opening) via(address *url.URL) (*url.URL, error) {
 // idleTimeout closes connections that nobody uses: a run with hundreds of accounts and clusters would
 // otherwise run out of descriptors.
 const idleTimeout = 15 * time.Second
-
-// guarded is a transport behind the guard against other addresses than those of the endpoints.
-type guarded struct {
-	guard *hostGuard
-	next  http.RoundTripper
-}
-
-func (g guarded) RoundTrip(request *http.Request) (*http.Response, error) {
-	if err := g.guard.check(request); err != nil {
-		return nil, err
-	}
-	return g.next.RoundTrip(request)
-}
 
 // linkLocal reports whether the address is a metadata service of this machine: its answers are
 // credentials, which no proxy may see.

@@ -34,7 +34,7 @@ func (c *Cluster) noRetryNote(x *exchange, failed failure.Error) string {
 	case x.timedOut:
 		return "Waited " + c.timeout.String() + " for " + c.awaited(x) + " (request_timeout)"
 	case failed.Cause == failure.Exhausted:
-		return failure.Exhausted.Cure()
+		return failure.RaiseFileLimit
 	case x.retryAfter != nil && *x.retryAfter > maxRetryAfter:
 		return "The server asked for a retry after " + x.retryAfter.String() + ", which is too long to wait"
 	}

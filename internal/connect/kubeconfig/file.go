@@ -44,7 +44,7 @@ func fileFault(at place, file string, err error) *setting.Error {
 	case errors.As(err, &inPath):
 		problem, cure = "cannot be read: "+inPath.Err.Error(), "Correct the path or the permissions"
 		if failure.CauseOf(err) == failure.Exhausted {
-			cure = failure.Exhausted.Cure()
+			cure = failure.RaiseFileLimit
 		}
 	}
 	fault := at.err(setting.Wrong(file+" "+problem, cure))

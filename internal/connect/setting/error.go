@@ -2,8 +2,6 @@ package setting
 
 import (
 	"strings"
-
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // Error is a fault of one setting.
@@ -40,9 +38,6 @@ func (e *Error) Error() string {
 
 // Unwrap gives the cause, such as the error of the file system.
 func (e *Error) Unwrap() error { return e.Cause }
-
-// Sent implements failure.OutcomeReporter: without settings there is no client.
-func (e *Error) Sent() failure.Outcome { return failure.NotSent }
 
 // Errors are all the faults found, in the order of the attributes.
 type Errors []*Error

@@ -225,7 +225,7 @@ func TestGoldenWarnings(t *testing.T) {
 	inAccount := secret
 	inAccount.account = "123456789012"
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
-	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Fingerprint: newPrint,
+	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Installed: newPrint,
 		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
 	op.warnOfUnknown(target{}, []string{"store"})

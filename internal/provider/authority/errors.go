@@ -217,7 +217,7 @@ func causeOf(err error) string {
 	if errors.Is(err, wireshare.ErrNotConfirmed) && failure.CauseOf(err) == failure.Rejected {
 		return "" // a lagging NotFound has the same HTTP status as a rejection
 	}
-	return failure.Why(err, theStore)
+	return report.Cause(err, theStore)
 }
 
 // remedyOf returns the remedy for errors whose text has no remedy.

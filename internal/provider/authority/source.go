@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -171,7 +170,7 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 func readFailed(source source, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
 		"Deployment %s, %s.%sNothing was written.%s",
-		source.Deployment.ValueString(), source.place(), finding(err), failure.Why(err, theStore)))
+		source.Deployment.ValueString(), source.place(), finding(err), report.Cause(err, theStore)))
 }
 
 func noAuthority(source source) diag.Diagnostic {

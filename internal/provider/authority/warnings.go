@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -196,7 +195,7 @@ func notRefreshed(m model, seen wireshare.Observation) (diags diag.Diagnostics) 
 		if side.State == wireshare.Unreadable {
 			diags.AddWarning(summary, fmt.Sprintf(
 				"%s. The state keeps the last values read.%s\n\nCause: %s",
-				m.heading(), failure.Why(side.Err(), theStore), side.Reason))
+				m.heading(), report.Cause(side.Err(), theStore), side.Reason))
 		}
 	}
 	warn("Local authority was not refreshed", seen.Local)
@@ -282,10 +281,9 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 			diags.AddWarning(warningText(m, storeID{}, warning))
 		}
 	}
-	if !m.storeOnly() &&
-		(result.Outcome == wireshare.OutcomeMinted || result.Outcome == wireshare.OutcomeAdopted) {
+	if result.Installed != "" {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
-			"running server keeps its old authority until you run:", result.Fingerprint, m.dir())+
+			"running server keeps its old authority until you run:", result.Installed, m.dir())+
 			paste.Block("sudo systemctl restart billet-server"))
 	}
 	if len(result.MovedAside) > 0 {

@@ -102,7 +102,7 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
 		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+
-			failure.SameApplyGrant)
+			report.SameApplyGrant)
 }
 
 func capitalize(message string) string {

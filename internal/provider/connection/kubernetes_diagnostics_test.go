@@ -20,6 +20,7 @@ import (
 	input "github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 // cannedServer responds without a network.
@@ -93,7 +94,7 @@ func TestGoldenKubernetesDiagnostics(t *testing.T) {
 	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("Bearer x7Qk")},
 		status(401, "Unauthorized")).Error())
 	for c := failure.Unreachable; c <= failure.Cancelled; c++ {
-		diags.AddError(fragment, strings.TrimSpace(failure.Why(&failure.Error{Cause: c}, "the API server")))
+		diags.AddError(fragment, strings.TrimSpace(report.Cause(&failure.Error{Cause: c}, "the API server")))
 	}
 	golden.Check(t, "kubernetes", diags)
 }

@@ -76,7 +76,7 @@ func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s\n\nCause: %s",
-		a, failure.NothingWritten, request.Role(), failure.SameApplyGrant, request)
+		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, request)
 }
 
 // subject is the context that diagnostics about one Secret need.
@@ -238,7 +238,7 @@ func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagno
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
-		a, failure.Why(err, "the API server"), outcome(err), next, request)
+		a, report.Cause(err, "the API server"), outcome(err), next, request)
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {

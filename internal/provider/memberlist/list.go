@@ -13,7 +13,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -132,7 +131,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 	if !model.Namespace.IsNull() {
 		where = "namespace " + model.Namespace.ValueString()
 	}
-	remedy := failure.Why(err, "the API server")
+	remedy := report.Cause(err, "the API server")
 	if apierrors.IsForbidden(err) {
 		if model.Namespace.IsNull() {
 			remedy = " To avoid a ClusterRole, set namespace."

@@ -1,0 +1,44 @@
+package report
+
+import (
+	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+)
+
+// SameApplyGrant is the remedy for a denial that depends_on does not prevent, because a plan reads
+// before anything is applied.
+const SameApplyGrant = "If the same apply grants this access, apply the grant first " +
+	"with -target, or see the provider's Recipes guide."
+
+// causes has, for each cause, a predicate whose subject is the service, and a remedy.
+var causes = map[failure.Cause]struct{ finding, remedy string }{
+	failure.Unreachable: {"is not reachable", "Check the address, proxy and network."},
+	failure.Intercepted: {"was not reached: a proxy or login page may have responded",
+		"Check the address and proxy."},
+	failure.Untrusted: {"has a TLS certificate that is not trusted",
+		"Check the address and the configured CA certificate."},
+	failure.Anonymous: {"was not contacted because there is no usable credential",
+		"Configure a credential."},
+	failure.Unauthenticated: {"does not accept the credential", "Renew or replace the credential."},
+	failure.Unauthorised: {"denied access",
+		"Grant the missing permission, or use another credential. " + SameApplyGrant},
+	failure.Rejected: {"rejected the request under a policy, quota or validation rule",
+		"Retrying will not help: change the configuration or the rule."},
+	failure.Changed:   {"reported a conflict with another writer", "Plan again to see the change."},
+	failure.Slow:      {"did not respond in time", "Check the network, or raise the timeout."},
+	failure.Busy:      {"is throttling requests", "Retry later, or lower -parallelism."},
+	failure.Failing:   {"reported an internal error", "Retry later."},
+	failure.Exhausted: {"was not contacted because too many files are open", failure.RaiseFileLimit},
+	failure.Cancelled: {"had not responded when the run was interrupted", "Run the command again."},
+}
+
+// Cause returns the finding and the remedy for a failed call to service, such as "the API server".
+// The result begins with a space, and is empty if the cause is failure.Other.
+func Cause(err error, service string) string {
+	words, known := causes[failure.CauseOf(err)]
+	if !known {
+		return ""
+	}
+	return " " + strings.ToUpper(service[:1]) + service[1:] + " " + words.finding + ". " + words.remedy
+}
