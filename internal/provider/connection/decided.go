@@ -15,8 +15,8 @@ const (
 )
 
 // Decided logs at INFO what was decided, with the non-empty fingerprints that the decision rested
-// on. With an error, the action is "refuse" if the provider chose not to act, and "fail" if a request
-// or a write failed.
+// on. With an error, the action is "refuse" if the provider chose not to act, and "fail" if a
+// request or a write failed.
 func (c *Connections) Decided(
 	ctx context.Context, step, object, action string, err error, by map[string]string,
 ) {

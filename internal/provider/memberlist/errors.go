@@ -68,8 +68,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 // the credential or the kubeconfig went with the cluster.
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
-	return failure.WritesOf(err).Outcome() == failure.NotSent && (connection.IsUnasked(err) || failed &&
-		request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(err) != failure.Cancelled)
+	return failure.WritesOf(err).Outcome() == failure.NotSent &&
+		(connection.IsUnasked(err) || failed &&
+			request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(err) != failure.Cancelled)
 }
 
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
@@ -166,7 +167,7 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
 		return report.One(namespaceDiagnostic(a, err))
 	case errors.As(err, &request) && apierrors.IsForbidden(err) &&
-		failure.CauseOf(err) == failure.Unauthorised: // no Role changes a quota, a webhook or a login page
+		failure.CauseOf(err) == failure.Unauthorised: // no Role changes a quota, webhook or login page
 		if errors.Is(err, errClusterUnidentified) && request.Identity != kubeconfig.Anonymous {
 			return report.One(identityDenied(a, request))
 		}

@@ -44,7 +44,8 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 				diags.AddError("Key would be stored in state", fmt.Sprintf(
 					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
 						"Remove the key from that argument. To rotate, put a version number in "+
-						"rotate_when_changed and increase the number with each new key.", name, failure.NothingWritten))
+						"rotate_when_changed and increase the number with each new key.",
+					name, failure.NothingWritten))
 				break
 			}
 		}

@@ -17,7 +17,8 @@ func Sentence(record failure.Writes, next string) string {
 		return failure.NothingWritten
 	case failure.Unknown:
 		return strings.TrimSpace(
-			describe(record, failure.Unknown, "It is not known whether the %s succeeded. ") + succeeded + next)
+			describe(record, failure.Unknown, "It is not known whether the %s succeeded. ") +
+				succeeded + next)
 	}
 	return strings.TrimSpace(
 		succeeded + describe(record, failure.Refused, "The %s failed and had no effect."))
