@@ -1,6 +1,6 @@
 // Package failure describes a failed call to Kubernetes or AWS: its cause, and whether it may have
 // written. The transport that made the call decides both, once, and returns an *Error. Every layer
-// above asks CauseOf, OutcomeOf or WritesOf, and looks at no status, code or text.
+// above asks CauseOf, OutcomeOf or WritesOf instead of deciding again.
 package failure
 
 import "errors"

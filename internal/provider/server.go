@@ -12,9 +12,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
-// NewServer makes the servers of the provider, one for each that Terraform configures: with a mask
-// of its own, and behind the gate that lets nothing of a known secret past. version goes into the
-// user agent; configured are called whenever Terraform configures one.
+// NewServer makes the servers of the provider, one for each that Terraform configures: with a
+// redactor of its own, and behind the gate that lets nothing of a known secret past. version goes
+// into the user agent; configured are called whenever Terraform configures one.
 func NewServer(version string, configured ...func()) func() tfprotov6.ProviderServer {
 	return newServer(version, configured, Options{})
 }

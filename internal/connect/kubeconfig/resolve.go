@@ -217,7 +217,7 @@ func RegisterExec(known *redact.Redactor, plugin *clientcmdapi.ExecConfig) {
 	}
 }
 
-// registerKey makes known the key of the user who is chosen. Those of the others are not parsed: a mask of a
+// registerKey registers the chosen user's key. The other users' keys are not parsed: indexing a
 // hundred of them takes seconds and hundreds of megabytes.
 func (m Machine) registerKey(user *clientcmdapi.AuthInfo) {
 	m.Redactor.AddPEM(string(user.ClientKeyData))

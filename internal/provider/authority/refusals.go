@@ -18,7 +18,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// theStore is the subject of the sentences that package cause builds.
+// theStore is the subject of the sentences that report.Cause builds.
 const theStore = "the store"
 
 var (

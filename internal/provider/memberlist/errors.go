@@ -68,9 +68,10 @@ func (op *operation) explain(err error) diag.Diagnostics {
 // the credential or the kubeconfig went with the cluster.
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
+	readFailed := failed && request.Verb == "get" && !apierrors.IsForbidden(err) &&
+		failure.CauseOf(err) != failure.Cancelled
 	return failure.WritesOf(err).Outcome() == failure.NotSent &&
-		(connection.IsUnasked(err) || failed &&
-			request.Verb == "get" && !apierrors.IsForbidden(err) && failure.CauseOf(err) != failure.Cancelled)
+		(connection.IsUnasked(err) || readFailed)
 }
 
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {

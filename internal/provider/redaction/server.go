@@ -1,6 +1,6 @@
 // Package redaction is middleware that checks every diagnostic for registered secrets. External
 // text is redacted where it enters the provider; this second pass catches what was missed there,
-// and leaves the provider's own words readable (see mask.Mask.CleanMessage).
+// and leaves the provider's own words readable (see redact.Redactor.CleanMessage).
 package redaction
 
 import (
@@ -21,7 +21,7 @@ import (
 // now.
 type listServer = tfprotov6.ProviderServerWithListResource //nolint:staticcheck // until it moves
 
-// New puts the gate in front of a provider whose secrets the mask knows.
+// New wraps a provider that registers its secrets with the redactor.
 func New(inner tfprotov6.ProviderServer, known *redact.Redactor) tfprotov6.ProviderServer {
 	lists, ok := inner.(listServer)
 	if !ok {

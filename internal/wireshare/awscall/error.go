@@ -108,5 +108,8 @@ func IsDenied(err error) bool { return strings.HasPrefix(Code(err), "AccessDenie
 
 // Undetermined is the error for a failed write whose effect could not be read back.
 func Undetermined(write, read error) error {
+	if !failure.OutcomeOf(write).MayHaveWritten() {
+		return fmt.Errorf("%w; the read after that call failed too: %w", write, read)
+	}
 	return fmt.Errorf("%w; could not determine whether the write took effect: %w", write, read)
 }

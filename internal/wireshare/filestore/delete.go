@@ -41,6 +41,9 @@ func (s *Store) remove(
 			return err
 		}
 		if err := os.Remove(s.path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			if _, err := os.Lstat(s.path); err != nil { // a share can fail after it has removed the file
+				deleted.Sent = failure.Writes{{What: "removal of " + s.path, Outcome: failure.Unknown}}
+			}
 			return fmt.Errorf("remove the published authority: %w", err)
 		}
 		deleted.Sent = failure.Writes{{What: "removal of " + s.path, Outcome: failure.Written}}

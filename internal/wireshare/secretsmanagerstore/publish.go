@@ -16,8 +16,7 @@ import (
 // read back. Four calls when nothing goes wrong.
 func (p *publication) replace(ctx context.Context) error {
 	if err := p.ensureKey(ctx); err != nil {
-		// An error without a record would count as a write with an unknown outcome.
-		return notPublished(failure.SetWrites(err, failure.Writes{}))
+		return notPublished(err)
 	}
 	stages, err := p.put(ctx)
 	switch {
