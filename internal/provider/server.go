@@ -12,9 +12,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
-// NewServer makes the servers of the provider, one for each that Terraform configures: with a
-// redactor of its own, and behind the gate that lets nothing of a known secret past. version goes
-// into the user agent; configured are called whenever Terraform configures one.
+// NewServer returns a factory of servers. Each provider configuration gets its own server and
+// redactor, behind the redaction middleware. version goes into the user agent, and configured are
+// called whenever Terraform configures a server.
 func NewServer(version string, configured ...func()) func() tfprotov6.ProviderServer {
 	return newServer(version, configured, Options{})
 }

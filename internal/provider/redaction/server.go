@@ -64,7 +64,7 @@ func passedOn(texts []string) []*tfprotov6.Diagnostic {
 	return all
 }
 
-// clean masks the diagnostics in place: nobody but Terraform gets them after this.
+// clean redacts the diagnostics in place: nobody but Terraform gets them after this.
 func (s *server) clean(diagnostics []*tfprotov6.Diagnostic) {
 	for _, one := range diagnostics {
 		one.Summary = s.known.CleanMessage(one.Summary)
@@ -86,7 +86,7 @@ func HoldsCredentials(attribute tftypes.AttributePathStep) bool {
 	return false
 }
 
-// failure masks an error of the protocol itself, which Terraform prints as it is.
+// failure redacts an error of the protocol itself, which Terraform prints as it is.
 func (s *server) failure(err error) error {
 	if err == nil || !s.known.Holds(err.Error()) {
 		return err
