@@ -26,7 +26,7 @@ RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn
 # short-lived, and would spend an eighth of their time on garbage collection.
 TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 
-.PHONY: build install host-binaries test test-docs test-others test-raced test-compat test-cli test-aws
+.PHONY: build install host-binaries quick test test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
 .PHONY: test-billet test-playbook-failures test-oldest-ansible lint lint-go lint-ansible docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
@@ -41,6 +41,9 @@ host-binaries: ## the binary for Linux controllers of both architectures, into .
 	for arch in amd64 arm64; do CGO_ENABLED=0 GOOS=linux GOARCH=$$arch \
 		go build -ldflags "-s -w -X main.version=$(VERSION)" \
 		-o .cache/host-binaries/terraform-provider-billet_linux_$$arch . || exit 1; done
+
+quick: ## the tests that need only Go
+	go test -short ./...
 
 # go test hides skips, so a missing peer or Ansible is reported here.
 test: build lint-go lint-ansible ## golangci-lint, ansible-lint, all tests, and whether docs/ is up to date
@@ -73,6 +76,9 @@ test-aws:
 	@$(WITH_CLI) $(PROVIDE) terraform-provider-aws
 	BILLET_TEST_COMPAT=1 $(MAKE) --no-print-directory test-cli CLI=terraform \
 		ARGS='-v -run ^TestAccCompat $(COMPAT_PACKAGES)'
+
+testacc-aws: ## the stores and the resource against the AWS account that the environment names; see RELEASING.md
+	@$(WITH_CLI) go run ./internal/acctest/realaws
 
 test-oldest-ansible:
 	@$(WITH_CLI) playbook=$$($(PROVIDE) ansible-core-oldest) && \
