@@ -2,6 +2,7 @@ package provider_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -21,6 +22,8 @@ const (
 	secondRelease = "c1ea69a"
 	// thirdRelease was the last release that recorded no store settings, version or failed refresh.
 	thirdRelease = "30b4565"
+	// fourthRelease was the last release that recorded neither the previous key nor the last read.
+	fourthRelease = "37d996a"
 )
 
 func forEachRelease(t *testing.T, test func(t *testing.T, release string)) {
@@ -243,7 +246,11 @@ func TestAccUpgrade_FailedRefreshBlocksDeleteUntilNextRefresh(t *testing.T) {
 		harness.Wants(t, s.Plan(harness.Refused, "-destroy", "-refresh=false"),
 			"Cannot delete the Secret with the connection in state")
 		// The flags of an earlier run must not bring back the warnings of that run.
-		harness.WantsNot(t, s.Plan(harness.Empty, "-refresh=false"), "Warning")
+		unrefreshed := harness.Empty
+		if strings.Contains(fixture.state, `"last_read"`) { // only an update can show the hidden values
+			unrefreshed = harness.Changes
+		}
+		harness.WantsNot(t, s.Plan(unrefreshed, "-refresh=false"), "Warning")
 		harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
 		s.ApplySaved(0)
 		if cluster.Secrets() != before {
@@ -253,6 +260,47 @@ func TestAccUpgrade_FailedRefreshBlocksDeleteUntilNextRefresh(t *testing.T) {
 		if left := slices.Collect(maps.Keys(cluster.versions())); !slices.Equal(left, []string{"imported"}) {
 			t.Errorf("destroy left %v, want only the imported Secret", left)
 		}
+	})
+}
+
+// An undo is exempt from require_healthy_agents, so only the recorded previous key lets an account
+// that may not list the agents make this change.
+func TestAccUpgrade_UndoOfRecordedRotationIsRecognised(t *testing.T) {
+	forEachFixture(t, "memberlist", func(t *testing.T, fixture upgradeFixture) {
+		if !strings.Contains(fixture.state, `"previous_key"`) {
+			t.Skip("this release did not record the previous key")
+		}
+		cluster := newUpgradeCluster(t)
+		s := cluster.restore(fixture)
+		kept := cluster.fingerprints("kept")
+		s.Configure(cluster.expand(`provider "billet" {
+  kubernetes = { config_path = "@KUBECONFIG@" }
+}
+` + strings.Replace(fixture.config, `resource "billet_memberlist_secret" "kept" {`,
+			fmt.Sprintf(`resource "billet_memberlist_secret" "kept" {
+  require_healthy_agents = true
+  promote_key            = %q`, kept[1]), 1)))
+		s.Apply(0)
+		if got := cluster.fingerprints("kept"); got[0] != kept[1] {
+			t.Errorf("the Secret holds %v, want %s first", got, kept[1])
+		}
+	})
+}
+
+// The state shows no values of the unreadable side. Only the last read in private state says that
+// the store holds a copy to delete.
+func TestAccUpgrade_FailedAuthorityRefreshKeepsLastRead(t *testing.T) {
+	forEachFixture(t, unreadFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
+		s := stores.restore(fixture)
+		defer stores.expectNoWrites()()
+		for name := range fixture.Documents {
+			harness.Wants(t, s.Plan(harness.Changes, "-destroy", "-refresh=false", "-target=billet_wire_authority."+name),
+				"The published authority will be deleted")
+		}
+		s.Plan(harness.Empty)
+		s.ApplySaved(0)
+		s.Plan(harness.Empty, "-refresh=false")
 	})
 }
 
@@ -277,8 +325,8 @@ func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 			}
 		}
 
-		// The old release recorded settings as applied even if AWS denied them. The plan must
-		// retry those settings like any other failed setting.
+		// Denied settings are retried like any other failed setting, even if the release recorded
+		// them as applied.
 		const retry = "0 to add, 3 to change, 0 to destroy"
 		harness.Wants(t, s.Plan(harness.Changes, "-refresh=false"), retry)
 		harness.Wants(t, s.Plan(harness.Changes), `"alias/old" -> "alias/new"`, retry,

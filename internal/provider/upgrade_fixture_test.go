@@ -38,6 +38,8 @@ const (
 	// Only the releases after thirdRelease have these two fixtures.
 	refreshFixture  = "memberlist_refresh"
 	settingsFixture = "authority_settings"
+	// Only the releases after fourthRelease have this fixture.
+	unreadFixture = "authority_refresh"
 	// recordedDefaultTags is the provider argument with which settingsFixture was recorded.
 	recordedDefaultTags = `default_tags = { stage = "prod" }`
 )

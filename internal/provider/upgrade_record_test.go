@@ -29,9 +29,14 @@ func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 	}
 	t.Run("memberlist", func(t *testing.T) { recordMemberlist(t, binary) })
 	t.Run("authority", func(t *testing.T) { recordAuthority(t, binary) })
-	if !slices.Contains([]string{firstRelease, secondRelease, thirdRelease}, filepath.Base(binary)) {
-		t.Run(refreshFixture, func(t *testing.T) { recordRefresh(t, binary) })
-		t.Run(settingsFixture, func(t *testing.T) { recordSettings(t, binary) })
+	release := filepath.Base(binary)
+	if slices.Contains([]string{firstRelease, secondRelease, thirdRelease}, release) {
+		return
+	}
+	t.Run(refreshFixture, func(t *testing.T) { recordRefresh(t, binary) })
+	t.Run(settingsFixture, func(t *testing.T) { recordSettings(t, binary) })
+	if release != fourthRelease {
+		t.Run(unreadFixture, func(t *testing.T) { recordUnread(t, binary) })
 	}
 }
 
@@ -251,6 +256,25 @@ func recordAuthority(t *testing.T, binary string) {
 	})
 }
 
+// recordUnread records a refresh that could read neither one resource's store nor a second
+// resource's host. Both files are intact again in the fixture.
+func recordUnread(t *testing.T, binary string) {
+	stores := newUpgradeStores(t)
+	r := newFixtureRecorder(t, binary, stores.provider(""), stores.placeholders)
+	r.setAuthority("file", "store_unread", `deletion_policy = "delete_published"`)
+	r.setAuthority("file", "host_unread", `deletion_policy = "delete_published"`)
+	r.apply()
+	intact := upgradeFixture{
+		HostFiles: readFixtureFiles(t, filepath.Join(stores.root, "hosts")), Documents: r.documents(stores),
+	}
+	_, store := stores.location("file_store_unread")
+	for _, damaged := range []string{store, filepath.Join(stores.stateDir("file_host_unread"), "ca", "ca.crt")} {
+		failOn(t, os.WriteFile(damaged, []byte("damaged"), 0o600))
+	}
+	r.Apply(0, "-refresh-only")
+	r.save(unreadFixture, intact)
+}
+
 // recordSettings records store settings that were applied, denied, and left for a retry.
 func recordSettings(t *testing.T, binary string) {
 	stores := newUpgradeStores(t)
@@ -278,8 +302,13 @@ func recordSettings(t *testing.T, binary string) {
 		moto.Deny("PutParameter"))
 	set("secret_denied", "new")
 	set("parameter_denied", "new")
-	r.apply()
-	r.Plan(harness.Empty)
+	if r.release == fourthRelease { // this release recorded denied settings as applied
+		r.apply()
+		r.Plan(harness.Empty)
+	} else {
+		r.configure()
+		r.Apply(1)
+	}
 
 	proxy.Heal()
 	proxy.Inject(moto.Fault{Operation: "UpdateSecret", Act: func(*moto.Exchange) moto.Response {
@@ -287,7 +316,7 @@ func recordSettings(t *testing.T, binary string) {
 	}})
 	set("secret_failed", "new")
 	r.configure()
-	r.Apply(1)
+	r.Apply(1, "-target=billet_wire_authority.secret_failed")
 
 	settings := map[string]storeSettings{}
 	for _, name := range names {
