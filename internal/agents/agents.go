@@ -12,6 +12,7 @@ package agents
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
@@ -28,22 +29,26 @@ const (
 	// Await pauses for one second, and one more second for this many agents, so that a large cluster
 	// is listed less often.
 	agentsPerSecond = 250
-	// maxNamed is how many nodes an error names.
+	// maxNamed is how many names Nodes holds.
 	maxNamed = 5
 )
 
 // Check returns a *SilentError if a gossiping agent has not reported for MaxSilence. Any other error
-// means that the heartbeats could not be read. A cluster without Antrea passes.
-func Check(ctx context.Context, cluster *kube.Cluster) error {
+// means that the heartbeats could not be read. A cluster without Antrea passes, and a node that is
+// off does not count.
+//
+// unmonitored holds the gossiping nodes without an AntreaAgentInfo. An agent never creates that
+// object, so neither Check nor Await can tell whether such a node's agent is cut off.
+func Check(ctx context.Context, cluster *kube.Cluster) (unmonitored Nodes, err error) {
 	found, err := takeSurvey(ctx, cluster, func(now time.Time) time.Time { return now.Add(-MaxSilence) })
 	if err != nil {
-		return err
+		return Nodes{}, err
 	}
-	return found.err()
+	return found.unmonitored, found.err()
 }
 
-// Await waits until every gossiping agent has reported after the call. A node that is deleted
-// meanwhile is no longer awaited.
+// Await waits until every gossiping agent has reported after the call. A node that is deleted or
+// switched off meanwhile is no longer awaited.
 //
 // Await reads again after a failed read, because the change that it follows is already written. When
 // ctx ends, Await returns the result of the last read: a *SilentError, or the error of that read.
@@ -64,7 +69,7 @@ func Await(ctx context.Context, cluster *kube.Cluster) error {
 		case ctx.Err() == nil || last == nil: // a read that ctx cut short has found nothing new
 			last = err
 		}
-		pause := time.Duration(1+found.Agents/agentsPerSecond) * time.Second
+		pause := time.Duration(1+found.overdue.Agents/agentsPerSecond) * time.Second
 		if last == nil || wait.Sleep(ctx, pause) != nil {
 			return last
 		}
@@ -73,12 +78,32 @@ func Await(ctx context.Context, cluster *kube.Cluster) error {
 
 // SilentError lists the gossiping agents whose heartbeat is overdue.
 type SilentError struct {
-	// Agents counts the gossiping agents, and Silent counts those that are overdue.
-	Agents, Silent int
-	// Nodes names the nodes of the first few silent agents.
-	Nodes []string
+	// Agents counts all gossiping agents.
+	Agents int
+	Silent Nodes
 }
 
 func (e *SilentError) Error() string {
-	return fmt.Sprintf("%d of %d Antrea agents have not reported", e.Silent, e.Agents)
+	return fmt.Sprintf("%d of %d Antrea agents have not reported", e.Silent.Count, e.Agents)
+}
+
+// Nodes counts a set of nodes, and names the first few.
+type Nodes struct {
+	Count int
+	Names []string
+}
+
+func (n *Nodes) add(name string) {
+	if n.Count++; len(n.Names) < maxNamed {
+		n.Names = append(n.Names, name)
+	}
+}
+
+// String lists the nodes for a message.
+func (n *Nodes) String() string {
+	names := strings.Join(n.Names, ", ")
+	if more := n.Count - len(n.Names); more > 0 {
+		return fmt.Sprintf("%s and %d more", names, more)
+	}
+	return names
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -27,6 +28,10 @@ type server struct {
 	skew time.Duration
 	// reported returns the runner's time of an agent's last heartbeat.
 	reported func(agent int) time.Time
+	// nodeFields holds further JSON fields of a Node, by the node's number.
+	nodeFields map[int]string
+	// withoutInfo lists the nodes that have no AntreaAgentInfo.
+	withoutInfo []int
 	// intercept, if set, returns true after it has responded in place of the server.
 	intercept func(http.ResponseWriter, *http.Request) bool
 	requests  int
@@ -46,15 +51,20 @@ func (s *server) RoundTrip(r *http.Request) (*http.Response, error) {
 	if limit > 0 && from+limit < to {
 		to, next = from+limit, strconv.Itoa(from+limit)
 	}
-	kind := `"apiVersion":"meta.k8s.io/v1","kind":"PartialObjectMetadataList"`
+	kind := `"apiVersion":"v1","kind":"NodeList"`
 	if listsAgents(r) {
 		kind = `"apiVersion":"crd.antrea.io/v1beta1","kind":"AntreaAgentInfoList"`
 	}
 	var items []string
 	for i := from; i < to; i++ {
-		items = append(items, fmt.Sprintf(`{"metadata":{"name":"node-%d","managedFields":
+		switch {
+		case !listsAgents(r):
+			items = append(items, fmt.Sprintf(`{"metadata":{"name":"node-%d"}%s}`, i, s.nodeFields[i]))
+		case !slices.Contains(s.withoutInfo, i):
+			items = append(items, fmt.Sprintf(`{"metadata":{"name":"node-%d","managedFields":
 [{"time":%q,"fieldsV1":{"f:agentConditions":{}}}]},"agentConditions":[{}]}`,
-			i, s.reported(i).Add(s.skew).UTC().Format(time.RFC3339)))
+				i, s.reported(i).Add(s.skew).UTC().Format(time.RFC3339)))
+		}
 	}
 	fmt.Fprintf(w, `{%s,"metadata":{"continue":%q},"items":[%s]}`, kind, next, strings.Join(items, ","))
 	return w.Result(), nil
@@ -70,6 +80,22 @@ func (s *server) cluster(t *testing.T) *kube.Cluster {
 		t.Fatal(err)
 	}
 	return cluster
+}
+
+func (s *server) check(t *testing.T) error {
+	t.Helper()
+	_, err := Check(t.Context(), s.cluster(t))
+	return err
+}
+
+func named(names ...string) Nodes { return Nodes{Count: len(names), Names: names} }
+
+func taints(keys ...string) string {
+	var list []string
+	for _, key := range keys {
+		list = append(list, fmt.Sprintf(`{"key":%q,"effect":"NoSchedule"}`, key))
+	}
+	return `,"spec":{"taints":[` + strings.Join(list, ",") + `]}`
 }
 
 func ago(age time.Duration) func(int) time.Time {
@@ -102,7 +128,7 @@ func TestCheck_UsesOnlyTheServerClock(t *testing.T) {
 			s := &server{agents: 2, skew: skew, reported: func(agent int) time.Time {
 				return time.Now().Add(-MaxSilence - time.Duration(agent)*time.Second)
 			}}
-			wantSilent(t, Check(t.Context(), s.cluster(t)), SilentError{Agents: 2, Silent: 1, Nodes: []string{"node-1"}})
+			wantSilent(t, s.check(t), SilentError{Agents: 2, Silent: named("node-1")})
 		})
 	}
 }
@@ -111,10 +137,35 @@ func TestCheck_ReadsLargeClusterInPagesAndNamesFewNodes(t *testing.T) {
 	s := &server{agents: 5000, reported: func(agent int) time.Time {
 		return time.Now().Add(-time.Duration(agent/4990) * time.Hour)
 	}}
-	wantSilent(t, Check(t.Context(), s.cluster(t)), SilentError{Agents: 5000, Silent: 10,
-		Nodes: []string{"node-4990", "node-4991", "node-4992", "node-4993", "node-4994"}})
+	wantSilent(t, s.check(t), SilentError{Agents: 5000, Silent: Nodes{Count: 10,
+		Names: []string{"node-4990", "node-4991", "node-4992", "node-4993", "node-4994"}}})
 	if s.requests != 20 {
 		t.Errorf("%d requests, want 10 pages of each list", s.requests)
+	}
+}
+
+func TestCheck_IgnoresOnlyNodesThatAreOff(t *testing.T) {
+	const unreachable = "node.kubernetes.io/unreachable"
+	s := &server{agents: 8, reported: ago(time.Hour), nodeFields: map[int]string{
+		0: taints(unreachable, "node.cloudprovider.kubernetes.io/shutdown"),
+		1: taints("node.kubernetes.io/out-of-service"),
+		2: `,"spec":{"taints":[{"key":"node.kubernetes.io/out-of-service","value":"nodeshutdown",` +
+			`"effect":"NoExecute","timeAdded":"2026-01-01T00:00:00Z"}]}`,
+		3: taints(unreachable),
+		4: taints("node.kubernetes.io/not-ready", "node.kubernetes.io/unschedulable"),
+		5: taints("ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"),
+		6: taints("example.com/shutdown", "out-of-service"),
+		7: `,"metadata":{"deletionTimestamp":"2026-01-01T00:00:00Z"}`,
+	}}
+	wantSilent(t, s.check(t), SilentError{Agents: 5, Silent: named("node-3", "node-4", "node-5", "node-6", "node-7")})
+}
+
+func TestCheck_ReportsRunningNodesWithoutAgentInfo(t *testing.T) {
+	s := &server{agents: 600, reported: ago(0), withoutInfo: []int{1, 2, 3, 4, 5, 6, 599},
+		nodeFields: map[int]string{2: taints("node.kubernetes.io/out-of-service")}}
+	unmonitored, err := Check(t.Context(), s.cluster(t))
+	if want := "node-1, node-3, node-4, node-5, node-599 and 1 more"; err != nil || unmonitored.String() != want {
+		t.Errorf("got %q and %v, want %q", unmonitored.String(), err, want)
 	}
 }
 
@@ -128,7 +179,7 @@ func TestCheck_StartsAgainAfterExpiredContinueToken(t *testing.T) {
 			left--
 			return respondStatus(w, http.StatusGone, "Expired")
 		}}
-		if err := Check(t.Context(), s.cluster(t)); expiries == maxSurveys {
+		if err := s.check(t); expiries == maxSurveys {
 			wantUnread(t, err, "Expired")
 		} else if err == nil || err.Error() != "501 of 501 Antrea agents have not reported" {
 			t.Errorf("got %v, want each agent counted once", err)
@@ -156,7 +207,7 @@ func TestCheck_NeverPassesWithoutReadingHeartbeats(t *testing.T) {
 		},
 	} {
 		s := &server{agents: 1, reported: ago(0), intercept: intercept}
-		wantUnread(t, Check(t.Context(), s.cluster(t)), cause)
+		wantUnread(t, s.check(t), cause)
 	}
 }
 
@@ -188,6 +239,22 @@ func TestAwait_DoesNotCountHeartbeatInFlight(t *testing.T) {
 	})
 }
 
+func TestAwait_StopsWaitingForNodeThatIsSwitchedOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		off := time.Now().Add(2 * time.Minute)
+		s := &server{agents: 1, reported: ago(time.Hour)}
+		s.intercept = func(http.ResponseWriter, *http.Request) bool {
+			if !time.Now().Before(off) {
+				s.nodeFields = map[int]string{0: taints("node.cloudprovider.kubernetes.io/shutdown")}
+			}
+			return false
+		}
+		if took, err := s.await(t); err != nil || took != 2*time.Minute {
+			t.Errorf("ended after %s with %v", took, err)
+		}
+	})
+}
+
 func TestAwait_OutlastsFailedReads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		back := time.Now().Add(30 * time.Second)
@@ -204,7 +271,7 @@ func TestAwait_ReturnsResultOfLastRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &server{agents: 1, reported: ago(time.Hour)}
 		_, err := s.await(t)
-		wantSilent(t, err, SilentError{Agents: 1, Silent: 1, Nodes: []string{"node-0"}})
+		wantSilent(t, err, SilentError{Agents: 1, Silent: named("node-0")})
 
 		denied := time.Now().Add(time.Minute)
 		s.intercept = func(w http.ResponseWriter, _ *http.Request) bool {

@@ -1,12 +1,32 @@
 package agents
 
-import "time"
+import (
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// shutdownTaint is set by the cloud controller while the cloud reports that the machine is off.
+const shutdownTaint = "node.cloudprovider.kubernetes.io/shutdown"
 
 // node is the decoded part of a Node.
 type node struct {
 	Metadata struct {
 		Name string `json:"name"`
 	} `json:"metadata"`
+	Spec struct {
+		Taints []corev1.Taint `json:"taints"`
+	} `json:"spec"`
+}
+
+// isOff reports whether the cloud or an operator has declared the machine off. Its agent reads the
+// current key when the machine starts. A Node that is only not ready, unreachable or being deleted
+// may still run an agent that keeps the old key.
+func (n node) isOff() bool {
+	return slices.ContainsFunc(n.Spec.Taints, func(taint corev1.Taint) bool {
+		return taint.Key == shutdownTaint || taint.Key == corev1.TaintNodeOutOfService
+	})
 }
 
 // agentInfo is the decoded part of an AntreaAgentInfo, which has the name of its node.
@@ -25,7 +45,8 @@ type agentInfo struct {
 	Conditions []struct{} `json:"agentConditions"`
 }
 
-// hasAgent is false for an object that antrea-controller has created and no agent has filled.
+// hasAgent is false for an object that no agent has filled, or that an operator has emptied to say
+// that its agent is stopped.
 func (i agentInfo) hasAgent() bool { return len(i.Conditions) > 0 }
 
 // storedAt returns when the API server stored the last heartbeat, or zero if that is not recorded.

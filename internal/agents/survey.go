@@ -3,6 +3,8 @@ package agents
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,7 +19,7 @@ var (
 	// gossipNodes has the selector by which Antrea chooses the members of the gossip cluster. Agents on
 	// Windows Nodes and on ExternalNodes report too, and their objects do not say what they run on.
 	gossipNodes = kube.Collection{
-		Version: "v1", Resource: "nodes", LabelSelector: "kubernetes.io/os=linux", MetadataOnly: true,
+		Version: "v1", Resource: "nodes", Kind: "Node", LabelSelector: "kubernetes.io/os=linux",
 	}
 )
 
@@ -34,13 +36,17 @@ const maxSurveys = 3
 type cutoffFunc func(now time.Time) time.Time
 
 // survey is the result of reading every heartbeat once.
-type survey SilentError
+type survey struct {
+	overdue SilentError
+	// unmonitored holds the gossiping nodes that have no AntreaAgentInfo.
+	unmonitored Nodes
+}
 
 func (s survey) err() error {
-	if s.Silent == 0 {
+	if s.overdue.Silent.Count == 0 {
 		return nil
 	}
-	return new(SilentError(s))
+	return &s.overdue
 }
 
 // takeSurvey holds one page and the names of the nodes in memory.
@@ -57,7 +63,9 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 	gossips := map[string]bool{}
 	err := kube.List(ctx, cluster, gossipNodes, func(page kube.Page[node]) {
 		for _, node := range page.Items {
-			gossips[node.Metadata.Name] = true
+			if !node.isOff() {
+				gossips[node.Metadata.Name] = true
+			}
 		}
 	})
 	if err != nil {
@@ -74,8 +82,9 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 		}
 		for _, info := range page.Items {
 			if gossips[info.Metadata.Name] && info.hasAgent() {
-				found.add(info, oldest)
+				found.overdue.add(info, oldest)
 			}
+			delete(gossips, info.Metadata.Name)
 		}
 	})
 	switch {
@@ -86,15 +95,14 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 	case err == nil && undated:
 		err = errNoDate
 	}
+	for _, name := range slices.Sorted(maps.Keys(gossips)) {
+		found.unmonitored.add(name)
+	}
 	return found, err
 }
 
-func (s *survey) add(info agentInfo, oldest time.Time) {
-	s.Agents++
-	if !info.storedAt().Before(oldest) {
-		return
-	}
-	if s.Silent++; len(s.Nodes) < maxNamed {
-		s.Nodes = append(s.Nodes, info.Metadata.Name)
+func (e *SilentError) add(info agentInfo, oldest time.Time) {
+	if e.Agents++; info.storedAt().Before(oldest) {
+		e.Silent.add(info.Metadata.Name)
 	}
 }

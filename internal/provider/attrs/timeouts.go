@@ -70,7 +70,7 @@ func Timeouts(ctx context.Context) rschema.SingleNestedAttribute {
 		attribute.Attributes[name] = limit
 	}
 	attribute.Computed = true
-	attribute.MarkdownDescription = "Time limits, such as `30s`. Default `5m` each, which also " +
+	attribute.MarkdownDescription = "Time limits, such as `10m`. Default `5m` each, which also " +
 		"replaces a zero or negative value."
 	return attribute
 }

@@ -49,8 +49,12 @@ func (op *operation) checkAgents(ctx context.Context, c primaryChange) error {
 	if err != nil {
 		return err
 	}
-	if err := agents.Check(ctx, cluster); err != nil {
-		return &agentsRefusal{err}
+	unmonitored, err := agents.Check(ctx, cluster)
+	if unmonitored.Count > 0 {
+		op.diags.Append(agentsUnmonitored(op.subject, unmonitored))
+	}
+	if err != nil {
+		return &agentsRefusal{error: err, change: c}
 	}
 	return nil
 }
@@ -72,7 +76,10 @@ func (op *operation) awaitAgents(ctx context.Context, c primaryChange) error {
 }
 
 // agentsRefusal stops a change before its write, because an agent is silent or may be silent.
-type agentsRefusal struct{ error }
+type agentsRefusal struct {
+	error
+	change primaryChange
+}
 
 func (e *agentsRefusal) Unwrap() error { return e.error }
 

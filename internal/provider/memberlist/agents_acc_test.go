@@ -1,6 +1,7 @@
 package memberlist_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
@@ -37,7 +39,9 @@ func TestAccRequireHealthyAgents_GuardsKeyChanges(t *testing.T) {
 	t.Run("ChecksOnlyPromotionOfStagedRotation", checksOnlyPromotionOfStagedRotation)
 	t.Run("SendsNoRequestForOtherChanges", sendsNoRequestForOtherChanges)
 	t.Run("UnreadHeartbeatsAreAnError", unreadHeartbeatsAreAnError)
-	t.Run("PrintedRestartDeletesOnlySilentAgent", printedRestartDeletesOnlySilentAgent)
+	t.Run("PrintedCommandsAffectOnlySilentAgents", printedCommandsAffectOnlySilentAgents)
+	t.Run("PostponedChangeHappensLater", postponedChangeHappensLater)
+	t.Run("PostponedScheduledRotationHappensLater", postponedScheduledRotationHappensLater)
 }
 
 func passesWithoutAntrea(t *testing.T) {
@@ -55,8 +59,9 @@ func refusesRotationWhileAgentIsSilent(t *testing.T) {
 	}
 	before := f.env.Secret()
 	f.set(rotationToB() + shortWait) // so that the test fails soon if the check is skipped
-	f.Plan(harness.Changes)
+	harness.Wants(t, f.Plan(harness.Changes), "timeouts.update is too short")
 	f.silence("cut-off")
+	f.taint("cut-off", corev1.TaintNodeUnreachable)
 	refusal := []string{"Antrea agents are silent", "1 of 2 gossiping agents: cut-off.", "Nothing was written"}
 	harness.Wants(t, f.ApplySaved(harness.Refused), refusal...)
 	harness.Wants(t, f.Plan(harness.Refused), refusal...)
@@ -106,6 +111,11 @@ func waitsOnlyForGossipingAgents(t *testing.T) {
 	f.silence("windows")
 	f.join("external", "")
 	f.silence("external")
+	f.join("off", "linux")
+	f.silence("off")
+	f.taint("off", corev1.TaintNodeOutOfService)
+	f.join("unmonitored", "linux")
+	must(t, f.api.Delete().AbsPath(agentInfoPath, "unmonitored").Do(t.Context()).Error())
 	for _, node := range []string{"healthy", "scaled-down"} {
 		f.join(node, "linux")
 		f.beat(node)
@@ -117,7 +127,8 @@ func waitsOnlyForGossipingAgents(t *testing.T) {
 		}
 	})
 	f.set(rotationToB())
-	f.Apply(0)
+	harness.Wants(t, f.Plan(harness.Changes), "Nodes have no AntreaAgentInfo", ": unmonitored.")
+	f.ApplySaved(0)
 	f.holds("ba")
 }
 
@@ -249,13 +260,13 @@ func unreadHeartbeatsAreAnError(t *testing.T) {
 	f.Plan(harness.Empty)
 }
 
-func printedRestartDeletesOnlySilentAgent(t *testing.T) {
+func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	if _, err := exec.LookPath("kubectl"); err != nil {
 		t.Skip("kubectl is not on PATH")
 	}
 	f := newAgentFleet(t)
 	pods := f.env.Cluster.Admin.CoreV1().Pods(f.env.Namespace)
-	for _, node := range []string{"healthy", "cut-off"} {
+	for _, node := range []string{"healthy", "broken", "cut-off"} {
 		f.join(node, "linux")
 		f.beat(node)
 		_, err := pods.Create(t.Context(), &corev1.Pod{
@@ -264,13 +275,100 @@ func printedRestartDeletesOnlySilentAgent(t *testing.T) {
 		}, metav1.CreateOptions{})
 		must(t, err)
 	}
+	f.silence("broken")
 	f.silence("cut-off")
-	f.set(rotationToB())
-	operator{f.Session, f.env}.paste(0, f.Plan(harness.Refused), "delete pod")
-	for node, want := range map[string]bool{"healthy": false, "cut-off": true} {
+	before, user := f.env.Secret(), operator{f.Session, f.env}
+	f.set(rotationToB() + shortWait)
+
+	// The first command only reads, so both agents still count.
+	harness.Wants(t, user.paste(0, f.Plan(harness.Refused), ""), "node/broken", "/cut-off")
+	output := f.Plan(harness.Refused)
+	harness.Wants(t, output, "2 of 3 gossiping agents: broken, cut-off.")
+	user.paste(0, output, "kubectl patch")
+	harness.Wants(t, f.Apply(harness.Refused), "1 of 2 gossiping agents: cut-off.")
+	f.env.Unchanged(before)
+
+	// An agent that has reported again counts again.
+	f.silence("broken")
+	f.beat("cut-off")
+	output = f.Plan(harness.Refused)
+	harness.Wants(t, output, "1 of 3 gossiping agents: broken.")
+	user.paste(0, output, "kubectl patch")
+
+	f.duringWait(func(int) { f.beat("healthy") })
+	output = f.Apply(harness.Refused)
+	harness.Wants(t, user.paste(0, output, ""), "node/cut-off")
+	user.paste(0, output, "delete pod")
+	f.holds("ba")
+	for node, want := range map[string]bool{"healthy": false, "broken": false, "cut-off": true} {
 		pod, err := pods.Get(t.Context(), node, metav1.GetOptions{})
 		if must(t, err); (pod.DeletionTimestamp != nil) != want {
 			t.Errorf("the agent on %s has the deletion time %v", node, pod.DeletionTimestamp)
 		}
+	}
+}
+
+// postpone applies a label with the refusal's lifecycle block, while the agent is silent. It then
+// lets the agent return, and applies the arguments again without that block.
+func (f *agentFleet) postpone(configure func(more string), refusal, pending string) {
+	f.T.Helper()
+	const label = "\nlabels = { repaired = \"yes\" }\n"
+	before := f.env.Secret()
+	configure(label + harness.Pasted(f.T, refusal, "ignore_changes"))
+	f.Apply(0)
+	f.Plan(harness.Empty)
+	if after := f.env.Secret(); after.Labels["repaired"] != "yes" || !bytes.Equal(after.Data["keys"], before.Data["keys"]) {
+		f.T.Fatal("the postponed apply changed the keys, or did not apply the label")
+	}
+	configure(label)
+	harness.Wants(f.T, f.Plan(harness.Refused), "Antrea agents are silent")
+	f.deleteNode("cut-off") // spares the test the wait for a heartbeat
+	harness.Wants(f.T, f.Plan(harness.Changes), pending)
+	f.ApplySaved(0)
+	f.Plan(harness.Empty)
+}
+
+func postponedChangeHappensLater(t *testing.T) {
+	pin := fmt.Sprintf("\nprimary_key_fingerprint = %q\n", harness.Fingerprint("b"))
+	for name, c := range map[string]struct{ applied, change, pending string }{
+		"pinned rotation": {change: rotationToB() + pin, pending: "Key will be rotated"},
+		"promotion":       {applied: rotationToB() + promoteKey("a"), change: rotationToB() + promoteKey("b"), pending: "promote"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newAgentFleet(t)
+			f.join("cut-off", "linux")
+			f.silence("cut-off")
+			if c.applied != "" {
+				f.appliesUnchecked(c.applied, "ab")
+			}
+			f.set(c.change)
+			f.postpone(func(more string) { f.set(c.change + more) }, f.Plan(harness.Refused), c.pending)
+			f.holds("ba")
+		})
+	}
+}
+
+// The refused apply has already started the next period, so only the Secret's state still shows
+// that a rotation is due.
+func postponedScheduledRotationHappensLater(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerTime)
+	f := newAgentFleet(t)
+	configure := func(more string) {
+		f.Configure(`resource "time_rotating" "yearly" { rotation_years = 1 }` + "\n" +
+			f.config(guarded+"rotate_when_changed = { at = time_rotating.yearly.id }\n"+more) +
+			`output "next" { value = time_rotating.yearly.rotation_rfc3339 }`)
+	}
+	f.set(guarded) // a first trigger value rotates nothing
+	f.Apply(0)
+	configure("")
+	f.Run(0, "init")
+	f.Apply(0)
+	f.holds("a")
+	f.join("cut-off", "linux")
+	f.silence("cut-off")
+	f.BackdateRotation("2002-01-01T00:00:00Z")
+	f.postpone(configure, f.Apply(harness.Refused), "Key will be rotated")
+	if lines := strings.Fields(string(f.env.Secret().Data["keys"])); len(lines) != 2 || lines[1]+"\n" != harness.KeyLine("a") {
+		t.Errorf("the Secret holds %d keys, want a new key and the previous key", len(lines))
 	}
 }

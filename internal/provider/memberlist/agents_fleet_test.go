@@ -143,6 +143,13 @@ func (f *agentFleet) deleteNode(name string) {
 	f.env.Cluster.Admin.CoreV1().Nodes().Delete(context.Background(), name, metav1.DeleteOptions{})
 }
 
+func (f *agentFleet) taint(name, key string) {
+	f.T.Helper()
+	_, err := f.env.Cluster.Admin.CoreV1().Nodes().Patch(f.T.Context(), name, types.MergePatchType,
+		fmt.Appendf(nil, `{"spec":{"taints":[{"key":%q,"effect":"NoExecute"}]}}`, key), metav1.PatchOptions{})
+	must(f.T, err)
+}
+
 func (f *agentFleet) patch(name, manager, patch string) {
 	err := f.api.Patch(types.MergePatchType).AbsPath(agentInfoPath, name).Param("fieldManager", manager).
 		Body([]byte(patch)).Do(context.Background()).Error()

@@ -134,6 +134,13 @@ func writesInDoubt(t *testing.T) (update, deletion error) {
 	return update, deletion
 }
 
+var sampleNodes = agents.Nodes{Count: 3, Names: []string{"node-1", "node-2"}}
+
+func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
+	_, err := agents.Check(t.Context(), sampleCluster(t, response))
+	return &agentsRefusal{error: err}
+}
+
 // unconfirmedDiagnostics are the errors after a rotation that kept the old key, and after a pinned
 // rotation that discarded the old key.
 func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
@@ -141,8 +148,8 @@ func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
 	kept.plan.LiveKeyFingerprints = stringList([]string{newKey, oldKey})
 	discarded.config.PrimaryKeyFingerprint = types.StringValue(newKey)
 	rotation := primaryChange{keys.Rotate, oldKey, newKey}
-	silent := &agents.SilentError{Agents: 40, Silent: 1, Nodes: []string{"node-1"}}
-	unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
+	silent := &agents.SilentError{Agents: 40, Silent: agents.Nodes{Count: 1, Names: []string{"node-1"}}}
+	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
 	return slices.Concat(kept.explain(&unconfirmedError{error: silent, change: rotation}),
 		discarded.explain(&unconfirmedError{error: silent, change: rotation, interrupted: true}),
 		kept.explain(&unconfirmedError{error: unread, change: rotation}))
@@ -167,9 +174,8 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 		fmt.Errorf("%w: %w", keys.ErrInvalidSecret, &keys.KeyError{Length: 20}),
 		keys.ErrNamespaceMissing, keys.ErrNamespaceTerminating, keys.ErrRace, context.Canceled,
 		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), errWaiting,
-		&agentsRefusal{&agents.SilentError{Agents: 40, Silent: 3, Nodes: []string{"node-1", "node-2"}}},
-		&agentsRefusal{agents.Check(t.Context(), sampleCluster(t, deny("list", "nodes")))},
-		&agentsRefusal{agents.Check(t.Context(), sampleCluster(t, proxyDenial))},
+		&agentsRefusal{error: &agents.SilentError{Agents: 40, Silent: sampleNodes}},
+		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
 		errImportedKeyMissing, errNothingToImport, errNoCredentialsToDelete, errNoConnectionToDelete,
 	} {
 		diags = append(diags, op.explain(err)...)
@@ -238,6 +244,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		destroyWarning(state), destroyWarning(deleting), keyNotCopied(renamed, state),
 		beingDeleted(a, keys.Observation{Deleting: sampleTime, Finalizers: finalizers}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
+		agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
 	},
 		deletionWarnings(a, keys.Deleted{Successor: "UID-2"}), deletionWarnings(a, keys.Deleted{Outcome: keys.WasGone}),
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),

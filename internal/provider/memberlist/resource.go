@@ -73,7 +73,7 @@ func (r *secret) Configure(
 	}
 }
 
-// ValidateConfig checks the supplied keys and the resource's own connection.
+// ValidateConfig checks the supplied keys, the update timeout and the resource's own connection.
 func (r *secret) ValidateConfig(
 	ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse,
 ) {
@@ -83,6 +83,7 @@ func (r *secret) ValidateConfig(
 		resp.Diagnostics.Append(badKeys(err))
 	}
 	resp.Diagnostics.Append(source{Kubernetes: config.Kubernetes}.validate()...)
+	resp.Diagnostics.Append(warnOfShortTimeout(ctx, config))
 }
 
 // ModifyPlan shows what apply would do, or refuses. It never writes. Terraform calls ModifyPlan
