@@ -61,13 +61,14 @@ resource "billet_memberlist_secret" "antrea" {
 # The pin covers only the primary key, which agents use. This check warns about additional keys.
 check "one_key" {
   assert {
-    condition = alltrue([
+    # The live attributes are null after a refresh that could not read the Secret.
+    condition = try(alltrue([
       for fingerprint in billet_memberlist_secret.antrea.live_key_fingerprints :
       provider::billet::same_fingerprint(var.primary_key, fingerprint)
-    ])
+    ]), false)
     error_message = <<-TEXT
       The Secret holds other keys beside ${var.primary_key}.
-      Secret ${billet_memberlist_secret.antrea.id} in ${coalesce(var.context, "the current context")} of ${var.kubeconfig} lists ${join(", ", billet_memberlist_secret.antrea.live_key_fingerprints)}.
+      Secret ${billet_memberlist_secret.antrea.id} in ${coalesce(var.context, "the current context")} of ${var.kubeconfig} lists ${try(join(", ", billet_memberlist_secret.antrea.live_key_fingerprints), "keys that could not be read")}.
       A rotation may be in progress. Find out who added the other keys before you remove them.
     TEXT
   }

@@ -53,7 +53,12 @@ resource "billet_memberlist_secret" "antrea" {
   promote_key         = var.promote
 }
 
+output "primary_key" {
+  description = "Fingerprint of the accepted key, for checksums and other stacks."
+  value       = billet_memberlist_secret.antrea.primary_key_fingerprint
+}
+
 output "keys" {
-  description = "Fingerprints of the keys in the Secret, primary first."
+  description = "Fingerprints for promote_key, primary first. Null after a failed refresh, so nothing should depend on it."
   value       = billet_memberlist_secret.antrea.live_key_fingerprints
 }

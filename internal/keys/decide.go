@@ -21,7 +21,9 @@ func Decide(observed Observation, supplied []string, in Input) (Action, error) {
 	case observed.Terminating() && (action != Keep || in.Settings.Relabel):
 		return Keep, deletingError(observed)
 	case observed.Immutable && action.Writes():
-		return Keep, &ImmutableError{Namespace: observed.Namespace, Name: observed.Name, Live: observed.Primary()}
+		return Keep, &ImmutableError{
+			Namespace: observed.Namespace, Name: observed.Name, UID: observed.UID, Live: observed.Primary(),
+		}
 	}
 	if err := checkReviewed(observed, action, Arrange(action, observed.Fingerprints, supplied, in), in); err != nil {
 		return Keep, err

@@ -2,7 +2,6 @@ package keys
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -132,13 +131,12 @@ func keysOf(secret *corev1.Secret) ([][]byte, error) {
 	if len(data) > 0 {
 		keys, err := ParseKeys(data)
 		if err != nil {
-			return nil, fmt.Errorf("%w: data entry %q of %s/%s: %w",
-				ErrInvalidSecret, dataEntry, secret.Namespace, secret.Name, err)
+			return nil, &InvalidError{Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID, Err: err}
 		}
 		return keys, nil
 	}
 	if isImmutable(secret) {
-		return nil, &ImmutableError{Namespace: secret.Namespace, Name: secret.Name}
+		return nil, &ImmutableError{Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID}
 	}
 	return nil, nil
 }

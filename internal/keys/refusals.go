@@ -132,6 +132,7 @@ func (e *ChangedError) Error() string {
 // ImmutableError refuses to change the keys of an immutable Secret, as the API server would.
 type ImmutableError struct {
 	Namespace, Name string
+	UID             types.UID
 	// Live is the Secret's primary key, or "" if there is none.
 	Live string
 }
@@ -148,19 +149,36 @@ func (e *ImmutableError) Error() string {
 // Unwrap returns ErrInvalidSecret, because a person must recreate the Secret.
 func (e *ImmutableError) Unwrap() error { return ErrInvalidSecret }
 
+// InvalidError refuses a Secret whose data is not a list of keys.
+type InvalidError struct {
+	Namespace, Name string
+	UID             types.UID
+	Err             error
+}
+
+func (e *InvalidError) Error() string {
+	return fmt.Sprintf("%s: data entry %q of %s/%s: %s", ErrInvalidSecret, dataEntry, e.Namespace, e.Name, e.Err)
+}
+
+// Unwrap returns ErrInvalidSecret and the parser's error.
+func (e *InvalidError) Unwrap() []error { return []error{ErrInvalidSecret, e.Err} }
+
 // DeletingError refuses a terminating Secret. Any key that is written to that Secret or adopted from
 // it is about to be deleted.
 type DeletingError struct {
 	Namespace, Name string
-	Since           time.Time
+	UID             types.UID
+	// Live is the Secret's primary key, or "" if the Secret holds no valid key.
+	Live  string
+	Since time.Time
 	// Finalizers lists what the deletion still waits for.
 	Finalizers []string
 }
 
 func deletingError(observed Observation) *DeletingError {
 	return &DeletingError{
-		Namespace: observed.Namespace, Name: observed.Name, Since: observed.Deleting,
-		Finalizers: observed.Finalizers,
+		Namespace: observed.Namespace, Name: observed.Name, UID: observed.UID, Live: observed.Primary(),
+		Since: observed.Deleting, Finalizers: observed.Finalizers,
 	}
 }
 

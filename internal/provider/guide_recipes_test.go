@@ -53,15 +53,18 @@ func guideRecipe(t *testing.T, guide, heading string) string {
 	return recipe
 }
 
-func TestGuideRecipes_RestoreKeyAndFailOnEmptyInput(t *testing.T) {
+func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	t.Parallel()
 	requirePrograms(t, "kubectl", "openssl")
 	recipient := newRecipient(t)
 	w := harness.NewEnvironment(t)
-	dir := t.TempDir()
+	both := harness.KeyLine("a") + harness.KeyLine("b")
+	w.Put("\n" + both) // Antrea skips blank lines.
+	s := harness.NewSession(t, w.Config(""), harness.StartedByTerraform)
+	s.Apply(0)
 	runWith := func(keyring string, status int, script string) string {
 		t.Helper()
-		return runBash(t, dir, status, strings.ReplaceAll(script, "kube-system", w.Namespace),
+		return runInSession(s, status, strings.ReplaceAll(script, "kube-system", w.Namespace),
 			"KUBECONFIG="+w.Kubeconfig, keyring)
 	}
 	// Only a restore has the recipient's keyring.
@@ -70,32 +73,45 @@ func TestGuideRecipes_RestoreKeyAndFailOnEmptyInput(t *testing.T) {
 		t.Helper()
 		return runWith(empty, status, script)
 	}
-	connecttest.WriteFile(t, dir, "ops.asc", recipient.publicKey)
+	s.Write("ops.asc", recipient.publicKey)
 	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
 	backup := guideRecipe(t, "key-rotation", "Back up the key")
-	restore := guideRecipe(t, "key-rotation", "Restore the key")
+	restore := func(status int) {
+		t.Helper()
+		plan := runWith(recipient.keyring, harness.Refused, guideRecipe(t, "key-rotation", "Restore the key"))
+		run(status, harness.Pasted(t, plan, ""))
+		run(0, "rm keys.backup")
+	}
 
-	run(0, "gpg --batch --recipient-file ops.asc --encrypt >antrea-memberlist-keys.gpg")
-	harness.Wants(t, runWith(recipient.keyring, 1, restore), "No key was read")
-
-	both := harness.KeyLine("a") + harness.KeyLine("b")
-	w.Put("\n" + both) // Antrea skips blank lines.
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))
 	run(0, backup)
 	// Without a usable public key, the backup fails and the previous backup stays.
 	for _, losePublicKey := range []string{"echo >ops.asc", "rm ops.asc"} {
 		run(2, losePublicKey+"\n"+backup)
 	}
-	connecttest.WriteFile(t, dir, "ops.asc", recipient.publicKey)
+	s.Write("ops.asc", recipient.publicKey)
 	for _, loseKey := range []func(){func() { w.Put("\n") }, w.Remove} {
 		loseKey()
 		harness.WantsNot(t, run(1, fingerprint), "SHA256:")
 		run(1, backup)
 	}
-	runWith(recipient.keyring, 0, restore)
+	restore(0)
 	if string(w.Secret().Data["keys"]) != both {
 		t.Error("the restored keys differ from the original keys")
 	}
+
+	w.Put(harness.KeyLine("c"))
+	s.Apply(0)
+	w.Remove()
+	restore(1)
+	if w.Secrets() != "" {
+		t.Error("the backup from before the rotation was restored")
+	}
+
+	w.Put(harness.KeyLine("c"))
+	run(0, "rm antrea-memberlist-keys.gpg.*\n"+backup)
+	harness.Wants(t, runWith(recipient.keyring, 0, "gpg --decrypt antrea-memberlist-keys.gpg.2*"),
+		strings.TrimSpace(harness.KeyLine("a")))
 }
 
 func TestBackupExample_RestoresReleasedLineFormat(t *testing.T) {

@@ -9,6 +9,6 @@ resource "billet_memberlist_secret" "antrea" {
 }
 
 output "primary_key" {
-  description = "Fingerprint of the key that every agent must share."
+  description = "Fingerprint of the key that every agent must share. Use it in checksums."
   value       = billet_memberlist_secret.antrea.primary_key_fingerprint
 }

@@ -53,6 +53,10 @@ func TestAccCompatRecipe_OpenTofuMockProvider(t *testing.T) {
 	w.run(0, "init")
 	harness.Wants(t, w.run(1, "test"), "Invalid value")
 
+	w.write("check.tf", harness.GuideCheck(t, "gossip_key"))
+	w.write("main.tftest.hcl", replace(t, blocks[1], "refresh_failed_at ", "# "))
+	harness.Wants(t, w.run(1, "test"), "could not be read")
+
 	w.write("main.tftest.hcl", blocks[1])
 	harness.Wants(t, w.run(0, "test"), "1 passed")
 

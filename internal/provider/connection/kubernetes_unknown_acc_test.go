@@ -160,7 +160,7 @@ resource "terraform_data" "uid" { input = %q }
 	s := harness.NewSession(t, config(wrong))
 	printed := s.Plan(harness.Changes)
 	if at.RecordingProxy.Connections() != 0 ||
-		!harness.Says("Cluster is not known yet", "kubernetes.allowed_cluster_uids").MatchString(printed) {
+		!harness.Says("Cluster is unknown until apply", "kubernetes.allowed_cluster_uids").MatchString(printed) {
 		t.Errorf("%d connections:\n%s", at.RecordingProxy.Connections(), printed)
 	}
 	harness.Wants(t, s.ApplySaved(harness.Refused), "Cluster is not in allowed_cluster_uids", at.RecordingProxy.URL,

@@ -118,12 +118,24 @@ func (op *operation) warnOfAdoption(prior priorRecord, create claims.Claim, live
 	}
 }
 
-// warnOfSuccessors warns of what a create_before_destroy replacement did with the key. The create
-// cannot warn, because the create runs first and does not know the old instance.
-func (op *operation) warnOfSuccessors(old claims.Claim, applied []claims.Claim) {
-	for _, next := range applied {
-		if next.Intent == claims.Create && old.Accepted != "" && next.Planned == old.Accepted {
+// skipsRotation reports whether a new instance would record a changed rotate_when_changed and keep
+// the key that the change was to replace.
+func skipsRotation(prior priorRecord, plan model, primary string) bool {
+	return prior.Accepted != "" && primary == prior.Accepted &&
+		compareTriggers(plan, prior.State.model) == triggerChanged
+}
+
+// checkSuccessors reports what a create_before_destroy replacement did with the key. The create
+// cannot report that, because the create runs first and does not know the old instance.
+func (op *operation) checkSuccessors(old claims.Claim) error {
+	for _, next := range op.claims.Applied(old) {
+		switch before := op.state.trigger(); {
+		case next.Intent != claims.Create, old.Accepted == "", next.Planned != old.Accepted:
+		case before != "" && next.Trigger != "" && before != next.Trigger:
+			return errRotationLost
+		default:
 			op.diags.Append(keyOutlivesReplacement(op.subject, old.Accepted))
 		}
 	}
+	return nil
 }

@@ -130,7 +130,7 @@ func (op *operation) setUnreadValues() {
 		op.diags.Append(op.mayPromoteKey())
 	}
 	if consented || op.config.AllowReplacingKey.IsUnknown() && op.subject.accepted != "" {
-		op.diags.Append(mayReplaceKey(op.state))
+		op.diags.Append(mayReplaceKey(op.subject))
 	}
 	if len(op.private.KeptKeys) > 0 && !op.plan.KeepPreviousKey.ValueBool() {
 		op.diags.Append(mayDrop(op.subject, op.private.KeptKeys))

@@ -92,7 +92,7 @@ func TestAccMemberlistSecret_AdoptionIgnoresPromoteKey(t *testing.T) {
 func TestAccMemberlistSecret_WarnsIfNoKeyToPromote(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	const none = "No key to promote yet"
+	const none = "No key to promote"
 	s := harness.NewSession(t, w.Config(promoteKey("b")))
 	harness.Wants(t, s.Plan(harness.Changes), none, harness.Fingerprint("b"), "keys_wo")
 	s.Configure(w.Config(promoteKey("b") + keysWO("b")))

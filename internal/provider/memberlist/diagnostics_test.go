@@ -44,6 +44,7 @@ func sampleOperation(t *testing.T) *operation {
 	op.subject = subject{
 		namespace: keys.DefaultNamespace, name: keys.DefaultName, target: `context "prod"`,
 		accepted: oldKey, needs: []string{"get", "create", "update"}, ifRebuilt: op.rebuildAdvice(),
+		inUse: oldKey, uid: "UID-1",
 	}
 	return op
 }
@@ -162,21 +163,22 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	var diags []diag.Diagnostic
 	for _, err := range []error{
 		&keys.GoneError{Accepted: oldKey}, &keys.GoneError{Accepted: oldKey, Identity: recreated},
-		&keys.PinnedError{Pinned: oldKey, Live: newKey}, &keys.PinnedError{Pinned: oldKey},
+		&keys.PinnedError{Pinned: oldKey, Live: newKey, Identity: keys.Identity{LiveUID: "UID-1"}}, &keys.PinnedError{Pinned: oldKey},
 		&keys.PinnedError{Pinned: oldKey, Rotation: true}, &keys.PinnedError{Pinned: oldKey, Promote: newKey},
 		&keys.ChangedError{Planned: oldKey, Live: newKey}, &keys.SameKeysError{Live: oldKey},
 		&keys.PromoteError{Promote: newKey, Live: []string{oldKey}},
 		&keys.PromoteError{Promote: newKey, Live: []string{oldKey, newKey}, Rotation: true},
 		&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime},
 		&keys.NotAcceptedError{Accepted: oldKey, Live: oldKey, Identity: recreated},
-		&keys.NeverReadError{}, &keys.ImmutableError{Live: oldKey},
-		&keys.DeletingError{Since: sampleTime, Finalizers: finalizers},
-		fmt.Errorf("%w: %w", keys.ErrInvalidSecret, &keys.KeyError{Length: 20}),
+		&keys.NeverReadError{}, &keys.ImmutableError{UID: "UID-1", Live: oldKey},
+		&keys.DeletingError{UID: "UID-1", Live: oldKey, Since: sampleTime, Finalizers: finalizers},
+		&keys.InvalidError{Namespace: a.namespace, Name: a.name, UID: "UID-1", Err: &keys.KeyError{Length: 20}},
 		keys.ErrNamespaceMissing, keys.ErrNamespaceTerminating, keys.ErrRace, context.Canceled,
 		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), errWaiting,
 		&agentsRefusal{error: &agents.SilentError{Agents: 40, Silent: sampleNodes}},
 		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
 		errImportedKeyMissing, errNothingToImport, errNoCredentialsToDelete, errNoConnectionToDelete,
+		errRotationInReplacement, errRotationPending, errRotationLost,
 	} {
 		diags = append(diags, op.explain(err)...)
 	}
@@ -188,7 +190,7 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
 		identityDenied(a, namespace), noKeys(a, keys.Observation{}), badKeys(&keys.KeyError{Length: -2}),
 		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
-		notManaged("annotations"),
+		notManaged("annotations"), unseenDiagnostic(subject{namespace: a.namespace, name: a.name}, nil),
 	}, op.plan.rejectStoredKeys([][]byte{[]byte(key)}),
 		listDiagnostics(op.state, failedList(t, deny("list", "secrets"))),
 		listDiagnostics(op.state, failedList(t, proxyDenial))))
@@ -217,7 +219,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
-		standingConsent(state), mayReplaceKey(state), newKeyWarning(a, oldKey),
+		standingConsent(state), mayReplaceKey(a), newKeyWarning(a, oldKey),
 		op.rotationWarning(supply{}), op.possibleRotation(rotateAttribute), supplied.possibleRotation("keys_wo"),
 		op.rotationWarning(supply{fingerprints: both.Fingerprints}), targetWarning(a.String(), a.target, nil),
 		targetWarning(a.String(), a.target, &change{live: both}),
@@ -241,7 +243,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 			failedWatch(t, deny("list", "secrets"))),
 		heldWarning(a, failedWatch(t, proxyDenial)),
 		heldWarning(a, failedRead(t, unauthorized)), waitExpired(a.where(), "2m", problemOf(keys.Observation{}, nil)),
-		destroyWarning(state), destroyWarning(deleting), keyNotCopied(renamed, state),
+		destroyWarning(state, a.target), destroyWarning(deleting, a.target), keyNotCopied(renamed, state),
 		beingDeleted(a, keys.Observation{Deleting: sampleTime, Finalizers: finalizers}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
 		agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),

@@ -10,11 +10,11 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -34,6 +34,14 @@ var (
 	errClusterUnidentified   = errors.New("allow_new_cluster cannot identify the cluster")
 )
 
+// A replacement adopts the key, so it cannot carry out a change of rotate_when_changed. Each error
+// belongs to the first step that can tell.
+var (
+	errRotationInReplacement = errors.New("the plan replaces the resource and requests a rotation")
+	errRotationPending       = errors.New("the replacement kept the key and the old trigger")
+	errRotationLost          = errors.New("the replacement kept the key and recorded the new trigger")
+)
+
 // explain turns the error of an operation into diagnostics.
 func (op *operation) explain(err error) diag.Diagnostics {
 	switch shared := lifecycle.Diagnostic(err); {
@@ -51,6 +59,12 @@ func (op *operation) explain(err error) diag.Diagnostics {
 		return report.One(noCredentialsToDelete(op.state))
 	case errors.Is(err, errNoConnectionToDelete):
 		return report.One(noConnectionToDelete(op.state))
+	case errors.Is(err, errRotationInReplacement):
+		return report.One(rotationInReplacement(op.subject))
+	case errors.Is(err, errRotationPending):
+		return report.One(rotationPending(op.subject))
+	case errors.Is(err, errRotationLost):
+		return report.One(rotationLost(op.subject))
 	case errors.Is(err, errKeyNotAccepted):
 		return report.One(changedBeforeDestroy(op.state, op.state.livePrimary(), keys.Identity{}))
 	}
@@ -97,6 +111,10 @@ type subject struct {
 	keeps bool
 	// accepted is the primary key that the state has accepted; "" without one.
 	accepted string
+	// inUse is the key that agents use as far as the state knows, or else the pinned key, or "".
+	inUse string
+	// uid identifies the Secret as last read; "" if the Secret was missing.
+	uid ktypes.UID
 	// ifRebuilt explains why allow_new_cluster does not cover a missing key.
 	ifRebuilt string
 	// triggerChange says that rotate_when_changed changed, and in which entries.
@@ -107,13 +125,15 @@ type subject struct {
 
 func (op *operation) newSubject() subject {
 	plan, _ := op.plan.withKnownName(op.state)
+	prior, pinned := op.priorInput(), attrs.Fingerprint(op.config.PrimaryKeyFingerprint)
 	a := subject{
 		namespace: plan.Namespace.ValueString(), name: plan.Name.ValueString(),
 		own: op.config.Kubernetes, target: op.connections.Target(op.config.Kubernetes),
 		needs: []string{"get", "create", "update"}, keeps: plan.KeepPreviousKey.ValueBool(),
 		consents: op.private.Consents, consent: plan.AllowReplacingKey.ValueString(),
 		accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint), ifRebuilt: op.rebuildAdvice(),
-		triggerChange: compareEntries(plan, op.state),
+		triggerChange: compareEntries(plan, op.state), uid: ktypes.UID(op.state.UID.ValueString()),
+		inUse: cmp.Or(prior.LastSeen, prior.Accepted, pinned),
 	}
 	op.connections.Show(a.namespace, a.name, a.accepted) // a data entry may quote the fingerprint
 	if plan.DeletionPolicy.ValueString() == policyDelete {
@@ -127,8 +147,8 @@ func (op *operation) newSubject() subject {
 
 func (a subject) String() string { return "Secret " + a.where() }
 
-// inCluster names the Secret and the connection, for errors that could be caused by connecting to
-// the wrong cluster.
+// inCluster names the Secret and the connection in effect, for messages that announce a write or
+// that a wrong cluster could cause. Terraform drops a misspelt key of the kubernetes argument.
 func (a subject) inCluster() string {
 	if a.target == "" {
 		return a.String()
@@ -245,8 +265,10 @@ func requestRemedy(err error, request *kube.RequestError, grant string) string {
 	return " " + cmp.Or(connection.IdentityRemedy(request), grant)
 }
 
+const stateUnchanged = "The state is unchanged."
+
 func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagnostic {
-	next := "The state is unchanged."
+	next := stateUnchanged
 	switch {
 	case failure.CauseOf(err) == failure.Rejected:
 		next = ""
@@ -272,7 +294,8 @@ func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagno
 
 func deletingDiagnostic(a subject, err error, deleting *keys.DeletingError) diag.Diagnostic {
 	return errorf("Secret is being deleted", "%s %s. %s\n\n%s", a.inCluster(),
-		pendingDeletion(deleting.Since, deleting.Finalizers), outcome(err), a.howToSurviveDeletion())
+		pendingDeletion(deleting.Since, deleting.Finalizers), outcome(err),
+		a.howToSurviveDeletion(deleting.UID, deleting.Live))
 }
 
 func pendingDeletion(since time.Time, finalizers []string) string {
@@ -285,23 +308,22 @@ func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) d
 		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change, or point kubectl "+
 			"at this cluster and recreate the Secret as mutable with the same keys:%sOn success, "+
 			"delete %s and plan again.",
-		a.inCluster(), immutable.Live, outcome(err), paste.Block(a.makeMutableCommand()), backupFile)
+		a.inCluster(), immutable.Live, outcome(err), a.howToMakeMutable(immutable.UID), backupFile)
 }
 
 const invalidKeysSummary = "Secret has invalid keys"
 
 func invalidDiagnostic(a subject, err error) diag.Diagnostic {
-	remedy := "Put the keys that agents use in " + backupFile + ", one per line, point kubectl at " +
-		"this cluster, and run:" + paste.Block(a.restoreCommand())
-	if a.accepted != "" {
-		remedy = "To restore the last accepted key, " + a.accepted + ", " + a.howToRestore(a.accepted)
+	var uid ktypes.UID // stays empty for an immutable Secret without keys
+	if invalid, ok := errors.AsType[*keys.InvalidError](err); ok {
+		uid = invalid.UID
 	}
 	// A garbled Secret may hold the only copy of a key, so the command checks the backup first.
 	return errorf(invalidKeysSummary,
 		"Cannot use %s: %s. %s\n\n%s\n\nIf the Secret is immutable, delete it only after the command "+
 			`has failed with "field is immutable", and run the command again.`,
 		a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		outcome(err), strings.TrimRight(remedy, "\n"))
+		outcome(err), a.at(uid).howToRestoreKnown())
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
@@ -313,9 +335,14 @@ func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
 		a.inCluster(), a.namespace, state, outcome(err), remedy)
 }
 
+// aboutThePlan limits a refusal's claims to the plan, because Terraform repeats warnings after an
+// apply that may have written.
+var aboutThePlan = strings.NewReplacer(
+	failure.NothingWritten, "The plan wrote nothing.", " "+stateUnchanged, "")
+
 func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
 	for _, refusal := range refusals {
-		diags.Append(report.AsWarning(refusal))
+		diags.AddWarning(refusal.Summary(), aboutThePlan.Replace(refusal.Detail()))
 	}
 	return diags
 }

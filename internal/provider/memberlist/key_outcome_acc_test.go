@@ -47,16 +47,32 @@ func TestAccReplacement_WarnsThatKeyStays(t *testing.T) {
 	}
 }
 
-func TestAccReplacement_WarnsThatRotationIsSkipped(t *testing.T) {
+// Each case is refused by a different step. The scenarios cover all combinations.
+func TestAccReplacement_RefusesToSkipRotation(t *testing.T) {
 	t.Parallel()
+	const refusal = "Cannot rotate and replace in one apply"
 	w := harness.NewEnvironment(t)
-	before := w.Put(harness.KeyLine("a"))
-	s := harness.NewSession(t, w.Config("rotate_when_changed = { n = 1 }"))
+	w.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, w.Config(rotateAt("1")))
 	s.Apply(0)
-	s.Configure(w.Config("rotate_when_changed = { n = 2 }"))
-	s.Plan(harness.Changes, "-replace="+harness.SecretAddress)
-	harness.Wants(t, s.ApplySaved(0), "Key will not be rotated during a replacement", harness.Fingerprint("a"))
-	w.Unchanged(before)
+
+	s.Configure(w.Config(rotateAt("2") + keysWO("b")))
+	harness.Wants(t, s.Plan(harness.Refused, "-replace="+harness.SecretAddress), refusal, "Nothing was written")
+	s.Run(0, "taint", harness.SecretAddress)
+	harness.Wants(t, s.Apply(harness.Refused), refusal, "stays pending", "terraform untaint")
+	must(t, w.HoldsKeys("a")(nil))
+	s.Run(0, "untaint", harness.SecretAddress)
+	s.Apply(0)
+	must(t, w.HoldsKeys("b")(nil))
+
+	const createFirst = "\nlifecycle { create_before_destroy = true }"
+	s.Configure(w.Config(rotateAt("3") + keysWO("c") + createFirst))
+	s.Run(0, "taint", harness.SecretAddress)
+	harness.Wants(t, s.Apply(harness.Refused), refusal, "once more")
+	must(t, w.HoldsKeys("b")(nil))
+	s.Configure(w.Config(rotateAt("4") + keysWO("c") + createFirst))
+	s.Apply(0)
+	must(t, w.HoldsKeys("c")(nil))
 }
 
 func TestAccTargetWarning_SaysWhetherPlanCreatesOrAdopts(t *testing.T) {

@@ -55,6 +55,10 @@ func (op *operation) planCreate(ctx context.Context) error {
 			op.private.WriteOnlyCredentials = prior.State.private.WriteOnlyCredentials
 		}
 	}
+	if err == nil && inherited && !op.mayChangeCluster() &&
+		skipsRotation(prior, op.plan, live.Primary()) {
+		err = errRotationInReplacement
+	}
 	if err == nil {
 		decided, err = op.decideCreate(ctx, claim, prior, live)
 	}
@@ -300,8 +304,7 @@ func (op *operation) planDestroy() error {
 	case err != nil:
 		return err
 	case len(op.claims.Applied(claim)) > 0:
-		op.warnOfSuccessors(claim, op.claims.Applied(claim))
-		return nil
+		return op.checkSuccessors(claim)
 	case !deletes(op.state):
 	case op.private.WriteOnlyCredentials:
 		return errNoCredentialsToDelete
@@ -310,6 +313,6 @@ func (op *operation) planDestroy() error {
 	case op.state.livePrimary() != claim.Accepted:
 		return errKeyNotAccepted
 	}
-	op.diags.Append(destroyWarning(op.state))
+	op.diags.Append(destroyWarning(op.state, op.connections.Target(op.state.Kubernetes)))
 	return nil
 }

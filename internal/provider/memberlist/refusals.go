@@ -29,8 +29,11 @@ func pinBlock(fingerprint string) string {
 
 func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagnostic {
 	found := "its primary key is " + pinned.Live
-	remedy := "Find out who changed the key. " + a.howToRevert(pinned.Pinned) +
-		"\n\nOnly if agents should use the live key, accept it:" + pinBlock(pinned.Live)
+	remedy := a.howToFindWriter() + "If the change was a rotation or an undo, accept the live key:" +
+		pinBlock(pinned.Live) + "Only if the change was an accident, and the pinned key has not " +
+		"leaked, return to the pinned key. As in a rotation, every agent must receive that change. " +
+		"To discard the live key and restore the pinned key, " +
+		a.at(pinned.LiveUID).howToRestore(pinned.Pinned)
 	switch {
 	case pinned.Rotation:
 		found = a.triggerChange.String() + ", which requests a different key"
@@ -74,9 +77,6 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
 	remedy := "Review a new plan, without -refresh=false:" + paste.Block("terraform plan")
 	if changed.Live != "" && len(changed.Added) == 0 {
-		if a.accepted != "" && a.accepted != changed.Live {
-			remedy += a.howToRevert(a.accepted) + "\n\n"
-		}
 		remedy += "If the cluster is unknown in every plan, and agents should use the live key, " +
 			"accept it:" + pinBlock(changed.Live)
 	}
@@ -181,8 +181,32 @@ func nothingToImport(a subject) diag.Diagnostic {
 func unseenDiagnostic(a subject, err error) diag.Diagnostic {
 	return errorf("Moved or imported Secret has no key",
 		"%s is missing or empty, and the state has no fingerprint for it. A new key could "+
-			"partition running agents. %s %s\n\nWait for a running antrea-controller to restore the "+
-			"Secret, or restore a backup. If no agent uses the old key, run terraform state rm, or "+
-			"replace the moved block with a removed block.",
-		a, noAddressMeanwhile, outcome(err))
+			"partition running agents. %s %s\n\nA running antrea-controller restores the Secret. "+
+			"%s\n\nIf no agent uses the old key, run terraform state rm, or replace the moved block "+
+			"with a removed block.",
+		a.inCluster(), noAddressMeanwhile, outcome(err), a.at("").howToRestoreKnown())
+}
+
+const (
+	cannotRotateAndReplace = "Cannot rotate and replace in one apply"
+	replacementAdopts      = "rotate_when_changed changed, but a replacement of the resource adopts " +
+		"the key of %s and never rotates. "
+)
+
+func rotationInReplacement(a subject) diag.Diagnostic {
+	return errorAt(rotateAttribute, cannotRotateAndReplace, replacementAdopts+"%s\n\nTo rotate, "+
+		"apply without -replace and replace_triggered_by.", a.inCluster(), failure.NothingWritten)
+}
+
+func rotationPending(a subject) diag.Diagnostic {
+	return errorAt(rotateAttribute, cannotRotateAndReplace, replacementAdopts+"The old key is still "+
+		"in use, and the rotation stays pending.\n\nTo rotate, run terraform untaint on the resource, "+
+		"and apply without -replace and replace_triggered_by.", a.inCluster())
+}
+
+func rotationLost(a subject) diag.Diagnostic {
+	return errorf(cannotRotateAndReplace, replacementAdopts+"The old key is still in use. Under "+
+		"create_before_destroy, the new instance has already recorded the new value.\n\nTo rotate, "+
+		"change rotate_when_changed once more, and apply without -replace and replace_triggered_by.",
+		a.inCluster())
 }

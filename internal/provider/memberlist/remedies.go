@@ -1,7 +1,9 @@
 package memberlist
 
 import (
-	"strings"
+	"fmt"
+
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -23,41 +25,79 @@ func (a subject) kubectl(verb string) string {
 	return paste.Command("kubectl", "-n", a.namespace) + " " + verb + " " + paste.Quote(a.name)
 }
 
-// saveCommand leaves an earlier backup untouched if kubectl fails or finds no keys.
-func (a subject) saveCommand() string {
-	return "keys=$(" + a.kubectl("get secret") + " -o jsonpath='{.data.keys}') &&\n" +
-		`  test -n "$keys" && (umask 077; echo "$keys" | base64 -d >` + backupFile + ")"
+// get prints one field of the Secret, and nothing if the Secret does not exist.
+func (a subject) get(field string) string {
+	return a.kubectl("get secret") + " \\\n  --ignore-not-found -o jsonpath='{" + field + "}'"
 }
 
-func (a subject) restoreCommand() string {
-	return "test -s " + backupFile + " && " + a.writeBackupCommand()
+// refuse ends a script's if statement. The script is pasted into an interactive shell, so it must
+// not call exit.
+func refuse(reason string) string {
+	return "else echo " + paste.Quote(reason) + " >&2; false; fi"
 }
 
-// writeBackupCommand applies server-side: a client-side apply copies the keys to an annotation.
-func (a subject) writeBackupCommand() string {
-	return a.kubectl("create secret generic") + " \\\n" +
-		"  --from-file=keys=" + backupFile + " --dry-run=client -o json |\n" +
-		"  kubectl apply --server-side --force-conflicts -f -"
+// otherSecret is a script's refusal if kubectl points at a different cluster than the provider, or
+// if the Secret has changed since the message was printed.
+const otherSecret = "kubectl does not find what Terraform found. Check its context, and plan again."
+
+// saveCommand copies the keys of the Secret with the UID, and then runs next, which is "" or begins
+// with &&. An earlier backup stays untouched unless kubectl finds that Secret and its keys.
+func (a subject) saveCommand(uid ktypes.UID, next string) string {
+	return paste.Block(
+		"if found=$("+a.get(".metadata.uid")+") &&",
+		`  [ "$found" = `+paste.Quote(string(uid))+" ] &&",
+		"  keys=$("+a.get(".data.keys")+`) && [ -n "$keys" ]`,
+		`then (umask 077; echo "$keys" | base64 -d >`+backupFile+")"+next,
+		refuse(otherSecret))
 }
 
-// howToRestore offers a command that writes a backup only if its primary key has the fingerprint.
-// A backup from before the last rotation would otherwise partition the agents.
+// howToRestore offers the only command that writes a backup. The command checks both ends. The
+// backup must begin with the key, because an older backup would bring back a retired key. The
+// command overwrites keys only in the Secret with the UID a.uid, because kubectl may point at a
+// different cluster, and a restarted antrea-controller may have written a new key since.
 func (a subject) howToRestore(fingerprint string) string {
-	return "put the backup's keys in " + backupFile + ", one per line, point kubectl at this " +
+	field, expected := ".data.keys", `[ -z "$found" ]`
+	if a.uid != "" {
+		field = ".metadata.uid"
+		expected = fmt.Sprintf(`{ %s || [ "$found" = %s ]; }`, expected, paste.Quote(string(a.uid)))
+	}
+	return "decrypt its backup to " + backupFile + ", one key per line, point kubectl at this " +
 		"cluster, and run:" + paste.Block(
 		"want="+paste.Quote(fingerprint),
 		"sum=$(grep -m1 -Eo '[^[:space:]]+' "+backupFile+" | base64 -d |",
 		"  openssl dgst -sha256 -binary | base64)",
-		`if [ "${sum%=}" = "${want#*:}" ]; then`,
-		"  "+strings.ReplaceAll(a.writeBackupCommand(), "\n", "\n  "),
-		"else echo '"+backupFile+" does not begin with that key.' >&2; false; fi",
-	) + "Then delete " + backupFile + " and plan again."
+		`if [ "${sum%=}" != "${want#*:}" ]`,
+		"then echo '"+backupFile+" does not begin with that key.' >&2; false",
+		"elif found=$("+a.get(field)+") &&",
+		"  "+expected,
+		// A client-side apply would copy the keys to an annotation.
+		"then "+a.kubectl("create secret generic")+` \`,
+		"  --from-file=keys="+backupFile+" --dry-run=client -o json |",
+		"  kubectl apply --server-side --force-conflicts -f -",
+		refuse(otherSecret),
+	) + "Then delete " + backupFile + " and apply."
 }
 
-// makeMutableCommand saves the keys first, because replace --force deletes before it creates.
-func (a subject) makeMutableCommand() string {
-	return a.saveCommand() + " &&\n  " + a.kubectl("patch secret") + ` -p '{"immutable":false}' \` +
-		"\n  --dry-run=client -o json | kubectl replace --force -f -"
+// at returns the subject with the UID of the Secret whose keys a restore may overwrite.
+func (a subject) at(uid ktypes.UID) subject {
+	a.uid = uid
+	return a
+}
+
+// howToRestoreKnown restores the key that the state or the configuration names. Without such a key,
+// no command could tell the right backup from a wrong backup.
+func (a subject) howToRestoreKnown() string {
+	if a.inUse == "" {
+		return "To restore a backup, set primary_key_fingerprint of the billet_memberlist_secret " +
+			"resource to the key that agents use. Its plan then prints the command."
+	}
+	return "To restore the last known key, " + a.inUse + ", " + a.howToRestore(a.inUse)
+}
+
+// howToMakeMutable saves the keys first, because replace --force deletes before it creates.
+func (a subject) howToMakeMutable(uid ktypes.UID) string {
+	return a.saveCommand(uid, " &&\n  "+a.kubectl("patch secret")+` -p '{"immutable":false}' \`+
+		"\n  --dry-run=client -o json | kubectl replace --force -f -")
 }
 
 // noAddressMeanwhile describes the effect of a missing key on agents that start before the key is
@@ -68,21 +108,25 @@ const noAddressMeanwhile = "Until the key is back, an agent that starts claims n
 // howToRecoverLost gives the remedies for a lost key that keep the key, the safest first.
 func (a subject) howToRecoverLost(fingerprint string) string {
 	return "A running antrea-controller restores the Secret: do not restart it, wait, then plan " +
-		"again. Otherwise a backup restores the key.\n\nTo restore it, " + a.howToRestore(fingerprint)
+		"again. Otherwise a backup restores the key.\n\nTo restore it, " +
+		a.at("").howToRestore(fingerprint)
 }
 
-// howToRevert gives the remedy for a key that another writer has replaced.
-func (a subject) howToRevert(fingerprint string) string {
-	return "If this is the right cluster and the change was not intended, a backup restores key " +
-		fingerprint + ". That discards the live key. As in a rotation, every agent must receive " +
-		"the change. To restore it, " + a.howToRestore(fingerprint)
+// howToFindWriter changes nothing. Only the writer knows whether a key change was a rotation, an
+// undo or an accident.
+func (a subject) howToFindWriter() string {
+	return "Find out who changed the key. Point kubectl at this cluster, and list the writers:" +
+		paste.Block(a.kubectl("get secret")+` --show-managed-fields \`,
+			`  -o jsonpath='{range .metadata.managedFields[*]}{.time} {.manager}{"\n"}{end}'`)
 }
 
-func (a subject) howToSurviveDeletion() string {
+func (a subject) howToSurviveDeletion(uid ktypes.UID, primary string) string {
+	if primary == "" {
+		return "It holds no valid key. Plan again after the deletion."
+	}
 	return "If agents use the key, point kubectl at this cluster and save it now:" +
-		paste.Block(a.saveCommand()) +
-		"After the deletion, restore the Secret:" + paste.Block(a.restoreCommand()) +
-		"Then delete " + backupFile + " and plan again."
+		a.saveCommand(uid, "") + "To restore it after the deletion, keep that file or " +
+		a.at("").howToRestore(primary)
 }
 
 // howToStage offers the arguments with which a rotation leaves the primary key in place.

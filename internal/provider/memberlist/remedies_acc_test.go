@@ -18,8 +18,10 @@ type operator struct {
 func newOperator(t *testing.T, arguments string) (operator, *harness.Environment) {
 	t.Helper()
 	w := harness.NewEnvironment(t)
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not on PATH")
+	for _, program := range []string{"kubectl", "openssl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skip(err)
+		}
 	}
 	w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
 	o := operator{harness.NewSession(t, w.Config(arguments)), w}
@@ -27,16 +29,39 @@ func newOperator(t *testing.T, arguments string) (operator, *harness.Environment
 	return o, w
 }
 
-func (o operator) paste(exitCode int, output, marker string) string {
+// shell returns what the command printed, and its exit status.
+func (o operator) shell(command string) (string, int) {
 	o.T.Helper()
-	shell := exec.CommandContext(o.T.Context(), "sh", "-c", harness.Pasted(o.T, output, marker))
+	shell := exec.CommandContext(o.T.Context(), "sh", "-c", command)
 	shell.Dir = o.Path(".")
 	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.T.TempDir(), "KUBECONFIG=" + o.env.Kubeconfig}
 	printed, err := shell.CombinedOutput()
-	if shell.ProcessState.ExitCode() != exitCode {
-		o.T.Fatalf("%s: %v, want exit status %d\n%s", shell, err, exitCode, printed)
+	if shell.ProcessState == nil {
+		o.T.Fatal(err)
 	}
-	return string(printed)
+	return string(printed), shell.ProcessState.ExitCode()
+}
+
+func (o operator) paste(exitCode int, output, marker string) string {
+	o.T.Helper()
+	command := harness.Pasted(o.T, output, marker)
+	printed, got := o.shell(command)
+	if got != exitCode {
+		o.T.Fatalf("%s\nexit status %d, want %d\n%s", command, got, exitCode, printed)
+	}
+	return printed
+}
+
+func (o operator) backup() string {
+	o.T.Helper()
+	content, err := os.ReadFile(o.Path("keys.backup"))
+	must(o.T, err)
+	return string(content)
+}
+
+func (o operator) removeBackup() {
+	o.T.Helper()
+	must(o.T, os.Remove(o.Path("keys.backup")))
 }
 
 func (o operator) wantsOriginalKeys() {
@@ -60,14 +85,12 @@ func TestAccPrintedCommand_MakesSecretMutable(t *testing.T) {
 	if got := w.Secret(); string(got.Data["keys"]) != harness.KeyLine("c") || got.Labels["team"] != "network" {
 		t.Error("the key was not rotated, or the label was lost")
 	}
-	if err := os.Remove(o.Path("keys.backup")); err != nil {
-		t.Error(err)
-	}
+	o.removeBackup()
 }
 
 func TestAccPrintedCommand_SavesAndRestoresKeys(t *testing.T) {
 	t.Parallel()
-	const save, restore = "jsonpath", "--from-file"
+	const save, restore = "umask", "--from-file"
 	o, w := newOperator(t, "")
 	setFinalizers := func(names ...string) {
 		secret := w.Secret()
@@ -79,9 +102,7 @@ func TestAccPrintedCommand_SavesAndRestoresKeys(t *testing.T) {
 	output := o.Run(0, "plan", "-refresh-only")
 	o.Write("keys.backup", "")
 	o.paste(1, output, restore) // an empty backup is never restored
-	if err := os.Remove(o.Path("keys.backup")); err != nil {
-		t.Fatal(err)
-	}
+	o.removeBackup()
 	o.paste(0, output, save)
 	if info, err := os.Stat(o.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("the backup is missing or not private: %v", err)
@@ -104,9 +125,7 @@ func TestAccPrintedCommand_SavesAndRestoresKeys(t *testing.T) {
 	w.Remove()
 	o.paste(0, output, restore)
 	o.wantsOriginalKeys()
-	if err := os.Remove(o.Path("keys.backup")); err != nil {
-		t.Fatal(err)
-	}
+	o.removeBackup()
 	o.Plan(harness.Empty)
 }
 
@@ -127,52 +146,4 @@ func TestAccPrintedConsent_UnblocksApply(t *testing.T) {
 	w.Remove()
 	destroy := strings.Fields(harness.Pasted(t, s.Apply(harness.Refused), "terraform destroy"))
 	harness.Wants(t, s.Run(0, append(destroy[1:], "-auto-approve")...), "1 destroyed")
-}
-
-func TestAccIncident_FirstCommandRestoresOnlyTheAcceptedKey(t *testing.T) {
-	t.Parallel()
-	replace := func(w *harness.Environment) { w.Put(harness.KeyLine("c")) }
-	pin := `primary_key_fingerprint = "` + harness.Fingerprint("a") + `"`
-	const noAddress = "claims no Egress or ServiceExternalIP address"
-	for name, test := range map[string]struct {
-		arguments string
-		incident  func(*harness.Environment)
-		exitCode  int
-		want      string
-	}{
-		"deleted":         {"", (*harness.Environment).Remove, harness.Refused, noAddress},
-		"emptied":         {"", func(w *harness.Environment) { w.Put("") }, harness.Refused, noAddress},
-		"garbled":         {"", func(w *harness.Environment) { w.Put("damaged") }, harness.Refused, "invalid keys"},
-		"changed":         {"", replace, harness.Changes, "Key was rotated since the last apply"},
-		"changed, pinned": {pin, replace, harness.Refused, "does not match primary_key_fingerprint"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			o, w := newOperator(t, test.arguments)
-			if _, err := exec.LookPath("openssl"); err != nil {
-				t.Skip("openssl is not on PATH")
-			}
-			test.incident(w)
-			output := o.Plan(test.exitCode)
-			harness.Wants(t, output, test.want, "backup")
-			output = output[strings.Index(output, "  with "+harness.SecretAddress):] // after any diff
-			before := w.Secrets()
-			const first = ""
-			o.paste(1, output, first) // there is no backup
-			for _, wrong := range []string{"", harness.KeyLine("b") + harness.KeyLine("a")} {
-				o.Write("keys.backup", wrong)
-				o.paste(1, output, first)
-			}
-			if w.Secrets() != before {
-				t.Error("a backup without the accepted key was written")
-			}
-			o.Write("keys.backup", harness.KeyLine("a")+harness.KeyLine("b"))
-			o.paste(0, output, first)
-			o.wantsOriginalKeys()
-			if err := os.Remove(o.Path("keys.backup")); err != nil {
-				t.Fatal(err)
-			}
-			o.Plan(harness.Empty)
-		})
-	}
 }

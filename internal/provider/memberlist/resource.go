@@ -3,6 +3,7 @@
 package memberlist
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -135,6 +136,13 @@ func (r *secret) Create(
 	if prior := op.prior(); err == nil || prior.Destroyed {
 		if err != nil {
 			op.keepAccepted(prior)
+		}
+		// Terraform lets the state differ from the plan only after an error. The old value in state
+		// makes the next update rotate.
+		if prior.Destroyed && !prior.State.private.Replacement.IsZero() &&
+			skipsRotation(prior, op.plan, attrs.Fingerprint(op.plan.PrimaryKeyFingerprint)) {
+			op.plan.RotateWhenChanged = prior.State.model.RotateWhenChanged
+			err = cmp.Or(err, errRotationPending)
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)

@@ -21,7 +21,7 @@ const (
 	undoRisk = "This is an undo, so an agent that missed the last key change can communicate again. " +
 		"An agent that loaded that change and misses the undo cannot communicate with the other " +
 		"agents, so an Egress IP can be on two nodes until that agent has this key."
-	howToCheckAgents = " To refuse the change while an agent is silent, set " +
+	howToCheckAgents = " To refuse such changes while an agent is silent, set " +
 		"require_healthy_agents = true."
 )
 
@@ -45,7 +45,8 @@ func (op *operation) rotationWarning(offered supply) diag.Diagnostic {
 		return warningAt(rotateAttribute, "Secondary keys will change",
 			"%s, so apply writes keys_wo (key count: %d) to %s. The primary key stays %s, so agents "+
 				"are not disrupted.%s",
-			a.triggerChange, len(offered.fingerprints), a, primary, op.secondaryRemoval(offered))
+			a.triggerChange, len(offered.fingerprints), a.inCluster(), primary,
+			op.secondaryRemoval(offered))
 	}
 	return warningAt(rotateAttribute, "Key will be rotated",
 		"%s, so apply replaces %s", a.triggerChange, op.rotationEffect(offered))
@@ -73,17 +74,17 @@ func (op *operation) possibleRotation(unknown ...string) diag.Diagnostic {
 func (op *operation) rotationEffect(offered supply) string {
 	primary, effect := op.state.livePrimary(), "The old key stays as a secondary key, for promote_key."
 	if slices.Contains(op.removedByRotation(offered), primary) {
-		effect = "The old key is discarded unless you set keep_previous_key = true."
+		effect = "The old key is discarded, unless keep_previous_key is true in the same apply."
 	}
 	if removal := op.secondaryRemoval(offered); removal != "" {
-		effect += removal + " To return to a kept key, set promote_key instead of rotating."
+		effect += removal + " Only promote_key, instead of rotating, returns to a kept key."
 	}
 	if op.subject.triggerChange.renamed {
 		effect += " To rename an entry without rotating, remove rotate_when_changed, apply, and set " +
 			"it again."
 	}
 	return fmt.Sprintf("the primary key %s of %s. Reverting the value does not undo a rotation: it "+
-		"rotates again. %s\n\n%s", primary, op.subject, effect,
+		"rotates again. %s\n\n%s", primary, op.subject.inCluster(), effect,
 		op.keyChangeRisk(first(offered.fingerprints)))
 }
 
@@ -110,14 +111,14 @@ const howToRotateLater = "To rotate, change rotate_when_changed once more after 
 func rotationSkippedByRestore(a subject, primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "Key will not be rotated during a restore",
 		"This apply restores the accepted key to %s, so the primary key stays %s. %s",
-		a, primary, howToRotateLater)
+		a.inCluster(), primary, howToRotateLater)
 }
 
 func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "Key will not be rotated during a replacement",
-		"The replacement resource adopts %s, so the primary key stays %s. %s If the resource is "+
-			"tainted, you can run terraform untaint instead.",
-		a, primary, howToRotateLater)
+		"The new resource instance adopts %s, so the primary key stays %s. If the resource is "+
+			"tainted, apply fails: run terraform untaint. Otherwise change rotate_when_changed once "+
+			"more after this apply.", a.inCluster(), primary)
 }
 
 // keyOutlivesReplacement warns users who replace the resource to get rid of a leaked key.
@@ -137,18 +138,18 @@ func firstTrigger(primary string) diag.Diagnostic {
 func (op *operation) promotionWarning(c change) diag.Diagnostic {
 	a, promoted, removal := op.subject, c.input.Settings.Promote, ""
 	if !a.keeps {
-		removal = " To remove it later, promote with keep_previous_key = true, then set that to false."
+		removal = " Terraform can remove it later only if keep_previous_key is true in this apply."
 	}
 	return warningAt(promoteAttribute, "Key will be promoted",
 		"promote_key makes %s the primary key of %s. %s stays as a secondary key.%s\n\n%s",
-		promoted, a, c.live.Primary(), removal, op.keyChangeRisk(promoted))
+		promoted, a.inCluster(), c.live.Primary(), removal, op.keyChangeRisk(promoted))
 }
 
 func (op *operation) mayPromoteKey() diag.Diagnostic {
 	return warningAt(promoteAttribute, "Key may be promoted",
 		"promote_key is not known before apply. If it names a secondary key of %s, that key "+
 			"becomes primary and %s stays as a secondary key.\n\n%s",
-		op.subject, attrs.Fingerprint(op.state.PrimaryKeyFingerprint), op.keyChangeRisk(""))
+		op.subject.inCluster(), op.subject.accepted, op.keyChangeRisk(""))
 }
 
 // notPromoted reports a promote_key that apply spends without effect, because apply accepts the
@@ -162,7 +163,7 @@ func notPromoted(
 	}
 	next := "The Secret does not hold that key."
 	if slices.Contains(live.Fingerprints, promoted) {
-		next = "To promote that key, apply first. The next plan prints the value to set."
+		next = "The first plan after this apply prints the value that promotes that key."
 	}
 	return report.One(warningAt(promoteAttribute, "promote_key has no effect in this apply",
 		"Apply accepts the live keys of %s. The primary key stays %s, although promote_key names %s. %s",
@@ -176,10 +177,10 @@ func nothingToPromote(
 	if !unspent || !offered.known || slices.Index(offered.fingerprints, promoted) == 0 {
 		return nil
 	}
-	return report.One(warningAt(promoteAttribute, "No key to promote yet",
-		"promote_key names %s, but %s has no keys and apply writes a different primary key. If "+
-			"agents use the named key, supply it in keys_wo before you apply. Otherwise remove "+
-			"promote_key.", promoted, a))
+	return report.One(warningAt(promoteAttribute, "No key to promote",
+		"promote_key names %s, but the plan found no keys in %s, and apply writes a different "+
+			"primary key. Only keys_wo can supply the named key. If no agent uses that key, remove "+
+			"promote_key.", promoted, a.inCluster()))
 }
 
 func spentPromotion(a subject, config model, promoted string, live []string) diag.Diagnostic {
@@ -196,18 +197,18 @@ func secondaryKeysWarning(a subject, c change) diag.Diagnostic {
 	if c.action == keys.Append {
 		return warningAt(rotateAttribute, "Secondary key will be added",
 			"%s, so apply appends a new key to %s. The primary key stays %s. Agents use only the "+
-				"primary key, so they are not disrupted.", a.triggerChange, a, c.live.Primary())
+				"primary key, so they are not disrupted.", a.triggerChange, a.inCluster(), c.live.Primary())
 	}
 	return warningAt("keep_previous_key", "Secondary keys will be removed",
 		"keep_previous_key is false, so apply removes %s from %s. promote_key cannot bring a "+
 			"removed key back. The primary key stays %s, so agents are not disrupted.",
-		strings.Join(missing(c.live.Fingerprints, c.after()), ", "), a, c.live.Primary())
+		strings.Join(missing(c.live.Fingerprints, c.after()), ", "), a.inCluster(), c.live.Primary())
 }
 
 func mayDrop(a subject, kept []string) diag.Diagnostic {
 	return warningAt("keep_previous_key", "Secondary keys may be removed",
 		"If keep_previous_key is false, apply removes %s from %s. promote_key cannot bring a "+
-			"removed key back.", strings.Join(kept, ", "), a)
+			"removed key back.", strings.Join(kept, ", "), a.inCluster())
 }
 
 // rotationNotStaged warns that a spent promote_key does not keep the accepted key primary.
@@ -218,7 +219,8 @@ func rotationNotStaged(
 		return nil
 	}
 	return warningAt(promoteAttribute, "Spent promote_key does not stage this rotation",
-		"This rotation replaces the primary key. To stage the new key as a secondary key, set:%s",
+		"This rotation replaces the primary key. The following value stages the new key as a "+
+			"secondary key if it is set in the same apply. Set afterwards, it undoes the rotation:%s",
 		a.consents.HowToConsent(promoteAttribute, config.PromoteKey.ValueString(), accepted))
 }
 

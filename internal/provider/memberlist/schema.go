@@ -23,6 +23,10 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
+// onlyForChecks ends the description of each live attribute. A dependent that falls back through
+// try would change with each failed refresh, and change back with the next refresh.
+const onlyForChecks = " For `check` blocks, inside `try`. Dependents use `primary_key_fingerprint`."
+
 func resourceSchema(ctx context.Context) schema.Schema {
 	replace := []planmodifier.String{replaceIfKnown()}
 	none := mapdefault.StaticValue(types.MapValueMust(types.StringType, map[string]attr.Value{}))
@@ -69,7 +73,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"rotate_when_changed": schema.MapAttribute{
 				Optional: true, Computed: true, Default: none, ElementType: types.StringType,
 				MarkdownDescription: "Arbitrary values whose change rotates to `keys_wo` or a generated " +
-					"key. Setting the map for the first time, or removing it, does not rotate. If another " +
+					"key. Setting the map for the first time, or removing it, does not rotate. A change " +
+					"together with a replacement of the resource is an error. If another " +
 					"writer has already rotated, apply accepts that key instead. An agent that misses " +
 					"the new key cannot communicate with the other agents; see `require_healthy_agents`.",
 			},
@@ -122,7 +127,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"primary_key_fingerprint": schema.StringAttribute{
 				Optional: true, Computed: true, Validators: []validator.String{attrs.IsFingerprint()},
 				MarkdownDescription: "Fingerprint of the accepted primary key: `SHA256:` and the unpadded " +
-					"base64 of SHA-256 over the decoded key. Set it to refuse any other primary key.",
+					"base64 of SHA-256 over the decoded key. Set it to refuse any other primary key. A " +
+					"refresh never changes it, so use it in checksums and other dependents.",
 			},
 			"kubernetes": attrs.ResourceAttribute(connection.KubernetesField("Replaces the provider's " +
 				"`kubernetes` settings, except `allowed_cluster_uids`, so `for_each` can span clusters. " +
@@ -130,18 +136,19 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				"of them, `-refresh-only` does not read the Secret.")),
 			"timeouts": attrs.TimeoutsOrNone(ctx),
 			"id":       attrs.ComputedText("`namespace/name`."),
-			"uid":      attrs.ComputedText("UID of the Secret. Null if it is missing or could not be read."),
+			"uid": attrs.ComputedText("UID of the Secret. Null if it is missing or could not be read." +
+				onlyForChecks),
 			"origin": attrs.ComputedText("How the Secret got its keys: `created` or `filled` by this " +
 				"resource; `adopted` or `imported` if they were there before."),
 			"live_key_fingerprints": schema.ListAttribute{
 				Computed: true, ElementType: types.StringType,
 				MarkdownDescription: "Fingerprints of the keys, primary first. Empty if there is no key, " +
-					"and null if the Secret could not be read.",
+					"and null if the Secret could not be read." + onlyForChecks,
 			},
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
 				MarkdownDescription: "Length of the primary key in bits: 128, 192 or 256. Null if there " +
-					"is no key or the Secret could not be read.",
+					"is no key or the Secret could not be read." + onlyForChecks,
 			},
 			"refresh_failed_at": attrs.ComputedText("Time of the last refresh (RFC 3339) if that " +
 				"refresh could not read the Secret, otherwise null. Each such refresh changes the " +

@@ -239,7 +239,7 @@ func TestAccMemberlistSecret_InvalidKeysErrorNamesAcceptedKey(t *testing.T) {
 			Config:           config("2"),
 			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
 			ExpectError: harness.ApplyFails("Secret has invalid keys",
-				"the last accepted key, "+harness.Fingerprint("a")),
+				"the last known key, "+harness.Fingerprint("a")),
 		}},
 	})
 }

@@ -32,7 +32,7 @@ func targetWarning(secret, target string, decided *change) diag.Diagnostic {
 func keyToWrite(c change) string {
 	switch c.supply.primary() {
 	case "":
-		return " Apply writes keys_wo, which is not known yet."
+		return " Apply writes keys_wo, which is not known before apply."
 	case generated:
 		return " Apply generates a new key."
 	}

@@ -106,17 +106,18 @@ func importedFromOwnCluster(a subject, live keys.Observation) diag.Diagnostic {
 			"Apply adopts %s, with primary key %s.", a.inCluster(), live.Primary())
 }
 
-// changedOutside reports a primary key that the state has not accepted.
+// changedOutside reports a primary key that the state has not accepted. The warning offers no
+// restore command, because the change may be a rotation away from a leaked key, or an undo.
 func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Diagnostic {
 	uids := keys.Identity{AcceptedUID: input.Prior.AcceptedUID, LiveUID: live.UID}
 	found := fmt.Sprintf(
-		"%s has primary key %s, and the accepted key is %s.%s Apply accepts the live key and "+
-			"writes no key.",
+		"%s has primary key %s in place of %s.%s Apply accepts the live key and writes no key.",
 		a.inCluster(), live.Primary(), input.Prior.Accepted, uidChange(uids))
 	const (
 		writer = "An interrupted apply or another writer changed the key"
-		risk   = "Agents with different primary keys cannot communicate. To refuse such changes, set " +
-			"primary_key_fingerprint."
+		advice = "Agents follow the Secret, so accepting is right after a rotation or an undo. To " +
+			"refuse such changes, set primary_key_fingerprint. The refusal says how to find the " +
+			"writer, and how to restore the pinned key."
 	)
 	switch {
 	case input.Settings.Rotate && !uids.Recreated():
@@ -126,11 +127,10 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
 	case uids.SameSecret():
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
-			"%s\n\n%s. %s\n\n%s", found, writer, risk, a.howToRevert(input.Prior.Accepted))
+			"%s\n\n%s. %s", found, writer, advice)
 	}
 	return warningAt("primary_key_fingerprint", "Secret was recreated with a different key",
-		"%s\n\nIf this is the wrong cluster, correct the connection before you apply. %s\n\n%s",
-		found, risk, a.howToRevert(input.Prior.Accepted))
+		"%s\n\nIf this is the wrong cluster, correct the connection. %s", found, advice)
 }
 
 // controllerWarning names the owner whose controller also writes the Secret. It returns nil for "".
@@ -141,7 +141,7 @@ func controllerWarning(a subject, owner string) diag.Diagnostic {
 	return warningf("Secret is controlled by another object",
 		"%s has the controller owner %q. That owner may overwrite the key, which undoes a rotation, "+
 			"and deleting the owner deletes the Secret.\n\nChange the key through the owner, or end "+
-			"its control of the Secret before you rotate here.", a, owner)
+			"its control of the Secret.", a, owner)
 }
 
 func standingConsent(state model) diag.Diagnostic {
@@ -151,11 +151,11 @@ func standingConsent(state model) diag.Diagnostic {
 		attrs.Fingerprint(state.PrimaryKeyFingerprint), state.ID.ValueString())
 }
 
-func mayReplaceKey(state model) diag.Diagnostic {
+func mayReplaceKey(a subject) diag.Diagnostic {
 	return warningAt(consentAttribute, "A new key may be written",
-		"This plan cannot read Secret %s. If apply finds key %s missing, allow_replacing_key "+
+		"This plan cannot read %s. If apply finds key %s missing, allow_replacing_key "+
 			"permits a new key.\n\n%s",
-		state.ID.ValueString(), attrs.Fingerprint(state.PrimaryKeyFingerprint), partitionRisk)
+		a.inCluster(), a.accepted, partitionRisk)
 }
 
 func newKeyWarning(a subject, lost string) diag.Diagnostic {
@@ -165,19 +165,21 @@ func newKeyWarning(a subject, lost string) diag.Diagnostic {
 		a.inCluster(), lost, partitionRisk)
 }
 
-func destroyWarning(state model) diag.Diagnostic {
-	id := state.ID.ValueString()
+// destroyWarning says what becomes of the Secret in state. target describes its cluster.
+func destroyWarning(state model, target string) diag.Diagnostic {
+	namespace, name := state.where()
+	a := subject{namespace: namespace, name: name, target: target}
 	if deletes(state) {
 		return warningf("Secret will be deleted",
-			"The last applied deletion_policy deletes Secret %s. A running antrea-controller restores "+
+			"The last applied deletion_policy deletes %s. A running antrea-controller restores "+
 				"the Secret, but a restarted controller generates a new key, which cuts off any agent "+
-				"that misses the change.\n\nTo keep the Secret, first apply deletion_policy = "+
-				"\"retain\" alone, or use terraform state rm.", id)
+				"that misses the change.\n\nA destroy keeps the Secret only after an apply of "+
+				"deletion_policy = \"retain\", or after terraform state rm.", a.inCluster())
 	}
 	// The list is null after a create that failed before its read, and empty for a missing Secret.
 	wasRead := !state.LiveKeyFingerprints.IsNull()
 	if wasRead && state.UID.ValueString() == "" && state.livePrimary() == "" {
-		return alreadyDeleted("Secret " + id)
+		return alreadyDeleted(a.String())
 	}
 	why := ""
 	if state.DeletionPolicy.ValueString() == policyDelete {
@@ -185,19 +187,19 @@ func destroyWarning(state model) diag.Diagnostic {
 			policyDelete, state.Origin.ValueString())
 	}
 	return warningf("Secret is retained",
-		"Terraform removes Secret %s from state and deletes nothing.%s", id, why)
+		"Terraform removes %s from state and deletes nothing.%s", a, why)
 }
 
 func keyNotCopied(plan, state model) diag.Diagnostic {
 	return warningf("Key is not copied to the new Secret",
 		"The resource changes from Secret %s to %s. If the new Secret has no key, apply writes a "+
-			"new key. Agents with different keys cannot communicate.\n\nTo keep the key, copy the "+
-			"Secret before you apply.",
+			"new key. Agents with different keys cannot communicate.\n\nThe key carries over only if "+
+			"someone has copied the Secret before the apply.",
 		state.ID.ValueString(), plan.id().ValueString())
 }
 
 func clusterUnknown(unknown []string) diag.Diagnostic {
-	return warningf("Cluster is not known yet",
+	return warningf("Cluster is unknown until apply",
 		"Not known before apply: %s. Checks are deferred until apply.",
 		connection.SettingNames("kubernetes", unknown))
 }
@@ -219,14 +221,14 @@ func newClusterWarning(a subject, oldUID, newUID, primary string) diag.Diagnosti
 		effect = "adopts key " + primary + " and rotates nothing"
 	}
 	return warningAt("allow_new_cluster", "New cluster detected",
-		"The cluster of %s has UID %s, and the last apply recorded %s. Apply %s.",
+		"The cluster of %s has UID %s in place of %s. Apply %s.",
 		a.inCluster(), newUID, oldUID, effect)
 }
 
 // checksMayBeSkipped is the warning for -refresh=false, where the deferred checks may never run:
 // apply does not call a resource whose plan is empty.
 func checksMayBeSkipped(unknown []string) diag.Diagnostic {
-	return warningf("Cluster is not known yet and may go unchecked",
+	return warningf("Cluster is unknown until apply and may go unchecked",
 		"Not known before apply: %s. With -refresh=false, apply may never read the Secret. Plan "+
 			"without that flag, or plan again after this apply.",
 		connection.SettingNames("kubernetes", unknown))
@@ -241,9 +243,9 @@ func refreshDeferred(unknown []string) diag.Diagnostic {
 
 func refreshSkipped(err error) diag.Diagnostic {
 	return warningf("Secret was not refreshed: unusable connection",
-		"The last applied connection does not work here. The live attributes are null until the "+
-			"next read. If the resource is still configured, the plan uses its configured connection."+
-			"\n\nCause: %s", err)
+		"The refresh could not use the connection that it found in state. The live attributes are "+
+			"null until the next read. If the resource is still configured, the plan uses its "+
+			"configured connection.\n\nCause: %s", err)
 }
 
 // ignoredByAdoption reports the arguments that have no effect when a create adopts the live keys.
@@ -265,7 +267,8 @@ func metadataOverridden(a subject) diag.Diagnostic {
 
 func beingDeleted(a subject, live keys.Observation) diag.Diagnostic {
 	return warningf("Secret is being deleted", "%s %s.\n\n%s", a.inCluster(),
-		pendingDeletion(live.Deleting, live.Finalizers), a.howToSurviveDeletion())
+		pendingDeletion(live.Deleting, live.Finalizers),
+		a.howToSurviveDeletion(live.UID, live.Primary()))
 }
 
 func ignoredCredentials() diag.Diagnostic {
@@ -302,5 +305,5 @@ func restoredAfterDelete(a subject, result keys.Result) diag.Diagnostic {
 		"Another resource deleted %s, and this resource restored it with the same primary key %s "+
 			"and the new UID %s. Use a moved block for a renamed resource, and terraform untaint for "+
 			"a tainted resource.",
-		a, result.Observation.Primary(), result.Observation.UID)
+		a.inCluster(), result.Observation.Primary(), result.Observation.UID)
 }

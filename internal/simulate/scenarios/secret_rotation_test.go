@@ -120,7 +120,8 @@ func TestSecret_WarnsWhenReplacementSkipsRotation(t *testing.T) {
 	if _, diags := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"rotate_when_changed": triggerAt("1")}), state.Taint(secretAddress)); strings.Contains(diags, warning) {
 		t.Error(diags)
 	}
-	if _, diags := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"rotate_when_changed": triggerAt("2")}), state.Taint(secretAddress)); !strings.Contains(diags, warning) {
+	changed := env.secretViaKubeconfig(path, map[string]any{"rotate_when_changed": triggerAt("2")})
+	if _, diags := env.core.Plan(t.Context(), changed, state.Taint(secretAddress), terraform.Options{}); !strings.Contains(diags.String(), warning) {
 		t.Error(diags)
 	}
 }

@@ -1,0 +1,88 @@
+package scenarios_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
+)
+
+// A replacement adopts the key, so it must not record a changed trigger and report success. Each
+// case follows the error's remedy, and ends with the new key.
+func TestSecret_ReplacementNeverSwallowsRotation(t *testing.T) {
+	t.Parallel()
+	for combination := range 16 {
+		tainted, createFirst := combination&1 != 0, combination&2 != 0
+		unknown, skipRefresh := combination&4 != 0, combination&8 != 0
+		name := fmt.Sprintf("tainted=%t,createFirst=%t,unknown=%t,skipRefresh=%t", tainted, createFirst, unknown, skipRefresh)
+		t.Run(name, func(t *testing.T) {
+			env, path := newEnvironment(t, ""), kubeconfigOfOther(t)
+			config := func(letter string, trigger any) terraform.Config {
+				c := env.secretViaKubeconfig(path, map[string]any{"keys_wo": suppliedKeys(letter), "rotate_when_changed": trigger})
+				c.Resources[0].CreateBeforeDestroy = createFirst
+				return c
+			}
+			state, _ := env.mustApply(config("a", triggerAt("1")), terraform.State{})
+			var trigger any = triggerAt("2")
+			if unknown {
+				trigger = terraform.Unknown{Value: trigger}
+			}
+			options := terraform.Options{SkipRefresh: skipRefresh}
+			if tainted {
+				state = state.Taint(secretAddress)
+			} else {
+				options.Replace = []string{secretAddress}
+			}
+			state, diags := env.core.Run(t.Context(), config("b", trigger), state, options)
+			if !diags.HasErrors() || len(diags.ProviderBugs()) > 0 ||
+				!strings.Contains(diags.String(), "Cannot rotate and replace in one apply") {
+				t.Fatalf("want the refusal: %s", diags)
+			}
+			env.assertKeys("a")
+
+			generation := "2"
+			switch text := diags.String(); {
+			case strings.Contains(text, "change rotate_when_changed once more, and apply"):
+				generation = "3"
+			case strings.Contains(text, "run terraform untaint on the resource"):
+				state = state.Untaint(secretAddress)
+			}
+			env.mustApply(config("b", triggerAt(generation)), state)
+			env.assertKeys("b")
+		})
+	}
+}
+
+func TestSecret_WarningsOfWritesNameTheCluster(t *testing.T) {
+	t.Parallel()
+	env, path := newEnvironment(t, ""), kubeconfigOfOther(t)
+	var state terraform.State
+	step := func(summary string, options terraform.Options, values map[string]any) {
+		t.Helper()
+		values["deletion_policy"] = "delete"
+		var diags terraform.Diagnostics
+		state, diags = env.core.Run(t.Context(), env.secretViaKubeconfig(path, values), state, options)
+		env.requireNoErrors(diags)
+		for _, one := range diags {
+			if one.Summary == summary && strings.Contains(one.Detail, `context "`) &&
+				strings.Contains(one.Detail, "https://other.test") {
+				return
+			}
+		}
+		t.Errorf("no warning %q names the context and the server: %s", summary, diags)
+	}
+	apply := func(summary, generation, letter string, keep bool, promote any) {
+		t.Helper()
+		step(summary, terraform.Options{}, map[string]any{"rotate_when_changed": triggerAt(generation),
+			"keys_wo": suppliedKeys(letter), "keep_previous_key": keep, "promote_key": promote})
+	}
+	apply("Check the target cluster", "1", "a", true, nil)
+	apply("Secondary key will be added", "2", "b", true, harness.Fingerprint("a"))
+	apply("Key will be promoted", "2", "b", true, harness.Fingerprint("b"))
+	apply("Secondary keys will be removed", "2", "b", false, nil)
+	apply("Key will be rotated", "3", "c", false, nil)
+	step("Key may be rotated", terraform.Options{}, map[string]any{"rotate_when_changed": terraform.Unknown{Value: triggerAt("4")}})
+	step("Secret will be deleted", terraform.Options{Destroy: true}, map[string]any{"rotate_when_changed": triggerAt("4")})
+}
