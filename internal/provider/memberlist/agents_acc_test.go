@@ -36,6 +36,7 @@ func TestAccRequireHealthyAgents_GuardsKeyChanges(t *testing.T) {
 	t.Run("FailedWaitKeepsKeyAndPrintsUndo", failedWaitKeepsKeyAndPrintsUndo)
 	t.Run("WaitsAfterRotationThatIsAlreadyWritten", waitsAfterRotationThatIsAlreadyWritten)
 	t.Run("InterruptedWaitKeepsKey", interruptedWaitKeepsKey)
+	t.Run("AcceptsUndoFromBackup", acceptsUndoFromBackup)
 	t.Run("ChecksOnlyPromotionOfStagedRotation", checksOnlyPromotionOfStagedRotation)
 	t.Run("SendsNoRequestForOtherChanges", sendsNoRequestForOtherChanges)
 	t.Run("UnreadHeartbeatsAreAnError", unreadHeartbeatsAreAnError)
@@ -193,6 +194,24 @@ func interruptedWaitKeepsKey(t *testing.T) {
 	f.Plan(harness.Empty)
 	// The backup comes back through keys_wo, which is an undo too.
 	f.appliesUnchecked(requireAgents+keysWO("a")+rotateAt("3"), "a")
+}
+
+func acceptsUndoFromBackup(t *testing.T) {
+	f := newAgentFleet(t)
+	o := operatorOf(f.Session, f.env)
+	f.join("cut-off", "linux")
+	f.beat("cut-off")
+	f.set(requireAgents + keysWO("b") + rotateAt("2") + "timeouts = { update = \"4s\" }")
+	output := f.Apply(harness.Refused)
+	o.Write("keys.backup", harness.KeyLine("a"))
+	o.changesNothing("silent agent", firstCommand(t, output, "Antrea agents did not report"))
+	o.paste(0, output, "--from-file")
+	o.removeBackup()
+	output = f.Plan(harness.Changes)
+	harness.Wants(t, output, "Apply accepts the live key")
+	harness.WantsNot(t, output, "kubectl")
+	f.ApplySaved(0)
+	f.holds("a")
 }
 
 func checksOnlyPromotionOfStagedRotation(t *testing.T) {

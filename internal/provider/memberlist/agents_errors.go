@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/agents"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
@@ -152,9 +153,10 @@ func (op *operation) howToUndo(old string) string {
 		return "To undo the change, leave rotate_when_changed as it is, set this and apply:" +
 			paste.Block(append(pin, op.private.Consents.Assignment(promoteAttribute, old))...)
 	}
-	undo := "The old key was not kept, so an undo needs a backup: " + op.subject.howToRestore(old)
+	undo := "The old key was not kept, so an undo needs a backup. To restore the old key, " +
+		op.subject.at(ktypes.UID(op.plan.UID.ValueString())).howToRestore(old)
 	if pin != nil {
-		undo += " Before that plan, set:" + paste.Block(pin...)
+		undo += " Before that apply, set:" + paste.Block(pin...)
 	}
 	return undo
 }

@@ -147,7 +147,7 @@ func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
 func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
 	kept, discarded := sampleOperation(t), sampleOperation(t)
 	kept.plan.LiveKeyFingerprints = stringList([]string{newKey, oldKey})
-	discarded.config.PrimaryKeyFingerprint = types.StringValue(newKey)
+	discarded.config.PrimaryKeyFingerprint, discarded.plan.UID = types.StringValue(newKey), discarded.state.UID
 	rotation := primaryChange{keys.Rotate, oldKey, newKey}
 	silent := &agents.SilentError{Agents: 40, Silent: agents.Nodes{Count: 1, Names: []string{"node-1"}}}
 	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))

@@ -15,16 +15,21 @@ type operator struct {
 	env *harness.Environment
 }
 
+func operatorOf(s *harness.Session, w *harness.Environment) operator {
+	s.T.Helper()
+	for _, program := range []string{"kubectl", "openssl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			s.T.Skip(err)
+		}
+	}
+	return operator{s, w}
+}
+
 func newOperator(t *testing.T, arguments string) (operator, *harness.Environment) {
 	t.Helper()
 	w := harness.NewEnvironment(t)
-	for _, program := range []string{"kubectl", "openssl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skip(err)
-		}
-	}
 	w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
-	o := operator{harness.NewSession(t, w.Config(arguments)), w}
+	o := operatorOf(harness.NewSession(t, w.Config(arguments)), w)
 	o.Apply(0)
 	return o, w
 }
