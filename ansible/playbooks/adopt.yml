@@ -24,6 +24,8 @@
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:
+        playbook: adopt
+      register: _variables
 
     - name: Check the host
       ansible.builtin.import_tasks: tasks/check_host.yml

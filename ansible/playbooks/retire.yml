@@ -37,6 +37,7 @@
     - name: Read the node's certificates
       billetdev.authority.node_info:
         authority: "{{ _shared_plan.signer_certificate if _shared_plan.restarts else '' }}"
+        config: "{{ _billet_config_file }}"
         node_groups: "{{ _node_groups }}"
         abandoned: "{{ _abandoned }}"
       register: _node

@@ -2,6 +2,8 @@
 # Sets _plan to the steps of the playbook that _playbook names.
 - name: Check the variables
   billetdev.authority.check_variables:
+    playbook: "{{ _playbook }}"
+  register: _variables
 
 - name: Read the authority, the unit and the node port
   billetdev.authority.controller_info:

@@ -11,10 +11,13 @@
   register: _restarted
   when: "'restart' in _steps and inventory_hostname == _restart.host"
 
-# Every controller is probed, because the restart may have promoted the standby.
+# Every controller is probed, because the restart may have promoted the standby. Without a unit to
+# watch, the node port must show that the server stays up.
 - name: Probe the node port after restarting the {{ _restart.role }}
   billetdev.authority.listener_info:
     listen: "{{ _controller.listen }}"
+    settle_seconds: &port_settle_seconds >-
+      {{ _unit.settle_seconds if _controller.unit_state == 'absent' and inventory_hostname == _restart.host else 0 }}
   register: _probe
   when: _controller.listen is not none
 
@@ -22,6 +25,7 @@
   billetdev.authority.listener_info:
     listen: "{{ _controller.listen }}"
     wait_seconds: "{{ _unit.start_seconds }}"
+    settle_seconds: *port_settle_seconds
   register: _late_probe
   vars:
     _answers: "{{ _controllers | map('extract', hostvars, '_probe') | map(attribute='presented', default='') }}"

@@ -7,12 +7,7 @@ _controllers: "{{ _controller_groups | map('extract', groups) | flatten | unique
 _user: "{{ billet_service_user | default('billet') }}"
 _group: "{{ billet_service_group | default('billet') }}"
 _home: "{{ billet_service_home | default('/var/lib/billet') }}"
-# The default filter would also hide an undefined variable inside billet_config. The authority would
-# then go to the default directory, and billet would mint its own authority in the real directory.
-_state_dir: >-
-  {{ (query('ansible.builtin.varnames', '^authority_dir$') and authority_dir)
-     or _server.get('identity_dir') or _server.get('state_dir') or '/var/lib/billet/server' }}
-_server: "{{ billet_config.get('server', {}) if query('ansible.builtin.varnames', '^billet_config$') else {} }}"
+_state_dir: "{{ _variables.state_dir }}"
 
 _binary: "{{ authority_binary | default('/usr/local/bin/terraform-provider-billet') }}"
 _billet_binary: "{{ authority_billet_binary | default('/usr/bin/billet') }}"
@@ -32,7 +27,9 @@ _target:
 
 _unit:
   name: "{{ authority_service_unit | default('billet-server.service') }}"
-  settle_seconds: "{{ authority_settle_seconds | default(10) }}"
+  # A server that cannot reach GitHub opens its node port, and exits after about 20 seconds. In a
+  # pair, the promoted standby goes through that first.
+  settle_seconds: "{{ authority_settle_seconds | default(60) }}"
   start_seconds: "{{ authority_start_seconds | default(60) }}"
 
 # This file holds the new fingerprint while a running server may trust both authorities. rotate

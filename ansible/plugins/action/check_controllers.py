@@ -2,7 +2,7 @@
 
 from dataclasses import asdict
 
-from ..module_utils.errors import Refusal
+from ..module_utils.errors import Refusal, Result
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller, require_a_server
 from ..plugin_utils.listeners import require_signer
@@ -12,7 +12,7 @@ PLANNERS = {"rotate": plan_rotation, "retire": plan_retirement}
 
 
 class ActionModule(Check):
-    def perform(self, playbook, hosts, fingerprint):
+    def perform(self, playbook: str, hosts: list[str], fingerprint: str) -> Result:
         excluded = [host for host in hosts if host not in self.variables["ansible_play_hosts_all"]]
         if excluded:
             raise Refusal(
@@ -30,7 +30,7 @@ class ActionModule(Check):
                     require_signer(controller, controller.presented, plan.signer, plan.signer_certificate)
         return {**asdict(plan), "restarts": restarts, "must_answer": must_answer(plan, controllers)}
 
-    def named_active(self, hosts):
+    def named_active(self, hosts: list[str]) -> set[str]:
         name = "authority_active_controller"
         # hostvars lacks the variables of import_playbook.
         values = [self.lookup(name), *(self.host_variable(host, name) for host in hosts)]

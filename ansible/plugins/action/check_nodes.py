@@ -2,14 +2,14 @@
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..module_utils.errors import Refusal
+from ..module_utils.errors import Refusal, Result
 from ..plugin_utils import renewal
 from ..plugin_utils.action import Check, describe_failure
-from ..plugin_utils.renewal import Progress
+from ..plugin_utils.renewal import Progress, State
 
 
 class ActionModule(Check):
-    def perform(self, plan, hosts, abandoned):
+    def perform(self, plan: Result, hosts: list[str], abandoned: list[str]) -> Result:
         """hosts holds every controller and every host in a node group."""
         unknown = [name for name in abandoned if name not in hosts]
         if unknown:
@@ -17,17 +17,20 @@ class ActionModule(Check):
                 f"authority_abandoned_nodes names {', '.join(unknown)}, which is not a node. Use the nodes' "
                 "inventory names."
             )
-        progress = {host: read_progress(self.host_variable(host, "_node")) for host in hosts}
-        has_nodes = any(p.state != renewal.NOT_A_NODE for p in progress.values())
+        results = {host: self.host_variable(host, "_node") for host in hosts}
+        progress = {host: self.read_progress(result) for host, result in results.items()}
+        # A node that was found on a controller does not show that the inventory lists the fleet.
+        listed = [host for host, result in results.items() if (result or {}).get("listed", True)]
+        has_nodes = any(progress[host].state is not State.NOT_A_NODE for host in listed)
         if not has_nodes and not self.is_true(plan, "authority_no_nodes"):
             raise Refusal(
                 "The inventory has no nodes in the groups linux and macos, so no renewal can be checked. Add the "
-                "nodes. If no node holds a certificate, set authority_no_nodes=true."
+                "nodes. If only controllers hold a node certificate, or no host does, set authority_no_nodes=true."
             )
         if not plan["restarts"]:
             return {"report": [f"Every controller and the store hold only {plan['new']}. There is nothing to retire."]}
 
-        progress.update({host: Progress(renewal.GIVEN_UP) for host in abandoned})
+        progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         report = renewal.summarize(progress)
         reasons = []
         if any(p.state in renewal.REMEDIES for p in progress.values()):
@@ -47,21 +50,20 @@ class ActionModule(Check):
             return {"failed": True, "msg": message, "report": report, "_ansible_verbose_always": True}
         return {"report": report}
 
-    def has_pool(self, controller):
+    def has_pool(self, controller: str) -> bool:
         """The inventory and the controller's own file can each name a pool."""
         return any((self.host_variable(controller, name) or {}).get("has_pool") for name in ("_controller", "_node"))
 
-    def is_true(self, plan, name):
+    def is_true(self, plan: Result, name: str) -> bool:
         # hostvars lacks the variables of import_playbook.
         value = self.host_variable(plan["active"], name)
-        return boolean(self.lookup(name) if value is None else value, strict=False)
+        return bool(boolean(self.lookup(name) if value is None else value, strict=False))
 
-
-def read_progress(result):
-    if result is None:
-        return Progress(renewal.NOT_CHECKED)
-    if result.get("unreachable"):
-        return Progress(renewal.UNREACHABLE, describe_failure(result))
-    if result.get("failed") or "state" not in result:
-        return Progress(renewal.FAILED, describe_failure(result))
-    return Progress(result["state"], result["detail"])
+    def read_progress(self, result: Result | None) -> Progress:
+        if result is None:
+            return Progress(State.NOT_CHECKED if self.variables.get("ansible_limit") else State.LEFT_EARLIER)
+        if result.get("unreachable"):
+            return Progress(State.UNREACHABLE, describe_failure(result))
+        if result.get("failed") or "state" not in result:
+            return Progress(State.FAILED, describe_failure(result))
+        return Progress(State(result["state"]), result["detail"])

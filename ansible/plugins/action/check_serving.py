@@ -1,14 +1,15 @@
 """Checks after a restart that a controller serves the nodes, with the right authority."""
 
 from ..module_utils import unit
-from ..module_utils.errors import Refusal
+from ..module_utils.errors import Refusal, Result
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller
 from ..plugin_utils.listeners import presented_certificate, require_signer
+from ..plugin_utils.plans import Restart
 
 
 class ActionModule(Check):
-    def perform(self, plan, restart):
+    def perform(self, plan: Result, restart: Restart) -> Result:
         self.refusal_advice = restart["failure_advice"]
         controllers = {
             host: Controller.from_result(host, self.host_variable(host, "_controller")) for host in plan["steps"]
@@ -41,6 +42,6 @@ class ActionModule(Check):
         serving = f"Answering on the node port: {', '.join(answers)}." if answers else "No node port was checked."
         return {"summary": f"On the {restart['role']} {restarted.name}, {finding}. {serving}"}
 
-    def presented(self, controller):
+    def presented(self, controller: Controller) -> str | None:
         first, late = (self.host_variable(controller.name, name) for name in ("_probe", "_late_probe"))
         return presented_certificate(first if late.get("skipped") else late, controller.name, controller.unit_name)

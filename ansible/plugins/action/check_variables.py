@@ -1,35 +1,39 @@
-"""Checks the variables that a playbook reads on a controller."""
+"""Checks the variables that a playbook reads on a controller, and returns the state directory."""
 
-from ..module_utils.errors import Refusal
-from ..plugin_utils.action import Check
+from ..module_utils.errors import Refusal, Result
+from ..plugin_utils.action import Check, Unresolved
 
 REQUIRED = ("authority_deployment", "authority_store", "authority_fingerprint")
-OPTIONAL = (
-    "authority_abandoned_nodes",
+ALWAYS_READ = (
+    "authority_binary",
+    "authority_environment",
+    "authority_region",
+    "billet_service_group",
+    "billet_service_user",
+)
+READ_FOR_RESTARTS = (
     "authority_active_controller",
     "authority_billet_binary",
     "authority_billet_config",
-    "authority_binary",
-    "authority_binary_dir",
-    "authority_environment",
     "authority_kms_key_id",
-    "authority_region",
     "authority_restart_command",
     "authority_service_unit",
     "authority_settle_seconds",
     "authority_start_seconds",
-    "billet_ledger_volume_id",
-    "billet_service_group",
-    "billet_service_home",
-    "billet_service_user",
 )
+OPTIONAL = {
+    "adopt": (*ALWAYS_READ, "authority_binary_dir", "billet_ledger_volume_id", "billet_service_home"),
+    "rotate": (*ALWAYS_READ, *READ_FOR_RESTARTS),
+    "retire": (*ALWAYS_READ, *READ_FOR_RESTARTS, "authority_abandoned_nodes"),
+}
 DEPLOYMENT_LENGTH = 32
+DEFAULT_STATE_DIR = "/var/lib/billet/server"
 
 
 class ActionModule(Check):
-    def perform(self):
+    def perform(self, playbook: str) -> Result:
         # The playbooks would use the default in place of a value that refers to an undefined variable.
-        values = {name: self.resolve(self.variables.get(name), name) for name in REQUIRED + OPTIONAL}
+        values = {name: self.resolve(self.variables.get(name), name) for name in REQUIRED + OPTIONAL[playbook]}
         for name in REQUIRED:
             if values[name] is None or not str(values[name]).strip():
                 raise Refusal(
@@ -37,9 +41,21 @@ class ActionModule(Check):
                     '"-e @authority.json".'
                 )
         deployment = values["authority_deployment"]
-        if not isinstance(deployment, str) and len(str(deployment)) != DEPLOYMENT_LENGTH:
+        if isinstance(deployment, int | float) and len(str(deployment)) != DEPLOYMENT_LENGTH:
             raise Refusal(
                 f"authority_deployment must be {DEPLOYMENT_LENGTH} hexadecimal characters, and YAML has read it as "
                 "a number. Quote the deployment ID."
             )
-        return {}
+        return {"state_dir": self.state_dir()}
+
+    def state_dir(self) -> str:
+        """If the authority went to the wrong directory, billet would mint its own in the real directory."""
+        try:
+            return (
+                self.text("authority_dir")
+                or self.text("billet_config", "server", "identity_dir")
+                or self.text("billet_config", "server", "state_dir")
+                or DEFAULT_STATE_DIR
+            )
+        except Unresolved as error:
+            raise Refusal(f"{error} Define that variable, or set authority_dir to the state directory.") from error

@@ -1,11 +1,12 @@
 """Reads certificates on a host."""
 
 import re
+from typing import List
 
-CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
+CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
 
 
-def read_certificates(path):
+def read_certificates(path: str) -> List[str]:
     """Returns only the file's certificates, so no key leaves the host if the path names a key."""
-    with open(path, "rb") as file:
-        return [block.decode("ascii") for block in CERTIFICATE.findall(file.read())]
+    with open(path, encoding="ascii", errors="replace") as file:
+        return CERTIFICATE.findall(file.read())

@@ -1,8 +1,11 @@
 """Runs a host command of the provider's binary."""
 
 import json
+from typing import Optional, Sequence
 
-from .errors import Refusal
+from ansible.module_utils.basic import AnsibleModule
+
+from .errors import Refusal, Result
 
 # The arguments that say which controller and which store a command is for.
 TARGET_ARGUMENT = {
@@ -15,7 +18,7 @@ TARGET_ARGUMENT = {
 }
 
 
-def run_host_command(module, command, flags=()):
+def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] = ()) -> Result:
     """Returns the command's JSON report. Refuses a failure, and files that billet cannot read."""
     target = module.params["target"]
     words = [
@@ -37,7 +40,7 @@ def run_host_command(module, command, flags=()):
             "authority_binary_dir."
         ) from error
     try:
-        report = json.loads(stdout)
+        report: Optional[Result] = json.loads(stdout)
     except ValueError:
         report = None
     # The status command reports a difference with exit status 2.

@@ -6,7 +6,7 @@ import pwd
 from .errors import Refusal
 
 
-def require_owner(state_dir, user):
+def require_owner(state_dir: str, user: str) -> None:
     """The status command compares the files with their directory, and does not know billet's account."""
     uid = os.stat(state_dir).st_uid
     try:

@@ -3,7 +3,9 @@
 import os
 import shlex
 import time
-from collections import namedtuple
+from typing import NamedTuple
+
+from ansible.module_utils.basic import AnsibleModule
 
 from .errors import Refusal
 
@@ -18,7 +20,16 @@ ABSENT = "absent"
 
 POLL_SECONDS = 0.25
 
-Snapshot = namedtuple("Snapshot", "state description pid restarts")
+
+class Snapshot(NamedTuple):
+    state: str
+    # systemd's own words for the state.
+    description: str
+    pid: int
+    # How often systemd has restarted the server after a failure.
+    restarts: int
+
+
 NO_UNIT = Snapshot(ABSENT, "not installed", pid=0, restarts=0)
 
 UNIT_ARGUMENT = {
@@ -32,21 +43,21 @@ UNIT_ARGUMENT = {
 }
 
 
-def journal_command(unit):
+def journal_command(unit: str) -> str:
     return f"journalctl -u {shlex.quote(unit)} -n 50"
 
 
 class Unit:
     """The unit that the module's unit argument names."""
 
-    def __init__(self, module, host):
+    def __init__(self, module: AnsibleModule, host: str) -> None:
         self.module = module
         self.host = host
-        self.name = module.params["unit"]["name"]
-        self.settle_seconds = module.params["unit"]["settle_seconds"]
-        self.start_seconds = module.params["unit"]["start_seconds"]
+        self.name: str = module.params["unit"]["name"]
+        self.settle_seconds: float = module.params["unit"]["settle_seconds"]
+        self.start_seconds: float = module.params["unit"]["start_seconds"]
 
-    def read(self):
+    def read(self) -> Snapshot:
         systemctl = self.module.get_bin_path("systemctl")
         status, stdout, stderr = 1, "", "systemctl is not on PATH."
         if systemctl:
@@ -69,13 +80,14 @@ class Unit:
             state = RUNNING if active == "active" else CHANGING
         return Snapshot(state, f"{active} ({detail})", int(values.get("MainPID", 0)), int(values.get("NRestarts", 0)))
 
-    def read_healthy(self):
+    def read_healthy(self) -> Snapshot:
         """Returns a unit that runs, is stopped or is absent, and refuses any other unit."""
         now = self.read()
         # A unit that keeps restarting is active for a moment in each round.
         if now.state == RUNNING and now.restarts > 0:
             self.require_steady(now)
-        if now.state == BROKEN:
+        # With Type=notify, such a unit spends most of each round starting.
+        if now.state == BROKEN or (now.description.startswith("activating") and now.restarts > 0):
             unit = shlex.quote(self.name)
             raise self.refusal(
                 f"has failed or keeps restarting: it is {now.description}",
@@ -86,7 +98,7 @@ class Unit:
             raise self.refusal(f"is {now.description}", "Wait until billet has started or stopped.")
         return now
 
-    def require_restarted(self, before):
+    def require_restarted(self, before: Snapshot) -> Snapshot:
         """Returns the unit after a restart command. A unit that ran must run as a new process."""
         deadline = time.monotonic() + self.start_seconds
         while True:
@@ -103,21 +115,33 @@ class Unit:
             raise self.refusal("still runs as the same process", "Check authority_restart_command.")
         raise self.refusal(f"did not come back: it is {now.description}", "Repair billet and start it.")
 
-    def require_steady(self, started):
-        """With Type=exec, a start succeeds even if the server exits a moment later."""
+    def require_steady(self, started: Snapshot) -> None:
+        """A start succeeds even if the server exits later, as it does when it gives up on GitHub."""
         deadline = time.monotonic() + self.settle_seconds
         while True:
             time.sleep(min(POLL_SECONDS, self.settle_seconds))
             now = self.read()
             if now.state != RUNNING or now.pid != started.pid:
+                crashed = now.state == BROKEN or now.restarts > started.restarts
                 raise self.refusal(
                     f"exited within {self.settle_seconds:g} seconds, and is now {now.description}",
-                    "Repair billet and start it." if now.state == BROKEN else "Another run may be active.",
+                    "Repair billet and start it." if crashed else "Another run may be active.",
                 )
             if time.monotonic() >= deadline:
                 return
 
-    def refusal(self, finding, remedy):
+    def explain_failed_restart(self, before: Snapshot, failure: str) -> Refusal:
+        """With Type=notify, the restart command fails after the old server has stopped."""
+        now = self.read()
+        if now.state == ABSENT:
+            return self.refusal(f"does not exist, and billet may be down: {failure}", "Check that billet runs.")
+        if (now.state, now.pid) == (before.state, before.pid):
+            return self.refusal(f"was not restarted: {failure}", "Repair billet or authority_restart_command.")
+        if now.state == RUNNING:
+            return self.refusal(f"runs as a new process, but {failure}", "Repair billet or authority_restart_command.")
+        return self.refusal(f"is {now.description}, so billet is down: {failure}", "Repair billet and start it.")
+
+    def refusal(self, finding: str, remedy: str) -> Refusal:
         return Refusal(
             f'{self.name} on {self.host} {finding}. Read its log there with "{journal_command(self.name)}". {remedy}'
         )

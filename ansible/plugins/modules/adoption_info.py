@@ -15,14 +15,14 @@ import shlex
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.errors import Refusal, run_module
+from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT
 from ..module_utils.state_directory import require_owner
 
 GO_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
 
 
-def inspect(module):
+def inspect(module: AnsibleModule) -> Result:
     target, user = module.params["target"], module.params["user"]
     host, state_dir = target["host"], target["state_dir"]
     found = {
@@ -49,7 +49,7 @@ def inspect(module):
     return {"found": found, "architecture": GO_ARCHITECTURES.get(platform.machine(), platform.machine())}
 
 
-def exists(path):
+def exists(path: str) -> bool:
     """os.path.exists would take a path that cannot be read for a missing path."""
     try:
         os.stat(path)
@@ -58,7 +58,7 @@ def exists(path):
     return True
 
 
-def account_exists(user):
+def account_exists(user: str) -> bool:
     try:
         pwd.getpwnam(user)
     except KeyError:
@@ -66,7 +66,7 @@ def account_exists(user):
     return True
 
 
-def require_mount(module, host, state_dir):
+def require_mount(module: AnsibleModule, host: str, state_dir: str) -> None:
     # os.path.ismount misses a bind mount.
     status, _, stderr = module.run_command(["findmnt", "--mountpoint", state_dir], expand_user_and_vars=False)
     if status not in (0, 1):

@@ -11,10 +11,11 @@ author: The terraform-provider-billet maintainers
 import fcntl
 import os
 import pwd
+from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.errors import Refusal, run_module
+from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
 
 # Without --force, "billet ca retire" changes nothing and exits with status 0.
@@ -22,7 +23,7 @@ WORDS = {"rotate": ["rotate"], "retire": ["retire", "--force"]}
 STAGE_AFTER = {"rotate": "rotating", "retire": "steady"}
 
 
-def run(module):
+def run(module: AnsibleModule) -> Result:
     command, target = module.params["command"], module.params["target"]
     host, state_dir = target["host"], target["state_dir"]
     # billet's own refusal of a second rotation advises "billet ca retire", which checks no node.
@@ -52,7 +53,7 @@ def run(module):
     return {"changed": True, "fingerprint": local["fingerprint"]}
 
 
-def as_billet(module):
+def as_billet(module: AnsibleModule) -> List[str]:
     """billet cannot open keys that root wrote.
 
     become_user is not enough: Ansible ignores it when the inventory sets ansible_become to false,

@@ -9,17 +9,18 @@ author: The terraform-provider-billet maintainers
 """
 
 import os
+from typing import Optional
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.certificates import read_certificates
-from ..module_utils.errors import Refusal, run_module
+from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
 from ..module_utils.state_directory import require_owner
 from ..module_utils.unit import UNIT_ARGUMENT, Unit
 
 
-def inspect(module):
+def inspect(module: AnsibleModule) -> Result:
     target = module.params["target"]
     host, state_dir = target["host"], target["state_dir"]
     status = run_host_command(module, "status")
@@ -43,7 +44,7 @@ def inspect(module):
     }
 
 
-def read_overlap(path):
+def read_overlap(path: str) -> Optional[str]:
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read()
@@ -51,7 +52,7 @@ def read_overlap(path):
         return None
 
 
-def read_config(host, path):
+def read_config(host: str, path: str) -> str:
     try:
         with open(path, encoding="utf-8", errors="replace") as file:
             return file.read()

@@ -10,11 +10,11 @@ author: The terraform-provider-billet maintainers
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.errors import run_module
+from ..module_utils.errors import Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
 
 
-def run(module):
+def run(module: AnsibleModule) -> Result:
     command = module.params["command"]
     if module.check_mode and command != "status":
         return {"skipped": True}

@@ -12,11 +12,11 @@ import shlex
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.errors import Refusal, run_module
+from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.unit import UNIT_ARGUMENT, Unit
 
 
-def restart(module):
+def restart(module: AnsibleModule) -> Result:
     unit = Unit(module, module.params["host"])
     command = module.params["command"] or ["systemctl", "try-restart", unit.name]
     if not isinstance(command, str):
@@ -26,10 +26,7 @@ def restart(module):
         status, stdout, stderr = module.run_command(["/bin/sh", "-c", command], expand_user_and_vars=False)
         if status != 0:
             output = (stderr or stdout).strip() or "no output"
-            raise unit.refusal(
-                f"was not restarted: the command exited with status {status} ({output})",
-                "Repair billet or authority_restart_command.",
-            )
+            raise unit.explain_failed_restart(before, f"the command exited with status {status} ({output})")
         after = unit.require_restarted(before)
     except Refusal as refusal:
         raise Refusal(f"{refusal} {module.params['failure_advice']}") from refusal

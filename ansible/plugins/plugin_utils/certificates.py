@@ -1,31 +1,39 @@
 """Verifies certificates on the control node, where ansible-core has installed cryptography."""
 
-from datetime import timezone
+from datetime import datetime, timezone
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric import ec
 
+from ..module_utils.certificates import CERTIFICATE
 
-def parse(pem):
+
+def parse(pem: str) -> x509.Certificate:
     """Raises ValueError if the text is not a certificate."""
     return x509.load_pem_x509_certificate(pem.encode())
 
 
-def is_issued_by(certificate, authority):
+def parse_all(text: str) -> list[x509.Certificate]:
+    return [parse(pem) for pem in CERTIFICATE.findall(text)]
+
+
+def is_issued_by(certificate: x509.Certificate, authority: x509.Certificate) -> bool:
     """All authorities of a deployment have the same name, so only the signature tells them apart."""
     # verify_directly_issued_by needs cryptography 40, and Debian 12 has 38.
-    if certificate.signature_hash_algorithm is None:
+    key, algorithm = authority.public_key(), certificate.signature_hash_algorithm
+    if algorithm is None or not isinstance(key, ec.EllipticCurvePublicKey):
         return False
     try:
-        authority.public_key().verify(
-            certificate.signature, certificate.tbs_certificate_bytes, ec.ECDSA(certificate.signature_hash_algorithm)
-        )
+        key.verify(certificate.signature, certificate.tbs_certificate_bytes, ec.ECDSA(algorithm))
     except InvalidSignature:
         return False
     return True
 
 
-def expiry(certificate):
-    # cryptography 42 added not_valid_after_utc and deprecated not_valid_after.
-    return getattr(certificate, "not_valid_after_utc", None) or certificate.not_valid_after.replace(tzinfo=timezone.utc)
+def validity(certificate: x509.Certificate) -> tuple[datetime, datetime]:
+    # cryptography 42 added these attributes, and deprecated those without a time zone.
+    if hasattr(certificate, "not_valid_after_utc"):
+        return certificate.not_valid_before_utc, certificate.not_valid_after_utc
+    start, end = certificate.not_valid_before, certificate.not_valid_after
+    return start.replace(tzinfo=timezone.utc), end.replace(tzinfo=timezone.utc)

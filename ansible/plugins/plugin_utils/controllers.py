@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from ..module_utils import unit
-from ..module_utils.errors import Refusal
+from ..module_utils.errors import Refusal, Result
 
 
 @dataclass(frozen=True)
@@ -17,10 +18,10 @@ class Copy:
     previous: str | None
 
     @classmethod
-    def from_status(cls, side):
+    def from_status(cls, side: Result) -> Copy:
         return cls(side["fingerprint"], side.get("previous_fingerprint"))
 
-    def __str__(self):
+    def __str__(self) -> str:
         return f"{self.fingerprint} with previous {self.previous}" if self.previous else self.fingerprint
 
 
@@ -41,7 +42,7 @@ class Controller:
     presented: str | None
 
     @classmethod
-    def from_result(cls, name, result):
+    def from_result(cls, name: str, result: Result | None) -> Controller:
         if result is None:
             raise Refusal(f"The controller {name} has failed in an earlier play. Correct that failure.")
         if result.get("unreachable"):
@@ -56,19 +57,19 @@ class Controller:
         return cls(name, local, published, **{field: result[field] for field in plain})
 
 
-def copies(controllers):
+def copies(controllers: Sequence[Controller]) -> set[Copy]:
     return {copy for c in controllers for copy in (c.local, c.published)}
 
 
-def describe_copies(controllers):
+def describe_copies(controllers: Sequence[Controller]) -> str:
     return " ".join(f"{c.name} holds {c.local} and finds {c.published} in the store." for c in controllers)
 
 
-def certificate_of(controllers, fingerprint):
+def certificate_of(controllers: Sequence[Controller], fingerprint: str) -> str:
     return next(c.certificates[fingerprint] for c in controllers if fingerprint in c.certificates)
 
 
-def require_a_server(controllers):
+def require_a_server(controllers: Sequence[Controller]) -> None:
     """A standby takes over when no other controller serves, so a running billet means an answer."""
     running = [c for c in controllers if c.unit_state == unit.RUNNING and c.listen]
     if running and not any(c.presented for c in controllers):
@@ -79,7 +80,7 @@ def require_a_server(controllers):
         )
 
 
-def choose_active(controllers, named, due):
+def choose_active(controllers: Sequence[Controller], named: set[str], due: Collection[str]) -> str:
     """Returns the name of the controller that serves the nodes, and so must restart last.
 
     named holds the values of authority_active_controller, and due the controllers that need a restart.

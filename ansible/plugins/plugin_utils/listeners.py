@@ -1,18 +1,19 @@
 """Checks the certificates that the controllers present to nodes."""
 
-from ..module_utils.errors import Refusal
+from ..module_utils.errors import Refusal, Result
 from ..module_utils.unit import journal_command
 from .certificates import is_issued_by, parse
+from .controllers import Controller
 
 
-def presented_certificate(probe, host, unit_name):
+def presented_certificate(probe: Result, host: str, unit_name: str) -> str | None:
     """Returns the certificate in a result of listener_info, or None if nothing answered."""
     if probe.get("error"):
         raise Refusal(f'{probe["error"]} Read billet\'s log on {host} with "{journal_command(unit_name)}".')
     return probe.get("presented")
 
 
-def require_signer(controller, presented, signer, signer_certificate):
+def require_signer(controller: Controller, presented: str, signer: str, signer_certificate: str) -> None:
     if not is_issued_by(parse(presented), parse(signer_certificate)):
         raise Refusal(
             f"billet on {controller.name} presents a certificate that {signer} did not issue, so nodes cannot "

@@ -6,11 +6,13 @@ an interrupted run, and does not repeat a finished run.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import TypedDict
 
 from ..module_utils.errors import Refusal
 from ..module_utils.unit import ABSENT
-from .controllers import Copy, certificate_of, choose_active, copies, describe_copies
+from .controllers import Controller, Copy, certificate_of, choose_active, copies, describe_copies
 
 
 @dataclass(frozen=True)
@@ -27,7 +29,17 @@ class Plan:
     steps: dict[str, dict[str, str]]
 
 
-def plan_rotation(controllers, old, named_active):
+class Restart(TypedDict):
+    """One round of tasks/restart.yml."""
+
+    host: str
+    role: str
+    # The controllers that restart after this controller.
+    later: list[str]
+    failure_advice: str
+
+
+def plan_rotation(controllers: Sequence[Controller], old: str, named_active: set[str]) -> Plan:
     held = copies(controllers)
     if any(copy.previous and copy.fingerprint == old for copy in held):
         raise Refusal(
@@ -46,7 +58,7 @@ def plan_rotation(controllers, old, named_active):
     due = [c.name for c in controllers if c.local.fingerprint == old or c.loaded_overlap != new]
     active = choose_active(controllers, named_active, due)
 
-    def steps(controller):
+    def steps(controller: Controller) -> Iterator[tuple[str, str]]:
         rotates = new is None and controller.name == active
         # After a failover, the controller that rotated is no longer the active controller.
         holds_new = rotates or controller.local.fingerprint == new
@@ -64,7 +76,7 @@ def plan_rotation(controllers, old, named_active):
     return Plan(active, old, new, old, certificate_of(controllers, old), {c.name: dict(steps(c)) for c in controllers})
 
 
-def plan_retirement(controllers, fingerprint, named_active):
+def plan_retirement(controllers: Sequence[Controller], fingerprint: str, named_active: set[str]) -> Plan:
     held = copies(controllers)
     current, previous = {copy.fingerprint for copy in held}, {copy.previous for copy in held if copy.previous}
     if len(current) > 1 or len(previous) > 1:
@@ -82,7 +94,7 @@ def plan_retirement(controllers, fingerprint, named_active):
     due = [c.name for c in controllers if old or c.loaded_overlap is not None]
     active = choose_active(controllers, named_active, due)
 
-    def steps(controller):
+    def steps(controller: Controller) -> Iterator[tuple[str, str]]:
         # A rotation by hand left no record, and the retirement removes every other sign that a
         # restart is due.
         if controller.name in due and controller.loaded_overlap is None:
@@ -97,7 +109,7 @@ def plan_retirement(controllers, fingerprint, named_active):
     return Plan(active, old, new, new, certificate_of(controllers, new), {c.name: dict(steps(c)) for c in controllers})
 
 
-def must_answer(plan, controllers):
+def must_answer(plan: Plan, controllers: Sequence[Controller]) -> bool:
     """Returns whether a controller must answer on its node port after each restart.
 
     If only restarts remain, an earlier run may have stopped at a server that died. Without a unit,
@@ -108,11 +120,11 @@ def must_answer(plan, controllers):
     return any(c.presented for c in controllers) or (only_restarts_remain and unwatched)
 
 
-def order_restarts(plan):
+def order_restarts(plan: Plan) -> list[Restart]:
     """The standby goes first, because a restart of the active controller can promote the standby."""
     hosts = [host for host, steps in plan.steps.items() if "restart" in steps]
     hosts.sort(key=lambda host: host == plan.active)
-    restarts = []
+    restarts: list[Restart] = []
     for position, host in enumerate(hosts):
         later = hosts[position + 1 :]
         left_alone = f"Not restarted: {', '.join(later)}." if later else "No other restart was due."
