@@ -27,7 +27,8 @@ RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn
 TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 
 .PHONY: build install host-binaries quick test test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
-.PHONY: test-billet test-playbook-failures test-oldest-ansible lint lint-go lint-ansible docs simulate demo bench release-snapshot
+.PHONY: test-python test-billet test-playbook-failures test-corpus test-oldest-ansible
+.PHONY: lint lint-go lint-ansible lint-python docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
 	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
@@ -46,7 +47,7 @@ quick: ## the tests that need only Go
 	go test -short ./...
 
 # go test hides skips, so a missing peer or Ansible is reported here.
-test: build lint-go lint-ansible ## golangci-lint, ansible-lint, all tests, and whether docs/ is up to date
+test: build lint-python test-python lint-go lint-ansible ## the linters, all tests, and whether docs/ is up to date
 	$(PROVIDE) controlplane moto
 	@$(WITH_CLI) for peer in helm kubernetes random time; do \
 		$(PROVIDE) terraform-provider-$$peer || { [ -z "$$CI" ] || exit 1; \
@@ -62,14 +63,17 @@ test-others:
 test-raced:
 	@$(WITH_CLI) all=$$(go list ./... | grep -E '$(RACED)') && $(TEST) -p 2 $(RACE) $$all | tee .cache/test-raced.log
 
+test-python: ## the unit tests of the collection's plugins
+	@if pytest=$$($(PROVIDE) pytest); then "$$pytest"; else [ -z "$$CI" ] && echo "SKIP: pytest"; fi
+
 test-docs:
 	@$(WITH_CLI) tools/docs/generate.sh --check $(PROVIDER)
 
-test-compat: ## the README's version table, then the tests with hashicorp/aws and the oldest Ansible
+test-compat: ## the README's version table, then hashicorp/aws, the released collections and the oldest Ansible
 	for cli in $(VERSIONS); do \
 		$(MAKE) --no-print-directory test-cli CLI=$$cli \
 		ARGS='-v -run TestAccThisVersion ./internal/provider' || exit 1; done
-	$(MAKE) --no-print-directory test-aws test-oldest-ansible
+	$(MAKE) --no-print-directory test-aws test-corpus test-oldest-ansible
 
 COMPAT_PACKAGES = $(sort $(dir $(shell grep -rl '^func TestAccCompat' ./internal)))
 test-aws:
@@ -80,8 +84,12 @@ test-aws:
 testacc-aws: ## the stores and the resource against the AWS account that the environment names; see RELEASING.md
 	@$(WITH_CLI) go run ./internal/acctest/realaws
 
+test-corpus:
+	@$(WITH_CLI) BILLET_TEST_COMPAT=1 $(TEST) -v -run TestCorpus ./internal/acctest/playbooks
+
 test-oldest-ansible:
-	@$(WITH_CLI) playbook=$$($(PROVIDE) ansible-core-oldest) && \
+	@$(WITH_CLI) playbook=$$($(PROVIDE) ansible-core-oldest) && python=$$($(PROVIDE) python-oldest) && \
+		BILLET_TEST_COMPAT=1 BILLET_TEST_HOST_PYTHON="$$python" \
 		PATH="$$(dirname "$$playbook"):$$PATH" $(TEST) ./internal/acctest/playbooks
 
 test-billet: ## the playbooks and the rotation guide with a running billet; needs root and BILLET=path/to/billet
@@ -113,7 +121,12 @@ lint-ansible:
 		ansible-galaxy collection install --offline --force . >/dev/null && "$$linter" --nocolor; \
 	else [ -z "$$CI" ] && echo "SKIP: ansible-lint"; fi
 
-lint: build lint-go lint-ansible ## golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
+lint-python: ## ruff and mypy
+	@if ruff=$$($(PROVIDE) ruff); then "$$ruff" check && "$$ruff" format --check; \
+	else [ -z "$$CI" ] && echo "SKIP: ruff"; fi
+	@if mypy=$$($(PROVIDE) mypy); then "$$mypy"; else [ -z "$$CI" ] && echo "SKIP: mypy"; fi
+
+lint: build lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
 	linter=$$($(PROVIDE) actionlint) && "$$linter"
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt

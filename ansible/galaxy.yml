@@ -15,3 +15,4 @@ repository: https://github.com/billetdev/terraform-provider-billet
 build_ignore:
   - .ansible
   - .ansible-lint
+  - tests

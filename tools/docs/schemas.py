@@ -15,7 +15,7 @@ SHARED = {
 }
 
 
-def prepare(templates):
+def prepare(templates: Path) -> None:
     """Filters `terraform providers schema -json` so that every version gives the same docs/."""
     document = json.load(sys.stdin)
     [schema] = document["provider_schemas"].values()
@@ -32,7 +32,7 @@ def prepare(templates):
     json.dump(document, sys.stdout)
 
 
-def share(docs):
+def share(docs: Path) -> None:
     """Replaces each repeated nested schema with a link."""
     for page in docs.rglob("*.md"):
         text = page.read_text("utf-8")
@@ -41,9 +41,7 @@ def share(docs):
                 continue
             anchor = "nestedatt--" + name
             text = re.sub(rf'(?ms)^<a id="{anchor}(--[\w-]+)?">.*?(?=^<a id=|^## |\Z)', "", text)
-            text = text.replace(
-                f"[below for nested schema](#{anchor})", f"[nested schema]({link}#{anchor})"
-            )
+            text = text.replace(f"[below for nested schema](#{anchor})", f"[nested schema]({link}#{anchor})")
         page.write_text(text.rstrip() + "\n", "utf-8")
 
 

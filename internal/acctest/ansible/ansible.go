@@ -2,6 +2,7 @@
 package ansible
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -13,6 +14,12 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
+
+// hostPythonVariable names the Python that runs the modules. The default is Ansible's own Python.
+const hostPythonVariable = "BILLET_TEST_HOST_PYTHON"
+
+// configuration saves the CPU time that Ansible spends polling its workers every millisecond.
+const configuration = "[defaults]\ninternal_poll_interval = 0.02\n"
 
 // Runner is one user's Ansible installation.
 type Runner struct {
@@ -51,6 +58,9 @@ func NewFrom(t *testing.T, source string) *Runner {
 		t.Skip(err)
 	}
 	r := &Runner{Home: t.TempDir(), t: t, bin: filepath.Dir(playbook)}
+	if err := os.WriteFile(filepath.Join(r.Home, ".ansible.cfg"), []byte(configuration), 0o644); err != nil {
+		t.Fatal(err)
+	}
 	if result := r.run("ansible-galaxy", "collection", "install", "--offline", source); result.Status != 0 {
 		t.Fatalf("ansible-galaxy:\n%s", result.Output)
 	}
@@ -86,7 +96,7 @@ func (r *Runner) run(program string, arguments ...string) Result {
 		"AWS_EC2_METADATA_DISABLED=true",
 		"ANSIBLE_REMOTE_TEMP=" + r.Home, "ANSIBLE_PIPELINING=true",
 		"ANSIBLE_HOST_PATTERN_MISMATCH=error",
-		"ANSIBLE_PYTHON_INTERPRETER={{ ansible_playbook_python }}",
+		"ANSIBLE_PYTHON_INTERPRETER=" + cmp.Or(os.Getenv(hostPythonVariable), "{{ ansible_playbook_python }}"),
 	}, r.Environment...)
 	output, err := command.CombinedOutput()
 	if command.ProcessState == nil {

@@ -1,6 +1,7 @@
 """Logs each task that runs on a host, and makes the task in INJECTED_STEP fail on that host."""
 
 import os
+from typing import Any
 
 from ansible.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
@@ -12,7 +13,7 @@ original_run = ActionBase.run
 
 # Every action starts with this call, also an action that needs no connection. The workers are
 # forks, so they inherit the replacement.
-def run(self, tmp=None, task_vars=None):
+def run(self: ActionBase, tmp: None = None, task_vars: Any = None) -> object:
     step = f"{task_vars['inventory_hostname']}: {self._task.name}"
     with open(os.environ["STEP_LOG"], "a", encoding="utf-8") as log:
         log.write(step + "\n")

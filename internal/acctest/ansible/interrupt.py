@@ -12,7 +12,7 @@ original_run = TaskExecutor.run
 
 # The worker that made the change kills the playbook. A callback would come too late, because the next
 # host's worker can start before the callback runs. With one fork, that worker waits for this worker.
-def run(self):
+def run(self: TaskExecutor) -> object:
     result = original_run(self)
     if result.get("changed"):
         change = f"{self._host.name}: {self._task.name}\n"

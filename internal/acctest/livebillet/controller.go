@@ -1,6 +1,7 @@
 package livebillet
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -61,6 +62,32 @@ func (d *Deployment) AddController(name string) *Controller {
 
 func (c *Controller) writeConfig(path, listen string) error {
 	return os.WriteFile(path, fmt.Appendf(nil, controllerConfig, listen, c.StateDir, c.AppKey, workflow), 0o644)
+}
+
+// CutOffFromGitHub makes GitHub answer 503 to the controller from its next start on.
+func (c *Controller) CutOffFromGitHub() (restore func()) {
+	d := c.deployment
+	d.t.Helper()
+	config, err := os.ReadFile(c.Config)
+	cutOff := bytes.Replace(config, []byte("installation_id: 1"), []byte("installation_id: "+unavailableInstallation), 1)
+	d.must(errors.Join(err, os.WriteFile(c.Config, cutOff, 0o644)))
+	return func() { d.must(os.WriteFile(c.Config, config, 0o644)) }
+}
+
+// Exited reports whether the controller's server has ended by itself after it began to serve.
+func (c *Controller) Exited() bool {
+	d := c.deployment
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.active != c {
+		return false
+	}
+	select {
+	case <-d.server.exited:
+		return true
+	default:
+		return false
+	}
 }
 
 // Serve stops the active controller, starts this controller, and waits until it serves. Tests use

@@ -22,6 +22,8 @@ const (
 	workflow = "acme/r/.github/workflows/w.yml@refs/heads/main"
 	scaleSet = `{"id": 7, "name": "t", "runnerGroupId": 1, "runnerGroupName": "billet",
 		"labels": [{"name": "t", "type": "System"}], "RunnerSetting": {}}`
+	// unavailableInstallation is the installation ID for which the mock answers 503.
+	unavailableInstallation = "503"
 )
 
 // startGitHub serves the mock where the namespace's /etc/hosts points github.com. It also writes
@@ -64,6 +66,8 @@ func (s *sandbox) startGitHub() (io.Closer, error) {
 // serveGitHub implements enough of GitHub's API for billet to open a session on an empty job queue.
 func serveGitHub(w http.ResponseWriter, r *http.Request) {
 	switch path := r.URL.Path; {
+	case strings.Contains(path, "/installations/"+unavailableInstallation+"/"):
+		w.WriteHeader(http.StatusServiceUnavailable)
 	case strings.Contains(path, "access_tokens"), strings.HasSuffix(path, "registration-token"):
 		w.WriteHeader(http.StatusCreated)
 		fmt.Fprint(w, `{"token": "x", "expires_at": "2099-01-01T00:00:00Z"}`)

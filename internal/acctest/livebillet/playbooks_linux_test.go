@@ -78,6 +78,7 @@ func (s *site) useAnsible(nodes ...*Node) {
     authority_binary: %q
     authority_billet_binary: %q
     authority_active_controller: %q
+    authority_settle_seconds: 1
 control_plane:
   hosts:
 `, d.Account.User, d.Account.Group, s.provider, d.Billet, s.controllers[0].Name)

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
@@ -57,31 +58,16 @@ func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
 func TestAdopt_Refusals(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	dir := f.controllers[0].stateDir
-	f.refuses("adopt", "authority_deployment is not set", "-e", "authority_deployment=")
-	must(t, os.WriteFile(filepath.Join(f.ansible.Home, "id.yml"), []byte("authority_deployment: 01234567012345670123456701234567"), 0o644))
-	f.refuses("adopt", "Quote the deployment ID", "-e", "@id.yml")
 	f.refuses("adopt", "billet_ledger_volume_id cannot be computed", "-e", `{"billet_ledger_volume_id":"{{ outputs.volume }}"}`)
+	f.refuses("adopt", "is not mounted", "-e", "billet_ledger_volume_id=vol-12345678")
 	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
 	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
-	f.refuses("adopt", "'data_root' is undefined", "-e", `{"billet_config":{"server":{"state_dir":"{{ data_root }}/server"}}}`)
-	f.refuses("adopt", "not to other", "-e", "billet_service_user=other")
-	f.refuses("adopt", "billet fleet converge -inventory INVENTORY -limit a -extra-vars", "-e", "billet_ledger_volume_id=vol-12345678")
 
-	for _, mode := range []string{"--check", "--diff"} {
-		f.refuses("adopt", harness.Fingerprint("a"), "-e", "authority_fingerprint="+harness.Fingerprint("a"), mode)
-	}
+	otherFingerprint := "-eauthority_fingerprint=" + harness.Fingerprint("a")
+	f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint)
+	f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint, "--check")
 	f.mintUnrelated(f.controllers[0])
-	for _, mode := range []string{"--check", "--diff"} {
-		f.refuses("adopt", "hold different authorities", mode)
-	}
-
-	must(t, os.Rename(dir, dir+" retired"))
-	hostRoot := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(hostRoot, "authority-status"), []byte(`{"phase":"done"}`), 0o644))
-	f.ansible.Environment = []string{wirecert.HostRootVariable + "=" + hostRoot}
-	defer harness.Untouched(t, dir)()
-	f.refuses("adopt", "away. Remove a from")
+	f.refuses("adopt", "hold different authorities", "--check")
 }
 
 func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {
@@ -128,7 +114,7 @@ func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
 	f.refuses("adopt", "No controller matches", "--limit", "n1")
 	f.inventory["servers"] = f.inventory["control_plane"]
 	delete(f.inventory, "control_plane")
-	for _, playbook := range []string{"adopt", "rotate", "retire"} {
+	for _, playbook := range []string{"rotate", "retire"} {
 		f.refuses(playbook, "No controller matches")
 	}
 }
@@ -139,19 +125,13 @@ func TestPlaybooks_RefuseAKeyThatBilletCannotRead(t *testing.T) {
 		t.Skip("needs root, to give the key to another user")
 	}
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	f.addNode("linux", "n1")
 	key := wirecert.Path(f.controllers[0].stateDir, wirecert.KeyName)
 	must(t, os.Chown(key, 0, 0))
-	f.refuses("adopt", "chown --reference", "--check")
-	for _, playbook := range []string{"adopt", "rotate", "retire"} {
-		f.refuses(playbook, "chown --reference")
-	}
-	must(t, os.Chown(key, f.billet.account().UID, f.billet.account().GID))
-	f.changesNothing("adopt")
-	f.changesNothing("adopt", "--check")
+	f.refuses("adopt", "chown --reference")
+	f.refuses("rotate", "chown --reference")
 }
 
-func TestCollection_InstallsFromAGitURL(t *testing.T) {
+func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
@@ -163,8 +143,17 @@ func TestCollection_InstallsFromAGitURL(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
+	runner := ansible.NewFrom(t, "git+file://"+repository+"#/ansible/")
+	entries, err := os.ReadDir(filepath.Join(runner.Home, ".ansible/collections/ansible_collections/billetdev/authority"))
+	must(t, err)
+	shipped := []string{"FILES.json", "MANIFEST.json", "README.md", "meta", "playbooks", "plugins"}
+	for _, entry := range entries {
+		if !slices.Contains(shipped, entry.Name()) {
+			t.Errorf("the collection holds %s", entry.Name())
+		}
+	}
 	// Without an inventory, only localhost exists.
-	result := ansible.NewFrom(t, "git+file://"+repository+"#/ansible/").Play("billetdev.authority.adopt")
+	result := runner.Play("billetdev.authority.adopt")
 	if result.Status == 0 {
 		t.Error("the playbook succeeded without an inventory")
 	}

@@ -17,18 +17,24 @@ type billet interface {
 
 type controller struct {
 	name, stateDir, config string
+	// port is the node port of a stand-in.
+	port string
 	// The server exits at its start unless it can read appKey.
 	appKey string
 	// serve starts the server as the controller that serves, and standBy as a standby.
 	serve, standBy func() error
 	stop           func()
+	// exited reports whether the server has ended by itself since its start.
+	exited func() bool
+	// cutOffFromGitHub is nil for the stand-in.
+	cutOffFromGitHub func() (restore func())
 	// ca runs billet ca.
 	ca    func(arguments ...string)
 	issue func(name string) *node
 }
 
 type node struct {
-	name, certificate, trustBundle string
+	name, config, certificate, trustBundle string
 	// connect returns nil if the node and the serving controller accept each other.
 	connect func() error
 	renew   func()
@@ -55,11 +61,12 @@ func (b realBillet) addController(name string) *controller {
 	c := b.AddController(name)
 	return &controller{
 		name: name, stateDir: c.StateDir, config: c.Config, appKey: c.AppKey,
-		serve: c.TryServe, standBy: c.StandBy, stop: c.Stop,
+		serve: c.TryServe, standBy: c.StandBy, stop: c.Stop, exited: c.Exited, cutOffFromGitHub: c.CutOffFromGitHub,
 		ca: func(arguments ...string) { c.MustRun(append([]string{"ca"}, arguments...)...) },
 		issue: func(name string) *node {
 			n := c.Issue(name)
-			return &node{name: name, certificate: n.Cert, trustBundle: n.CA, connect: n.Probe, renew: n.Renew}
+			return &node{name: name, config: n.Config, certificate: n.Cert, trustBundle: n.CA,
+				connect: n.Probe, renew: n.Renew}
 		},
 	}
 }

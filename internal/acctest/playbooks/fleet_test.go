@@ -41,7 +41,7 @@ func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
 	mirror, err := harness.BuiltProvider()
 	must(t, err)
 	f.variables = extraVariables{Deployment: wirecerttest.Deployment, Store: "file=" + f.store,
-		Binary: acctest.ProviderBinary(mirror), BilletBinary: f.billet.binary()}
+		Binary: acctest.ProviderBinary(mirror), BilletBinary: f.billet.binary(), SettleSeconds: new(0)}
 	if len(controllers) > 1 {
 		f.variables.ActiveController = controllers[0]
 	}
@@ -89,8 +89,18 @@ func (f *fleet) addNode(groupName, name string) *node {
 	n := f.controllers[0].issue(name)
 	f.nodes = append(f.nodes, n)
 	f.inventory.add(groupName, name, &hostVariables{
-		Config: billetConfig{Node: nodeConfig{TLS: nodeTLS{n.certificate, n.trustBundle}}},
+		Config: billetConfig{Node: nodeConfig{TLS: nodeTLS{n.certificate, n.trustBundle}}}, BilletConfigFile: n.config,
 	})
+	return n
+}
+
+// addColocatedNode adds a node to the controller's own billet.yaml, and not to the inventory.
+func (f *fleet) addColocatedNode(c *controller) *node {
+	n := c.issue("colocated")
+	f.nodes = append(f.nodes, n)
+	serverSection, serverErr := os.ReadFile(c.config)
+	nodeSection, nodeErr := os.ReadFile(n.config)
+	must(f.t, errors.Join(serverErr, nodeErr, os.WriteFile(c.config, append(serverSection, nodeSection...), 0o644)))
 	return n
 }
 
@@ -115,12 +125,11 @@ func (f *fleet) rotateByHand() {
 }
 
 // mintUnrelated gives the controller an authority of its own, as billet would on an early start.
-func (f *fleet) mintUnrelated(c *controller) (fingerprint string) {
+func (f *fleet) mintUnrelated(c *controller) {
 	f.t.Helper()
-	pair, err := wirecerttest.Mint(c.stateDir, wirecerttest.Options{})
+	_, err := wirecerttest.Mint(c.stateDir, wirecerttest.Options{})
 	must(f.t, err)
 	must(f.t, exec.Command("chown", "-R", f.billet.account().User, c.stateDir).Run())
-	return pair.Fingerprint
 }
 
 // makeUnreachable replaces the host's connection by an ssh that fails without dialling.

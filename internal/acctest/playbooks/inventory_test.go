@@ -13,7 +13,7 @@ type hostVariables struct {
 	BecomeCommand string `json:"ansible_become_exe,omitempty"`
 	SSHExecutable string `json:"ansible_ssh_executable,omitempty"`
 
-	Config       billetConfig `json:"billet_config"`
+	Config       billetConfig `json:"billet_config,omitzero"`
 	User         string       `json:"billet_service_user,omitempty"`
 	Group        string       `json:"billet_service_group,omitempty"`
 	Home         string       `json:"billet_service_home,omitempty"`
@@ -30,15 +30,12 @@ type billetConfig struct {
 }
 
 type serverConfig struct {
-	StateDir    string            `json:"state_dir,omitempty"`
-	IdentityDir string            `json:"identity_dir,omitempty"`
-	Listen      string            `json:"listen,omitempty"`
-	Pool        map[string]string `json:"pool,omitempty"`
+	StateDir    string `json:"state_dir,omitempty"`
+	IdentityDir string `json:"identity_dir,omitempty"`
 }
 
 type nodeConfig struct {
-	ServerAddress string  `json:"server_addr,omitempty"`
-	TLS           nodeTLS `json:"tls,omitzero"`
+	TLS nodeTLS `json:"tls,omitzero"`
 }
 
 type nodeTLS struct {
@@ -56,8 +53,8 @@ type extraVariables struct {
 	BilletBinary     string `json:"authority_billet_binary"`
 	ActiveController string `json:"authority_active_controller,omitempty"`
 	// The simulated systemd units change state immediately, so the playbooks need not wait.
-	SettleSeconds int `json:"authority_settle_seconds"`
-	StartSeconds  int `json:"authority_start_seconds"`
+	SettleSeconds *int `json:"authority_settle_seconds,omitempty"`
+	StartSeconds  int  `json:"authority_start_seconds"`
 }
 
 func (i inventory) add(groupName, host string, variables *hostVariables) {

@@ -51,9 +51,7 @@ var scenarios = []scenario{{
 
 func (s scenario) start(t *testing.T) (f *fleet, beforeRerun func()) {
 	f = runningFleet(t, newBillet(t, augustStandIn), "a", "b")
-	colocated := f.controllers[0].issue("colocated")
-	f.nodes = append(f.nodes, colocated)
-	f.inventory.host("a").Config.Node.TLS = nodeTLS{colocated.certificate, colocated.trustBundle}
+	f.addColocatedNode(f.controllers[0])
 	f.inventory.add("linux", "a", f.inventory.host("a"))
 	f.addNode("linux", "n1")
 	return f, s.prepare(f)

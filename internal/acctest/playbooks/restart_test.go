@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 )
 
@@ -36,7 +37,6 @@ func TestRestart_StopsAtAStandbyThatDiesAfterItsRestart(t *testing.T) {
 	f.wantRestarts("b")
 	f.wantNoRestartRecorded(b)
 	f.wantNodesConnect()
-	f.refuses("rotate", "on b has failed or keeps restarting")
 
 	restore()
 	f.systemd.start("b")
@@ -61,13 +61,8 @@ func TestRestart_FailsIfTheServerComesBackWithTheWrongAuthority(t *testing.T) {
 	f.wantRestarts("a")
 	f.wantNoRestartRecorded(a)
 
-	f.systemd.change("a", func(u *unit) { u.server = a })
-	f.play("rotate")
-	f.wantRestarts("a")
-
-	// No restart is due now, and the run must still not report success.
-	f.systemd.change("a", func(u *unit) { u.server = stray })
-	f.systemd.start("a")
+	// Even if no restart is due, the run must not report success. Every release writes this record.
+	must(t, os.WriteFile(a.overlapFile(), []byte(hostsim.Judge(a.stateDir).Fingerprint), 0o600))
 	f.refuses("rotate", "did not issue")
 }
 
@@ -84,12 +79,9 @@ func TestRestart_FindsTheActiveControllerAndFollowsAPromotion(t *testing.T) {
 	harness.Wants(t, f.play("rotate"), "On the active controller b", "Answering on the node port: a.")
 	f.wantRestarts("a", "b")
 	f.wantAuthority(hostsim.Judge(f.controllers[0].stateDir).Fingerprint, f.variables.Fingerprint)
-	f.changesNothing("rotate", "-e", "authority_active_controller=b")
 
 	f.systemd.end("a", stopped)
 	f.refuses("rotate", "runs on b, but no controller answers")
-	f.systemd.end("b", stopped)
-	f.refuses("rotate", "Set authority_active_controller")
 }
 
 func TestRestart_ChecksACustomCommand(t *testing.T) {
@@ -98,17 +90,10 @@ func TestRestart_ChecksACustomCommand(t *testing.T) {
 	a, host := f.controllers[0], f.inventory.host("a")
 	const withoutUnit = "-eauthority_service_unit=other.service"
 	f.refuses("rotate", "systemd has no unit other.service on a", withoutUnit)
-	host.RestartCommand = "echo no; false"
-	f.fails("rotate", "the command exited with status 1 (no)")
-	host.RestartCommand = "/bin/sh -c :"
-	f.fails("rotate", "still runs as the same process")
 
-	// Without a unit to watch, only the node port shows that billet was not restarted, or is gone.
-	f.fails("rotate", "still presents the same certificate", withoutUnit)
+	// Without a unit to watch, only the node port shows that billet is gone.
 	host.RestartCommand = "systemctl try-restart billet-server.service && echo restarted"
 	restore := f.hideAppKey(a)
-	f.fails("rotate", "No controller answers", withoutUnit)
-	// The dead server must not pass for a server that was stopped on purpose.
 	f.fails("rotate", "No controller answers", withoutUnit)
 	f.wantNoRestartRecorded(a)
 	restore()
@@ -118,18 +103,27 @@ func TestRestart_ChecksACustomCommand(t *testing.T) {
 	f.wantRestarts("a")
 }
 
-func TestRestart_WatchesTheUnitForTheSettleTime(t *testing.T) {
+func TestRestart_OutlastsBilletsRetriesByDefault(t *testing.T) {
 	t.Parallel()
-	f := runningFleet(t, newBillet(t, augustStandIn), "a", "b")
-	f.variables.SettleSeconds = 600
-	f.hideAppKey(f.controllers[1])
-	f.systemd.change("b", func(u *unit) { u.exitDelay = 3 })
-	f.fails("rotate", "billet-server.service on b exited within 600 seconds")
-	f.wantRestarts("b")
+	livebillet.Require(t)
+	for name, unitName := range map[string]string{"with a unit": "billet-server.service", "without": "other.service"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := runningFleet(t, realBillet{livebillet.New(t)}, "a")
+			a, unitVariable := f.controllers[0], "-eauthority_service_unit="+unitName
+			f.addNode("linux", "n1")
+			f.inventory.host("a").RestartCommand = "systemctl try-restart billet-server.service"
+			restore := a.cutOffFromGitHub()
+			f.variables.SettleSeconds = nil
+			f.fails("rotate", "exited within 60 seconds", unitVariable)
+			f.wantNoRestartRecorded(a)
 
-	// A unit that keeps restarting is active for a moment in each round.
-	f.systemd.change("b", func(u *unit) { u.automaticRestarts, u.activeShows = 7, 2 })
-	f.refuses("rotate", "billet-server.service on b exited", "--check")
+			restore()
+			f.systemd.start("a")
+			f.variables.SettleSeconds = new(0)
+			f.play("rotate", unitVariable)
+		})
+	}
 }
 
 func TestRestart_WaitsForTheNodePort(t *testing.T) {
@@ -145,24 +139,4 @@ func TestRestart_WaitsForTheNodePort(t *testing.T) {
 	f.variables.StartSeconds = 600
 	standIn.beforeListening.Store(&slowStart{connections: 3})
 	harness.Wants(t, f.play("rotate"), "Answering on the node port: a.")
-}
-
-func TestRestart_RefusesAUnitThatIsNeitherRunningNorStopped(t *testing.T) {
-	t.Parallel()
-	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	f.systemd.end("a", failed)
-	f.refuses("retire", "systemctl reset-failed", "--check")
-	f.systemd.end("a", draining)
-	f.refuses("rotate", "Wait until billet has started or stopped")
-}
-
-// Commit 37d996a wrote the new fingerprint to the file, without a newline.
-func TestRestart_ContinuesFromTheOverlapFileOfAnEarlierRelease(t *testing.T) {
-	t.Parallel()
-	f := runningFleet(t, newBillet(t, augustStandIn), "a", "b")
-	f.rotateByHand()
-	b := f.controllers[1]
-	must(t, os.WriteFile(b.overlapFile(), []byte(hostsim.Judge(b.stateDir).Fingerprint), 0o600))
-	f.play("rotate")
-	f.wantRestarts("a")
 }

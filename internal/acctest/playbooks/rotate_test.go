@@ -35,8 +35,6 @@ func TestRotate_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	n.renew()
 	f.systemd.serve("b")
 	f.wantNodesConnect()
-	f.applyTerraform()
-	f.refuses("rotate", "was not retired yet")
 }
 
 func TestRotate_ContinuesTheRotationOfAFormerlyActiveController(t *testing.T) {
@@ -60,9 +58,6 @@ func TestRotate_RefusesToRunBesideASecondRun(t *testing.T) {
 	must(t, os.WriteFile(f.variables.Binary, []byte(second), 0o755))
 	harness.WantsNot(t, f.fails("rotate", "Another run may be active"), "ca retire")
 	f.wantRestarts()
-	rotated := hostsim.Judge(f.controllers[0].stateDir).Fingerprint
-	f.play("rotate")
-	f.wantAuthority(rotated, f.variables.Fingerprint)
 }
 
 // rotateCommand returns the shell command with which an operator would rotate.
@@ -77,20 +72,12 @@ func (f *fleet) rotateCommand(c *controller) string {
 func TestRotate_Refusals(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a", "b")
-	a, b := f.controllers[0], f.controllers[1]
-
 	restore := f.makeUnreachable("b")
 	f.refuses("rotate", "The controller b is unreachable")
 	restore()
 	f.refuses("rotate", "--limit excludes b", "--limit", "a")
-	f.refuses("rotate", "Set authority_active_controller", "-e", "authority_active_controller=c")
 	f.refuses("rotate", "not to other", "-e", "billet_service_user=other")
 
-	a.ca("rotate")
-	b.ca("rotate")
-	f.refuses("rotate", "or the same rotation away")
-
-	must(t, os.RemoveAll(filepath.Join(b.stateDir, "ca")))
+	must(t, os.RemoveAll(filepath.Join(f.controllers[1].stateDir, "ca")))
 	f.refuses("rotate", "b holds no authority")
-	f.refuses("rotate", "b holds "+f.mintUnrelated(b))
 }

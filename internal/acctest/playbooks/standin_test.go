@@ -5,7 +5,6 @@ import (
 	"crypto/ecdsa"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -18,7 +17,6 @@ import (
 	"strconv"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
@@ -32,6 +30,9 @@ const (
 	laterStandIn  = "billet-later"
 )
 
+// standInConfig is how a stand-in's billet.yaml begins.
+const standInConfig = "server:\n  listen: %q\n  state_dir: %q\n"
+
 // runStandIn is "billet ca rotate" or "billet ca retire".
 func runStandIn(name string, arguments []string) error {
 	config := slices.Index(arguments, "--config")
@@ -39,11 +40,13 @@ func runStandIn(name string, arguments []string) error {
 		return fmt.Errorf("unexpected arguments %q", arguments)
 	}
 	text, err := os.ReadFile(arguments[config+1])
-	var settings billetConfig
-	if err := errors.Join(err, json.Unmarshal(text, &settings)); err != nil {
+	if err != nil {
 		return err
 	}
-	dir := settings.Server.StateDir
+	var listen, dir string
+	if _, err := fmt.Sscanf(string(text), standInConfig, &listen, &dir); err != nil {
+		return err
+	}
 	if os.Getuid() == 0 {
 		return errors.New("the service account could not open keys that root wrote")
 	}
@@ -124,13 +127,14 @@ func (s *standIn) account() livebillet.Account { return s.service }
 func (s *standIn) addController(name string) *controller {
 	// A shell or the command module would expand $HOME.
 	c := &controller{name: name, stateDir: filepath.Join(s.dir, name, "it's a dir"),
-		config: filepath.Join(s.dir, name+" $HOME.yaml"), issue: s.issue}
+		config: filepath.Join(s.dir, name+" $HOME.yaml"), issue: s.issue, exited: func() bool { return false }}
 	must(s.t, os.MkdirAll(c.stateDir, 0o755))
 	must(s.t, os.Chown(c.stateDir, s.service.UID, s.service.GID))
 	c.appKey = filepath.Join(s.dir, name, "app.pem")
 	must(s.t, os.WriteFile(c.appKey, nil, 0o600))
-	config, err := json.Marshal(billetConfig{Server: serverConfig{StateDir: c.stateDir, Listen: s.listen(name)}})
-	must(s.t, errors.Join(err, os.WriteFile(c.config, config, 0o644)))
+	c.port = s.listen(name)
+	// The listener is on loopback, but the address is a wildcard, for which billet uses TLS.
+	must(s.t, os.WriteFile(c.config, fmt.Appendf(nil, standInConfig, "0.0.0.0:"+c.port, c.stateDir), 0o644))
 	c.stop = func() {
 		if server := s.serving.Load(); server != nil && server.controller == name {
 			s.serving.Store(nil)
@@ -174,9 +178,8 @@ func (s *standIn) addStray(c *controller) *controller {
 	return stray
 }
 
-// listen returns the controller's server.listen. The listener is on loopback, but the address is a
-// wildcard, for which billet uses TLS. A controller that does not serve closes each connection, so
-// that it keeps its port.
+// listen returns the controller's node port. A controller that does not serve closes each
+// connection, so that it keeps its port.
 func (s *standIn) listen(name string) string {
 	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	must(s.t, err)
@@ -206,7 +209,7 @@ func (s *standIn) listen(name string) string {
 			connection.Close()
 		}
 	}()
-	return fmt.Sprint("0.0.0.0:", listener.Addr().(*net.TCPAddr).Port)
+	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
 }
 
 func loadServer(c *controller) (server *standInServer, err error) {
@@ -224,16 +227,18 @@ func loadServer(c *controller) (server *standInServer, err error) {
 		server.bundle = append(server.bundle, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Leaf.Raw})...)
 	}
 	// In an overlap, the previous authority signs the server's certificate.
-	server.certificate, err = newLeaf("server", server.authorities[len(server.authorities)-1], time.Time{})
+	server.certificate, err = newLeaf("server", server.authorities[len(server.authorities)-1])
 	return server, err
 }
 
 func (s *standIn) issue(name string) *node {
 	n := &node{name: name, certificate: filepath.Join(s.dir, name+" $HOME.crt"),
-		trustBundle: filepath.Join(s.dir, name+"-ca.crt")}
+		trustBundle: filepath.Join(s.dir, name+"-ca.crt"), config: filepath.Join(s.dir, name+".yaml")}
+	must(s.t, os.WriteFile(n.config,
+		fmt.Appendf(nil, "node:\n  tls: {cert: %q, ca: %q}\n", n.certificate, n.trustBundle), 0o644))
 	n.renew = func() {
 		server := s.serving.Load()
-		leaf, err := newLeaf(name, server.authorities[0], time.Time{})
+		leaf, err := newLeaf(name, server.authorities[0])
 		must(s.t, errors.Join(err, os.WriteFile(n.certificate, leaf.CertificatePEM, 0o644),
 			os.WriteFile(n.trustBundle, server.bundle, 0o644)))
 	}
@@ -251,10 +256,9 @@ func (s *standIn) issue(name string) *node {
 	return n
 }
 
-// newLeaf issues a certificate. With the zero notAfter, the certificate is valid for years.
-func newLeaf(name string, authority tls.Certificate, notAfter time.Time) (wirecerttest.Pair, error) {
+func newLeaf(name string, authority tls.Certificate) (wirecerttest.Pair, error) {
 	return wirecerttest.NewPair(wirecerttest.Options{
-		Issuer: authority.Leaf, IssuerKey: authority.PrivateKey.(*ecdsa.PrivateKey), NotAfter: notAfter,
+		Issuer: authority.Leaf, IssuerKey: authority.PrivateKey.(*ecdsa.PrivateKey),
 		Change: func(c *x509.Certificate) {
 			c.Subject.CommonName, c.KeyUsage = name, x509.KeyUsageDigitalSignature
 			c.IsCA, c.MaxPathLenZero = false, false

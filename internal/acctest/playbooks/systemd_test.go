@@ -30,21 +30,15 @@ type unit struct {
 	// state is ActiveState and SubState.
 	state [2]string
 	pid   int
-	// automaticRestarts is NRestarts.
-	automaticRestarts int
-	// activeShows is how many more calls of systemctl show hide the server's exit. With Type=exec,
-	// the unit is active for a moment even if the server then exits.
-	activeShows int
-	// exitDelay is added to activeShows at a restart. Counting calls keeps the tests free of timing.
-	exitDelay int
+	// justRestarted makes the next systemctl show hide the server's exit. With Type=exec, the unit
+	// is active for a moment even if the server then exits.
+	justRestarted bool
 }
 
 var (
 	running    = [2]string{"active", "running"}
 	stopped    = [2]string{"inactive", "dead"}
 	restarting = [2]string{"activating", "auto-restart"}
-	failed     = [2]string{"failed", "failed"}
-	draining   = [2]string{"deactivating", "stop-sigterm"}
 )
 
 // add returns the PATH that has the controller's systemctl. The unit is stopped.
@@ -69,7 +63,7 @@ func (s *systemd) add(c *controller) (path string) {
 				s.serving.record(s.serving.server.serve())
 			}
 			s.startLocked(u)
-			u.automaticRestarts, u.activeShows = 0, 1+u.exitDelay
+			u.justRestarted = true
 		}
 		return "", nil
 	})
@@ -77,13 +71,15 @@ func (s *systemd) add(c *controller) (path string) {
 }
 
 func (u *unit) show() string {
-	state := u.state
-	if u.activeShows > 0 {
-		state = running
-		u.activeShows--
+	if u.server.exited() {
+		u.state = restarting
 	}
-	return fmt.Sprintf("LoadState=loaded\nActiveState=%s\nSubState=%s\nMainPID=%d\nNRestarts=%d\n",
-		state[0], state[1], u.pid, u.automaticRestarts)
+	state := u.state
+	if u.justRestarted {
+		state, u.justRestarted = running, false
+	}
+	return fmt.Sprintf("LoadState=loaded\nActiveState=%s\nSubState=%s\nMainPID=%d\nNRestarts=0\n",
+		state[0], state[1], u.pid)
 }
 
 func (u *unit) record(startErr error) {

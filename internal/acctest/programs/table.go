@@ -38,6 +38,20 @@ var table = map[string]program{
 	},
 	"ansible-lint": tool("ansible-lint", "26.3.0", conda("ansible-lint", "ansible-core==2.20.3"),
 		pip("ansible-lint")),
+	"ruff": tool("ruff", "0.16.9", conda("ruff"), pip("ruff")),
+	// mypy and pytest need the plugins' libraries beside them, which a copy on PATH may lack.
+	"mypy": {
+		version: "2.3.0", path: "bin/mypy",
+		routes: []route{conda("mypy", mypyLibraries...), pip("mypy")},
+		remedy: "let pip reach an index",
+	},
+	"pytest": {
+		version: "9.1.1", path: "bin/pytest",
+		routes: []route{conda("pytest", "ansible-core==2.20.3"), pip("pytest")},
+		remedy: "use Python 3.12 or later",
+	},
+	// The oldest Python on which the collection's modules run.
+	"python-oldest": tool("python3.6", "3.6.15", conda("python")),
 	"moto": {
 		version: "5.1.22", path: "bin/moto_server", own: anyOnPath,
 		routes: []route{conda("moto"), pip("moto[server]")},
@@ -56,6 +70,8 @@ var table = map[string]program{
 		remedy: "set KUBEBUILDER_ASSETS to a directory with kube-apiserver and etcd",
 	},
 }
+
+var mypyLibraries = []string{"cryptography==50.0.2", "types-pyyaml==6.0.12.20260815"}
 
 // tool is a single executable.
 func tool(executable, version string, routes ...route) program {

@@ -1,0 +1,96 @@
+import pytest
+from support import DAY, NEW, NOW, OLD, run_action
+
+from plugins.plugin_utils.renewal import REMEDIES, Progress, State, judge, summarize
+
+BOTH = NEW.pem + OLD.pem
+GARBLED = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+NODES = {
+    "renewed": (NEW.issue(), BOTH, State.READY),
+    "trusts only the new authority": (NEW.issue(), NEW.pem, State.READY),
+    "followed by its chain": (NEW.issue() + NEW.pem, BOTH, State.READY),
+    "CRLF": (NEW.issue().replace("\n", "\r\n"), BOTH.replace("\n", "\r\n"), State.READY),
+    "old certificate": (OLD.issue(), BOTH, State.NOT_RENEWED),
+    "old certificate before a new one": (OLD.issue() + NEW.issue(), BOTH, State.NOT_RENEWED),
+    "old bundle": (NEW.issue(), OLD.pem, State.DISTRUSTS),
+    "empty bundle": (NEW.issue(), "", State.DISTRUSTS),
+    "expired": (NEW.issue(NOW - 2 * DAY, NOW - DAY), BOTH, State.EXPIRED),
+    "old and expired": (OLD.issue(NOW - 2 * DAY, NOW - DAY), BOTH, State.EXPIRED),
+    "not yet valid": (NEW.issue(NOW + DAY, NOW + 2 * DAY), BOTH, State.NOT_YET_VALID),
+    "empty certificate": ("", BOTH, State.UNREADABLE),
+    "garbled certificate": (GARBLED, BOTH, State.UNREADABLE),
+    "garbled bundle": (NEW.issue(), GARBLED, State.UNREADABLE),
+}
+
+
+@pytest.mark.parametrize(("cert", "ca", "state"), NODES.values(), ids=NODES)
+def test_a_node_is_ready_if_it_holds_and_trusts_the_new_authority(cert, ca, state):
+    assert judge(cert, ca, NEW.pem, NOW).state is state
+
+
+def test_every_other_state_blocks_the_retirement():
+    assert set(State) - set(REMEDIES) == {State.READY, State.NOT_A_NODE, State.GIVEN_UP, State.NOT_NEEDED}
+
+
+def test_a_large_fleet_takes_one_line_for_each_state():
+    progress = {f"n{i:03}": Progress(State.NOT_CHECKED) for i in range(492)}
+    progress |= {"a": Progress(State.NOT_A_NODE), "b": Progress(State.READY), "c": Progress(State.FAILED, "x\n" * 999)}
+    assert summarize(progress) == [
+        "1 of 494 nodes are ready.",
+        f"failed (1): c ({'x ' * 100}). Correct the failure.",
+        "was not checked (492): n000, n001, n002, n003, n004 and 487 more. Remove --limit.",
+        "not a node (1): a.",
+    ]
+
+
+def found(state, **fields):
+    return {"state": state.value, "detail": "", "listed": True} | fields
+
+
+READY, SERVER = found(State.READY), found(State.NOT_A_NODE, listed=False)
+POOL = SERVER | {"has_pool": True}
+
+
+def check_nodes(a, n1, abandoned=(), **variables):
+    return run_action(
+        "check_nodes",
+        {"hostvars": {"a": {"_node": a}, "n1": {"_node": n1}}, **variables},
+        plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},
+        hosts=["a", "n1"],
+        abandoned=abandoned,
+    )
+
+
+@pytest.mark.parametrize(
+    ("a", "n1", "variables", "reason"),
+    [
+        (SERVER, found(State.NOT_RENEWED), {}, "has not renewed (1): n1."),
+        (SERVER, None, {"ansible_limit": "a"}, "was not checked (1): n1. Remove --limit."),
+        (SERVER, None, {}, "unreachable in an earlier play (1): n1."),
+        (SERVER, {"unreachable": True, "msg": "no route"}, {}, "is unreachable (1): n1 (no route)"),
+        (SERVER, {"skipped": True}, {}, "failed (1): n1"),
+        (SERVER, found(State.NOT_A_NODE), {}, "The inventory has no nodes"),
+        (found(State.READY, listed=False), found(State.NOT_A_NODE), {}, "The inventory has no nodes"),
+        (found(State.NOT_RENEWED, listed=False), SERVER, {"authority_no_nodes": True}, "has not renewed (1): a."),
+        (SERVER, READY, {"abandoned": ["typo"]}, "names typo, which is not a node"),
+        (POOL, READY, {}, "server.pool is set on a"),
+        (POOL, READY, {"authority_pool_ready": "false"}, "server.pool is set on a"),
+    ],
+)
+def test_the_retirement_is_refused_with_the_reason(a, n1, variables, reason):
+    result = check_nodes(a, n1, **variables)
+    assert not result["passed"]
+    assert reason in " ".join([result["msg"], *result.get("report", [])])
+
+
+@pytest.mark.parametrize(
+    ("a", "n1", "variables"),
+    [
+        (SERVER, READY, {}),
+        (SERVER, None, {"abandoned": ["n1"]}),
+        (SERVER, SERVER, {"authority_no_nodes": "true"}),
+        (POOL, READY, {"authority_pool_ready": "true"}),
+    ],
+)
+def test_the_retirement_passes_if_every_node_is_accounted_for(a, n1, variables):
+    assert check_nodes(a, n1, **variables)["passed"]

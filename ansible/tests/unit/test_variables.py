@@ -1,0 +1,82 @@
+import pytest
+from support import run_action
+
+REQUIRED = {"authority_deployment": "0a" * 16, "authority_store": "file=/store", "authority_fingerprint": "SHA256:x"}
+UNDEFINED = "{{ outputs.value }}"
+
+
+def check(playbook="rotate", **variables):
+    return run_action("check_variables", REQUIRED | variables, playbook=playbook)
+
+
+@pytest.mark.parametrize("playbook", ["adopt", "rotate", "retire"])
+@pytest.mark.parametrize(
+    ("name", "readers"),
+    [
+        ("authority_region", "adopt rotate retire"),
+        ("billet_service_user", "adopt rotate retire"),
+        ("billet_ledger_volume_id", "adopt"),
+        ("billet_service_home", "adopt"),
+        ("authority_binary_dir", "adopt"),
+        ("authority_kms_key_id", "rotate retire"),
+        ("authority_restart_command", "rotate retire"),
+        ("authority_active_controller", "rotate retire"),
+        ("authority_abandoned_nodes", "retire"),
+    ],
+)
+def test_an_undefined_value_stops_only_the_playbooks_that_read_it(name, readers, playbook):
+    refusal = f"{name} cannot be computed: 'outputs' is undefined. Nothing was changed."
+    assert check(playbook, **{name: UNDEFINED}).get("msg") == (refusal if playbook in readers else None)
+
+
+@pytest.mark.parametrize("value", [None, "", " "])
+@pytest.mark.parametrize("name", REQUIRED)
+def test_a_required_variable_must_have_a_value(name, value):
+    assert check(**{name: value})["msg"].startswith(f"{name} is not set")
+
+
+@pytest.mark.parametrize(
+    ("deployment", "passed"),
+    [
+        (int("1" * 32), True),
+        (0o01234567012345670123456701234567, False),
+        ("0a" * 16 + "\n", True),
+    ],
+)
+def test_the_deployment_id_is_refused_only_if_yaml_has_changed_it(deployment, passed):
+    result = check(authority_deployment=deployment)
+    assert result["passed"] is passed
+    assert passed or "Quote the deployment ID" in result["msg"]
+
+
+SERVER = {"server": {"state_dir": "/state", "max_vcpu": UNDEFINED}}
+
+
+@pytest.mark.parametrize(
+    ("variables", "state_dir"),
+    [
+        ({}, "/var/lib/billet/server"),
+        ({"billet_config": {"server": None}}, "/var/lib/billet/server"),
+        ({"billet_config": SERVER}, "/state"),
+        ({"billet_config": {"server": {"identity_dir": "/identity", "state_dir": UNDEFINED}}}, "/identity"),
+        ({"billet_config": {"server": {"state_dir": "{{ root }}/state"}}, "root": "/srv"}, "/srv/state"),
+        ({"billet_config": "{{ shared }}", "shared": SERVER}, "/state"),
+        ({"billet_config": UNDEFINED, "authority_dir": "/override"}, "/override"),
+    ],
+)
+def test_the_state_directory_needs_only_its_own_keys(variables, state_dir):
+    assert check(**variables)["state_dir"] == state_dir
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [
+        {"authority_dir": UNDEFINED},
+        {"billet_config": UNDEFINED},
+        {"billet_config": {"server": UNDEFINED}},
+        {"billet_config": {"server": {"state_dir": UNDEFINED}}},
+        {"billet_config": "{{ shared }}", "shared": {"server": {"state_dir": UNDEFINED}}},
+    ],
+)
+def test_a_state_directory_that_cannot_be_computed_is_not_the_default(variables):
+    assert "cannot be computed: 'outputs' is undefined" in check(**variables)["msg"]

@@ -1,0 +1,4 @@
+---
+server:
+  listen: ":PORT"	# every interface
+  state_dir:	STATE_DIR

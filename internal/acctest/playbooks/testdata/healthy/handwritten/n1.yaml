@@ -1,0 +1,4 @@
+node:
+  tls:	# from billet ca issue
+    cert: CERT	
+    ca: BUNDLE

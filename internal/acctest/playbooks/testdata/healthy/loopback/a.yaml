@@ -1,0 +1,2 @@
+server:
+  state_dir: STATE_DIR
