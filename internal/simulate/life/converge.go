@@ -3,6 +3,7 @@ package life
 import (
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
@@ -10,7 +11,8 @@ import (
 // diagnostics. The plan must be empty after three applies. If an error offers no remedy to paste,
 // the person would have to intervene by other means, so convergence is not required.
 func (p *person) converge() (*Failure, error) {
-	p.failures, p.saved = injectedFailures{}, nil
+	p.failures, p.outage, p.saved = injectedFailures{}, network.Fault{}, nil
+	p.providerUnknown, p.metadataOnly = false, readsValues
 	if err := p.env.removeObstacles(); err != nil {
 		return nil, err
 	}

@@ -113,9 +113,7 @@ func (c *crashInjector) crash() {
 
 func (c *crashInjector) newProvider() tfprotov6.ProviderServer {
 	if c.make == nil {
-		c.make = provider.NewForTest(provider.Options{
-			Lookup: func(string) (string, bool) { return "", false }, Transport: c,
-		})
+		c.make = provider.NewForTest(provider.Options{Lookup: c.env.lookup, Transport: c})
 	}
 	return &crashableProvider{c.make(), c, c.cache}
 }

@@ -169,6 +169,10 @@ func (env *environment) billet(host, act string) error {
 		if whole {
 			return wirecerttest.Reissue(env.ctx, dir, wirecerttest.Options{Deployment: deployment})
 		}
+	case "corrupt":
+		if whole {
+			return os.WriteFile(filepath.Join(dir, "ca", "ca.crt"), []byte("damaged"), 0o600)
+		}
 	case "lose": // the ca directory is lost, but the marker file remains
 		return os.RemoveAll(filepath.Join(dir, "ca"))
 	case "wipe": // the host is reinstalled

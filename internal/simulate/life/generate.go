@@ -20,6 +20,9 @@ func Steps(seed uint64) []string {
 	case 4:
 		g.names = []string{"secret", "authority"}
 	}
+	if (seed-1)/seedsPerBlock%2 == 1 {
+		g.limitReading()
+	}
 	g.twoPeople = g.IntN(4) == 0
 	if g.IntN(20) == 0 {
 		g.add("a log")
@@ -50,6 +53,8 @@ type generator struct {
 	store     string
 	names     []string
 	twoPeople bool
+	// failsRefreshes and metadataOnly enable the steps of generate_unread.go.
+	failsRefreshes, metadataOnly bool
 }
 
 func (g *generator) add(format string, args ...any) {
@@ -92,6 +97,7 @@ func (g *generator) begin(who string) {
 			g.add("%s failing secret", who)
 		}
 	}
+	g.prepareLimits(who)
 	g.run(who)
 }
 
@@ -101,8 +107,17 @@ func (g *generator) round() {
 	if g.twoPeople && g.IntN(3) == 0 {
 		who = "b"
 	}
-	for more := true; more; more = g.IntN(5) < 2 {
+	more := true
+	if g.failsRefreshes && g.IntN(3) > 0 {
+		g.failedRefresh(who)
+		more = g.IntN(2) == 0
+	}
+	for ; more; more = g.IntN(5) < 2 {
 		g.event(who)
+	}
+	g.switchRole(who)
+	if g.metadataOnly && g.IntN(2) == 0 {
+		g.add("%s %s -refresh-only", who, g.pick("plan", "apply"))
 	}
 	g.run(who)
 }
@@ -129,10 +144,8 @@ func (g *generator) event(who string) {
 }
 
 func (g *generator) host(who string) {
-	if g.IntN(5) == 0 { // a controller that Terraform does not manage
-		g.add("store-%s adopt-%s", g.store, who)
-		g.add("billet-%s %s", who, g.pick("rotate", "rotate", "retire"))
-		g.add("store-%s %s", g.store, who)
+	if g.IntN(5) == 0 || g.metadataOnly && g.IntN(2) == 0 {
+		g.rotateElsewhere(who)
 		return
 	}
 	if g.IntN(3) == 0 {
@@ -141,6 +154,13 @@ func (g *generator) host(who string) {
 	}
 	g.add("billet-%s %s", who, g.pick("start", "rotate", "rotate", "retire", "reissue", "lose", "wipe",
 		"backup", "restore", "undo"))
+}
+
+// rotateElsewhere adds a rotation or retirement by a controller that Terraform does not manage.
+func (g *generator) rotateElsewhere(who string) {
+	g.add("store-%s adopt-%s", g.store, who)
+	g.add("billet-%s %s", who, g.pick("rotate", "rotate", "retire"))
+	g.add("store-%s %s", g.store, who)
 }
 
 func (g *generator) edit(who, name string) {
@@ -213,6 +233,7 @@ func (g *generator) run(who string) {
 		} else {
 			g.host(who)
 		}
+		g.switchRole(who)
 		g.add("%s saved", who)
 	default:
 		g.add("%s apply%s", who, all)

@@ -3,6 +3,7 @@ package life
 import (
 	"encoding/base64"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -18,8 +19,8 @@ type history struct {
 	// inUse is the primary key that agents use, by cluster/namespace. It is the Secret's last
 	// primary key, until an accepted deletion clears the entry.
 	inUse map[string]string
-	// primary has "cluster/namespace fingerprint" for each key that has ever been primary.
-	primary map[string]bool
+	// primaries lists the primary keys so far in their order, by cluster/namespace.
+	primaries map[string][]string
 	// spent are the consents that have authorised a step already.
 	spent map[spent]bool
 	// retiring has "directory fingerprint" for each previous authority that an apply left on a
@@ -33,20 +34,20 @@ type spent struct{ who, address, attribute, consent string }
 func newHistory() *history {
 	return &history{parsed: parsed{documents: map[string]authoritySnapshot{}, keys: map[string]string{},
 		verdicts: map[string]hostsim.Verdict{}},
-		redactor: redact.New(), inUse: map[string]string{}, primary: map[string]bool{}, spent: map[spent]bool{},
+		redactor: redact.New(), inUse: map[string]string{}, primaries: map[string][]string{}, spent: map[spent]bool{},
 		retiring: map[string]bool{}}
 }
 
 // recordInUse records the key that agents use at a cluster/namespace.
 func (m *history) recordInUse(at, key string) {
 	m.inUse[at] = key
-	m.primary[at+" "+key] = true
+	m.primaries[at] = slices.Compact(append(m.primaries[at], key))
 }
 
 // wasPrimary reports whether the consent names a key that has been primary at a cluster/namespace.
 func (m *history) wasPrimary(at, consent string) bool {
 	named, _, _ := strings.Cut(consent, "#")
-	return named != "" && m.primary[at+" "+named]
+	return named != "" && slices.Contains(m.primaries[at], named)
 }
 
 // registerKey registers a gossip key for the leak check.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
@@ -19,6 +20,11 @@ type stateObject struct {
 }
 
 func (o stateObject) text(name string) string { return textOf(o.values[name]) }
+
+// liveKeys returns live_key_fingerprints.
+func (o stateObject) liveKeys() []string {
+	return strings.Fields(valueText(o.values["live_key_fingerprints"]))
+}
 
 // rotation formats rotate_when_changed as fmt formats the configured value, for comparison.
 func (o stateObject) rotation() string {
@@ -55,12 +61,15 @@ func attributesOf(v tftypes.Value) map[string]tftypes.Value {
 	return values
 }
 
-// creates reports whether the plan creates an instance at the address.
-func (r *run) creates(address string) bool {
+// plans reports whether the plan has the action for the address.
+func (r *run) plans(action terraform.Action, address string) bool {
 	return slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
-		return c.Address == address && c.Action == terraform.Create
+		return c.Address == address && c.Action == action
 	})
 }
+
+// creates reports whether the plan creates an instance at the address.
+func (r *run) creates(address string) bool { return r.plans(terraform.Create, address) }
 
 // replaces reports whether the plan replaces the instance at the address.
 func (r *run) replaces(address string) bool {

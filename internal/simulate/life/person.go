@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
@@ -32,6 +33,20 @@ type person struct {
 	reversed bool
 	// failures are injected into the next run.
 	failures injectedFailures
+	// outage is the failure of every request, until the person's next outage step.
+	outage network.Fault
+	// connection is the kind of the Secret resource's own connection; see connect.
+	connection string
+	// providerUnknown means that the provider's cluster and region are unknown until apply.
+	providerUnknown bool
+	metadataOnly    metadataSetting
+
+	// The rules track the remaining fields across this person's applies.
+	recorded recordedKey
+	// beforeFailedRefresh holds, by address, the objects that a saved failed refresh replaced.
+	beforeFailedRefresh map[string]*terraform.Object
+	// awsWritesSeen is the number of writes to AWS when an apply last read and accepted the value.
+	awsWritesSeen int
 }
 
 // block is a resource block in the configuration.
@@ -49,7 +64,7 @@ func (b *block) clone() *block {
 }
 
 func newPerson(env *environment, name string) *person {
-	return &person{env: env, name: name, cluster: "east", blocks: map[string]*block{
+	blocks := map[string]*block{
 		"secret": {kind: secretType, address: secretType + ".x", absent: true, values: map[string]any{}},
 		"authority": {kind: authorityType, address: authorityType + ".x", absent: true,
 			values: map[string]any{
@@ -57,7 +72,9 @@ func newPerson(env *environment, name string) *person {
 				"state_dir":  env.host(name),
 				"store":      env.storeValue("file"),
 			}},
-	}}
+	}
+	return &person{env: env, name: name, cluster: "east", blocks: blocks, connection: "provider",
+		metadataOnly: readsValues, awsWritesSeen: neverSeen}
 }
 
 // storeValue returns the store argument for a store's short name.
@@ -85,25 +102,22 @@ func (env *environment) storeValue(name string) map[string]any {
 // config returns the person's current Terraform configuration.
 func (p *person) config() terraform.Config {
 	c := terraform.Config{
-		Providers: map[string]map[string]any{"": {
-			"kubernetes": map[string]any{
-				"host": "https://" + p.cluster + ".cluster.test", "token": providerToken,
-			},
-			"aws": map[string]any{
-				"region": region, "access_key": providerKey, "secret_key": "ABCDEFGHIJ",
-				"skip_metadata_api_check": true,
-			},
-		}},
-		Moved: slices.Clone(p.moved), Removed: slices.Clone(p.removed),
+		Providers: map[string]map[string]any{"": p.providerBlock()},
+		Moved:     slices.Clone(p.moved), Removed: slices.Clone(p.removed),
 	}
 	for _, name := range []string{"authority", "secret"} {
 		b := p.blocks[name]
-		if !b.absent {
-			c.Resources = append(c.Resources, terraform.Resource{
-				Address: b.address, Type: b.kind, Values: maps.Clone(b.values),
-				CreateBeforeDestroy: b.firstCreate, ProvisionerFails: b.fail,
-			})
+		if b.absent {
+			continue
 		}
+		values := maps.Clone(b.values)
+		if own := p.ownConnection(); own != nil && b.kind == secretType {
+			values["kubernetes"] = own
+		}
+		c.Resources = append(c.Resources, terraform.Resource{
+			Address: b.address, Type: b.kind, Values: values,
+			CreateBeforeDestroy: b.firstCreate, ProvisionerFails: b.fail,
+		})
 	}
 	return c
 }

@@ -82,12 +82,13 @@ func containsAny(text string, parts []string) bool {
 // plan. A plan that cannot refuse must warn with the same summary.
 func (env *environment) checkPlanPredictsRefusal(r *run) *Failure {
 	if !r.applies || !r.undisturbed() || env.obstructed || r.options.SkipRefresh || r.hasUnknowns() ||
+		r.metadataOnly != r.from.metadataOnly ||
 		r.options.Destroy && len(r.config.Removed) > 0 { // Terraform does not refresh removed resources in a destroy
 		return nil
 	}
 	for _, one := range r.diags {
 		if !one.Core && one.Severity == tfprotov6.DiagnosticSeverityError && !r.tainted(one.Address) &&
-			!r.replacesAndChangesMode(one.Address) &&
+			!r.replacesAndChangesMode(one.Address) && !r.deletesWithoutValue(one.Address) &&
 			!slices.ContainsFunc(r.from.diags, func(planned terraform.Diagnostic) bool {
 				return planned.Summary == one.Summary
 			}) {
@@ -121,7 +122,7 @@ func (r *run) tainted(address string) bool {
 	return held.Current != nil && held.Current.Tainted
 }
 
-// hasUnknowns reports whether any resource argument was unknown at plan time.
+// hasUnknowns reports whether any argument was unknown at plan time.
 func (r *run) hasUnknowns() bool {
 	for _, one := range r.config.Resources {
 		for _, value := range one.Values {
@@ -130,7 +131,7 @@ func (r *run) hasUnknowns() bool {
 			}
 		}
 	}
-	return false
+	return r.providerUnknown
 }
 
 // warned reports whether the run's plan had a warning for the resource type.
@@ -190,7 +191,7 @@ func (env *environment) checkState(r *run) *Failure {
 		return nil
 	}
 	for _, o := range stateObjects(r.after, secretType) {
-		live, is := r.end.secrets[r.who.cluster+"/"+o.text("namespace")]
+		live, is := r.end.secrets[r.location(o)]
 		if accepted := o.text("primary_key_fingerprint"); !is || live.primary() != accepted ||
 			live.uid != o.text("uid") {
 			return violation(RuleState, "the state of %s has the key %s, and the Secret %q", o.address,

@@ -40,6 +40,12 @@ const (
 	RuleStoreOnly        = "without state_dir no host changes and nothing is overwritten"
 	RuleStays            = "an apply never changes a key that its plan said would stay"
 	RuleTerminating      = "nothing is written into a Secret that is being deleted"
+	RuleRecordedKey      = "a lost key is the last key that the state recorded"
+	RuleRefreshed        = "a refresh shows the live values, or none"
+	RuleFailedRefresh    = "a failed refresh is drift until an apply clears it"
+	RuleNothingForgotten = "a failed refresh changes no later decision"
+	RuleMetadataOnly     = "under metadata_only no value is read or changed"
+	RuleVersionConfirmed = "under metadata_only an unchanged secret is confirmed"
 )
 
 // Failure is the violation of a rule.
@@ -77,17 +83,18 @@ func (env *environment) checkProviderBugs(r *run) *Failure {
 	return nil
 }
 
-// isStalePlan reports whether every diagnostic concerns a create, a replacement or a store change
-// that was planned with unknown values or before an external change. Such a plan shows what the
-// provider found at the new location, but Terraform does not pass that plan to the provider at
-// apply. Terraform therefore detects the difference itself and blames the provider, before any
-// write is sent.
+// isStalePlan reports whether every diagnostic concerns a change that was planned from the plan's
+// own read, with unknown values or before an external change. That is a create, a replacement, a
+// store change, or an update of a Secret that the refresh did not read. Terraform does not pass
+// that plan to the provider at apply. Terraform therefore detects the difference itself and blames
+// the provider, before any write is sent.
 func (r *run) isStalePlan(found terraform.Diagnostics) bool {
 	if !r.applies || r.undisturbed() && !r.hasUnknowns() {
 		return false
 	}
 	return !slices.ContainsFunc(found, func(d terraform.Diagnostic) bool {
-		return !r.creates(d.Address) && !r.replaces(d.Address) && !r.relocates(d.Address)
+		return !r.creates(d.Address) && !r.replaces(d.Address) && !r.relocates(d.Address) &&
+			!r.readsInPlan(d.Address)
 	})
 }
 

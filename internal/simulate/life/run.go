@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
@@ -18,6 +19,10 @@ type run struct {
 	who     *person
 	config  terraform.Config
 	options terraform.Options
+	// cluster and providerUnknown describe the provider block in config.
+	cluster         string
+	providerUnknown bool
+	metadataOnly    metadataSetting
 	// before and after are the Terraform state at the start and the end of the run.
 	before, after terraform.State
 	plan          *terraform.Plan
@@ -29,6 +34,7 @@ type run struct {
 	start, end      *snapshot
 	secretWrites    []kubesim.Write
 	awsWrites       []awssim.Write
+	valueReads      int // requests for the value of an AWS store
 	failureInjected bool
 	stateLost       bool // Terraform or the provider was killed, so the state does not record the writes
 	diskFull        bool // the disk filled up, so a completed write can leave the disk unchanged
@@ -54,7 +60,7 @@ func (env *environment) record(r *run, do func()) error {
 	for name, cluster := range env.clusters {
 		kube[name] = len(cluster.Writes())
 	}
-	aws := len(env.account.Writes())
+	aws, reads := len(env.account.Writes()), valueReads(env.network.Tally())
 	var err error
 	if r.start = env.lastSnapshot; r.start == nil {
 		if r.start, err = env.takeSnapshot(); err != nil {
@@ -63,10 +69,11 @@ func (env *environment) record(r *run, do func()) error {
 	}
 	env.history.forgetSpent(r)
 	env.running = r
+	time.Sleep(time.Millisecond) // real runs never share a refresh_failed_at
 	began := time.Now()
 	do()
 	r.took = time.Since(began)
-	env.running = nil
+	env.running, r.valueReads = nil, valueReads(env.network.Tally())-reads
 	for _, name := range clusterNames {
 		for _, one := range env.clusters[name].Writes()[kube[name]:] {
 			if one.User == providerUser {
@@ -114,7 +121,8 @@ func (p *person) flags(words []string) (o terraform.Options, lost bool) {
 
 // runPlan runs `terraform plan`.
 func (p *person) runPlan(o terraform.Options) (*run, error) {
-	r := &run{who: p, config: p.config(), options: o, before: p.state, failureInjected: p.arm()}
+	r := &run{who: p, config: p.config(), options: o, before: p.state, failureInjected: p.arm(),
+		cluster: p.cluster, providerUnknown: p.providerUnknown, metadataOnly: p.metadataOnly}
 	err := p.env.record(r, func() {
 		r.plan, r.diags = p.core.Plan(r.withLogger(p.env.ctx), r.config, p.state, o)
 		r.after = p.state
@@ -127,7 +135,13 @@ func (p *person) runPlan(o terraform.Options) (*run, error) {
 // apply applies the plan of the earlier run given in from.
 func (p *person) apply(from *run, lost bool) (*run, error) {
 	r := &run{who: p, config: from.config, options: from.options, before: p.state, plan: from.plan,
-		from: from, applies: true, failureInjected: p.arm(), diskFull: p.failures.diskFullAt > 0}
+		from: from, applies: true, failureInjected: p.arm(), diskFull: p.failures.diskFullAt > 0,
+		cluster: from.cluster, providerUnknown: from.providerUnknown, metadataOnly: readsValues}
+	if from.metadataOnly == byArgument {
+		r.metadataOnly = byArgument
+	} else if p.metadataOnly == byVariable {
+		r.metadataOnly = byVariable
+	}
 	err := p.env.record(r, func() {
 		ctx, cancel := context.WithCancel(p.env.ctx)
 		defer cancel()
@@ -152,6 +166,9 @@ func (p *person) apply(from *run, lost bool) (*run, error) {
 // arm activates the person's injected failures, and reports whether there are any.
 func (p *person) arm() bool {
 	f := p.failures
+	if p.outage.Kind != network.None {
+		f.decide = func(network.Request) network.Fault { return p.outage }
+	}
 	if f.decide != nil {
 		p.env.network.Decide(f.decide)
 	}

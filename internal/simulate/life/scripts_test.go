@@ -62,6 +62,7 @@ func TestSimulation_HandWrittenScenariosViolateNoRule(t *testing.T) {
 	worker := life.NewWorker(memoryDir(t))
 	scripts := maps.Clone(scripts)
 	maps.Copy(scripts, boundaryScripts)
+	maps.Copy(scripts, unreadScripts)
 	for name, script := range maps.Clone(scripts) {
 		if orphans.MatchString(script) {
 			scripts[name+", refresh first"] = life.RefreshFirst + "\n" + script

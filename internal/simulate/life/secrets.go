@@ -88,7 +88,7 @@ func (env *environment) checkDelete(r *run, one kubesim.Write, primary string) *
 	if primary == "" {
 		return nil
 	}
-	if r.secretAt(one.Namespace) != nil {
+	if r.secretAt(one.Namespace) != nil && env.locate(one) == r.cluster+"/"+one.Namespace {
 		return violation(RuleKeyDeleted, "the Secret with the primary key %s was deleted, and the "+
 			"configuration keeps it", primary)
 	}
@@ -137,7 +137,7 @@ func (env *environment) checkProvided(r *run, at int, used, primary string) *Fai
 		return nil
 	}
 	for _, earlier := range r.secretWrites[:at] {
-		if earlier.After == nil && earlier.Namespace == one.Namespace {
+		if earlier.After == nil && env.locate(earlier) == env.locate(one) {
 			return violation(RuleKeyReplaced, "%s was deleted by this run, and then made anew as %s",
 				first(fingerprintsOf(earlier.Before)), primary)
 		}

@@ -21,7 +21,7 @@ import (
 )
 
 // fixedSeeds is the number of seeds that every test run covers.
-const fixedSeeds = 80
+const fixedSeeds = 140
 
 // outcome is the result of a seed's scenario. An empty rule means that no rule was violated.
 type outcome struct {

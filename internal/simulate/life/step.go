@@ -67,9 +67,11 @@ func (p *person) step(do string, words []string) (*Failure, error) {
 		return nil, err
 	case "during": // schedules a competing write, for example "during PutParameter:1 store-ssm stranger"
 		return nil, p.during(words)
-	case "cluster":
-		p.cluster = words[0]
-		return nil, nil
+	case "cluster", "connect", "provider", "metadata-only", "outage":
+		if len(words) != 1 {
+			return nil, fmt.Errorf("%s needs one word", do)
+		}
+		return nil, p.setAccess(do, words[0])
 	case "lost": // the state is lost
 		p.state = terraform.State{}
 		return nil, nil
@@ -78,6 +80,26 @@ func (p *person) step(do string, words []string) (*Failure, error) {
 		return nil, fmt.Errorf("%s needs secret or authority", do)
 	}
 	return nil, p.edit(do, words[0], words[1:])
+}
+
+// setAccess changes how the person's runs reach the services.
+func (p *person) setAccess(do, value string) error {
+	switch do {
+	case "cluster":
+		p.cluster = value
+	case "connect":
+		return p.connect(value)
+	case "provider": // known or unknown
+		p.providerUnknown = value == "unknown"
+	case "metadata-only":
+		return p.setMetadataOnly(value)
+	case "outage":
+		var found bool
+		if p.outage, found = failuresByName[value]; !found && value != "none" {
+			return errors.New("there is no fault " + value)
+		}
+	}
+	return nil
 }
 
 // edit changes a resource block in the configuration, or the resource's instance in the state.

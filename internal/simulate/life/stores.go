@@ -42,6 +42,11 @@ func (env *environment) store(place, act string) error {
 			return env.publish(place, body)
 		}
 		return nil
+	case "corrupt":
+		if _, ok, err := env.document(place); !ok {
+			return err
+		}
+		return env.publish(place, "damaged")
 	case "a", "b":
 		body, err := env.documentOf(act)
 		if err != nil || body == "" {

@@ -1,0 +1,109 @@
+package life_test
+
+// unreadScripts are hand-written scenarios in which the provider cannot read: a refresh fails and
+// is saved to the state, or aws.metadata_only is set.
+var unreadScripts = map[string]string{
+	"failed refresh: a foreign key is recorded, and then lost": `
+		a add secret
+		a connect kubeconfig
+		a set secret keys_wo 1
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		a outage refused
+		a apply -refresh-only
+		a apply -refresh-only
+		a outage none
+		east/kube-system delete
+		a apply
+		a pastes
+		a apply`,
+	"failed refresh: the key is lost, and the connection changes": `
+		a add secret
+		a connect kubeconfig
+		a set secret keys_wo 1
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		a provider unknown
+		a outage failing
+		a apply -refresh-only
+		a provider known
+		a outage none
+		east/kube-system delete
+		a connect kubeconfig-again
+		a apply
+		a settle`,
+	"failed refresh: an unknown cluster, and then a foreign rotation": `
+		a add secret
+		a set secret deletion_policy delete
+		a apply
+		a provider unknown
+		a apply -refresh-only
+		a provider known
+		east/kube-system rotate
+		a destroy -refresh=false
+		a settle`,
+	"failed refresh: a published rotation is recorded, and then deleted": `
+		a add authority
+		a set authority store ssm
+		a apply
+		store-ssm adopt-b
+		billet-b rotate
+		store-ssm b
+		a apply -refresh-only
+		a outage refused
+		a apply -refresh-only
+		a outage none
+		store-ssm delete
+		a apply`,
+	"failed refresh: the store has changed": `
+		a add authority
+		a set authority store sm
+		a apply
+		store-sm stranger
+		a outage cut
+		a apply -refresh-only
+		a outage none
+		a settle`,
+	"failed refresh: the host is damaged during a rotation": `
+		a add authority
+		a set authority publish_rotations true
+		a apply
+		billet-a rotate
+		a apply
+		billet-a backup
+		billet-a corrupt
+		a apply -refresh-only
+		billet-a restore
+		billet-a retire
+		a settle`,
+	"metadata_only: unchanged, rotated and accepted": `
+		a add authority
+		a set authority store sm
+		a unset authority state_dir
+		a apply
+		a metadata-only variable
+		a plan -refresh-only
+		store-sm adopt-a
+		billet-a rotate
+		store-sm a
+		a apply -refresh-only
+		a plan
+		a metadata-only off
+		a apply
+		a metadata-only argument
+		a plan -refresh-only`,
+	"metadata_only: a destroy is saved, and applied by a role that may read": `
+		a add authority
+		a set authority store sm
+		a unset authority state_dir
+		a set authority deletion_policy delete_published
+		a apply
+		a metadata-only variable
+		a save -destroy
+		a saved
+		a save -destroy
+		a metadata-only off
+		a saved`,
+}
