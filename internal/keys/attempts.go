@@ -32,22 +32,40 @@ type attempts struct {
 	namespace, name string
 	writeLog
 	failures int
-	// retry is true if the last write lost a race or has an unknown outcome, so that only a read can
-	// tell what to do next.
-	retry bool
+	// failed is the last write, if that write failed and reread has not looked at it yet.
+	failed *RequestError
 	// lastErr is the error of the last write that was retried.
 	lastErr error
 }
 
 // finishWrite records a write that ended with err, and returns the error for the caller.
 func (a *attempts) finishWrite(verb string, write attemptedWrite, err error) error {
-	outcome := failure.OutcomeOf(err)
-	a.record(fmt.Sprintf("request to %s Secret %s/%s", verb, a.namespace, a.name), write, outcome)
+	a.record(fmt.Sprintf("request to %s Secret %s/%s", verb, a.namespace, a.name), write, failure.OutcomeOf(err))
 	if err == nil {
 		return nil
 	}
-	a.retry = outcome == failure.Unknown || outcome == failure.Refused && isLostRace(err, a.name)
-	return &RequestError{verb, a.namespace, a.name, err}
+	a.failed = &RequestError{verb, a.namespace, a.name, err}
+	return a.failed
+}
+
+// shouldRetry reports whether the attempt ended in a write that lost a race or has an unknown
+// outcome. Only a read can then tell what to do next. Every other failure is final.
+func (a *attempts) shouldRetry(ctx context.Context) bool {
+	if a.failed == nil {
+		return false
+	}
+	switch outcome := failure.OutcomeOf(a.failed.Err); {
+	case outcome != failure.Refused:
+		return outcome == failure.Unknown
+	case isLostRace(a.failed.Err, a.name):
+		return true
+	case a.failed.Verb != "create":
+		return false
+	}
+	// RBAC, quotas and admission refuse a create before the server checks for an existing Secret, so
+	// any refusal can hide a lost race. If this read fails, the refusal stands.
+	winner, _ := getSecret(ctx, a.reader, a.namespace, a.name)
+	return winner != nil
 }
 
 // reread pauses and reads the Secret again after an attempt has failed with attemptErr. It returns
@@ -55,13 +73,13 @@ func (a *attempts) finishWrite(verb string, write attemptedWrite, err error) err
 func (a *attempts) reread(ctx context.Context, attemptErr error) (*corev1.Secret, error) {
 	a.failures++
 	switch {
-	case !a.retry, a.failures == maxAttempts && a.inDoubt():
+	case !a.shouldRetry(ctx), a.failures == maxAttempts && a.inDoubt():
 		return nil, attemptErr
 	case a.failures == maxAttempts:
 		return nil, fmt.Errorf("%w: %s/%s, %d attempts, last error: %w",
 			ErrRace, a.namespace, a.name, maxAttempts, attemptErr)
 	}
-	a.retry, a.lastErr = false, attemptErr
+	a.failed, a.lastErr = nil, attemptErr
 	if a.inDoubt() {
 		var cancel context.CancelFunc
 		ctx, cancel = readBackContext(ctx)

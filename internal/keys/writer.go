@@ -6,8 +6,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // writer has the steps that EnsureSecret and Run share: read, write and read back. One writer serves
@@ -118,14 +116,7 @@ func (w *writer) send(
 	if err == nil {
 		stored, err = w.checkResponse(response, &write)
 	}
-	err = w.finishWrite(verb, write, explainNamespace(err))
-	if !current.Exists && !w.retry && failure.OutcomeOf(err) == failure.Refused {
-		// RBAC, quotas and admission refuse a create before the server checks for an existing
-		// Secret, so any refusal can hide a lost race. If this read fails, the refusal stands.
-		winner, _ := getSecret(ctx, w.client, w.namespace, w.name)
-		w.retry = winner != nil
-	}
-	return stored, err
+	return stored, w.finishWrite(verb, write, explainNamespace(err))
 }
 
 // checkResponse believes a response only if it is the Secret with the keys that were sent. A proxy

@@ -16,8 +16,6 @@ type Collection struct {
 	// Group is "" for the core API group.
 	Group, Version, Resource, Kind string
 	LabelSelector                  string
-	// MetadataOnly asks the server to send only the metadata of each object.
-	MetadataOnly bool
 }
 
 // Page is one response to a list request.
@@ -35,31 +33,51 @@ func List[T any](ctx context.Context, c *Cluster, of Collection, visit func(Page
 	if of.Group != "" {
 		root = "/apis"
 	}
-	accept, listVersion, listKind := "application/json", version, of.Kind+"List"
-	if of.MetadataOnly {
-		accept, listVersion, listKind = namesOnly, "meta.k8s.io/v1", "PartialObjectMetadataList"
-	}
-	options := metav1.ListOptions{LabelSelector: of.LabelSelector, Limit: listPage}
-	request := func() *rest.Request {
-		return c.request(http.MethodGet, of.Resource).AbsPath(root, version).
-			SetHeader("Accept", accept).VersionedParams(&options, c.params)
-	}
+	return readPages(ctx, c, listing{
+		operation: operation{verb: "list", resource: of.Resource, read: true},
+		request: func() *rest.Request {
+			return c.request(http.MethodGet, of.Resource).AbsPath(root, version).
+				SetHeader("Accept", "application/json")
+		},
+		options: metav1.ListOptions{LabelSelector: of.LabelSelector},
+		version: version, kind: of.Kind + "List",
+	}, func(page Page[T]) (more bool) {
+		visit(page)
+		return true
+	})
+}
+
+// pageSize is how many objects one request asks for.
+const pageSize = 500
+
+// listing describes the requests of one list, and the version and kind of their responses.
+type listing struct {
+	operation     operation
+	request       func() *rest.Request
+	options       metav1.ListOptions
+	version, kind string
+}
+
+// readPages requests one page after another, until the list ends or visit wants no more.
+func readPages[T any](ctx context.Context, c *Cluster, of listing, visit func(Page[T]) (more bool)) error {
+	options := of.options
+	options.Limit = pageSize
+	request := func() *rest.Request { return of.request().VersionedParams(&options, c.params) }
 	for {
 		var list struct {
 			Metadata metav1.ListMeta `json:"metadata"`
 			Items    []T             `json:"items"`
 		}
 		var date time.Time
-		err := c.fetch(ctx, operation{verb: "list", resource: of.Resource, read: true}, request,
-			func(x *exchange, body []byte) error {
-				date, _ = http.ParseTime(x.date)
-				return x.unmarshal(body, listVersion, listKind, &list)
-			})
+		err := c.fetch(ctx, of.operation, request, func(x *exchange, body []byte) error {
+			date, _ = http.ParseTime(x.date)
+			return x.unmarshal(body, of.version, of.kind, &list)
+		})
 		if err != nil {
 			return err
 		}
-		visit(Page[T]{Items: list.Items, Date: date})
-		if options.Continue = list.Metadata.Continue; options.Continue == "" {
+		options.Continue = list.Metadata.Continue
+		if !visit(Page[T]{Items: list.Items, Date: date}) || options.Continue == "" {
 			return nil
 		}
 	}

@@ -15,22 +15,14 @@ type SecretName struct{ Namespace, Name, UID string }
 // namesOnly is an Accept header that requests only metadata, so that no Secret data is transferred.
 const namesOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
 
-// listPage is how many Secrets one request asks for.
-const listPage = 500
-
-// nameList is the decoded subset of a PartialObjectMetadataList. Annotations are omitted, because
+// namedObject is the decoded subset of a PartialObjectMetadata. Annotations are omitted, because
 // kubectl stores the whole Secret in an annotation.
-type nameList struct {
+type namedObject struct {
 	Metadata struct {
-		Continue string `json:"continue"`
+		Namespace string `json:"namespace"`
+		Name      string `json:"name"`
+		UID       string `json:"uid"`
 	} `json:"metadata"`
-	Items []struct {
-		Metadata struct {
-			Namespace string `json:"namespace"`
-			Name      string `json:"name"`
-			UID       string `json:"uid"`
-		} `json:"metadata"`
-	} `json:"items"`
 }
 
 // SecretsNamed lists the Secrets with the given name. An empty namespace selects all namespaces,
@@ -39,36 +31,22 @@ func (c *Cluster) SecretsNamed(
 	ctx context.Context, namespace, name string, limit int64,
 ) ([]SecretName, error) {
 	var found []SecretName
-	options := metav1.ListOptions{
-		FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String(), Limit: listPage,
-	}
-	for {
-		page, err := c.namesPage(ctx, namespace, name, options)
-		if err != nil {
-			return nil, err
-		}
+	secrets := c.Secrets(namespace)
+	err := readPages(ctx, c, listing{
+		operation: secrets.operation("list", name),
+		request:   func() *rest.Request { return secrets.request(http.MethodGet).SetHeader("Accept", namesOnly) },
+		options:   metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", name).String()},
+		version:   "meta.k8s.io/v1", kind: "PartialObjectMetadataList",
+	}, func(page Page[namedObject]) (more bool) {
 		for _, item := range page.Items {
-			found = append(found, SecretName(item.Metadata))
-			if limit > 0 && int64(len(found)) >= limit {
-				return found, nil
+			if found = append(found, SecretName(item.Metadata)); int64(len(found)) == limit {
+				return false
 			}
 		}
-		if options.Continue = page.Metadata.Continue; options.Continue == "" {
-			return found, nil
-		}
-	}
-}
-
-func (c *Cluster) namesPage(
-	ctx context.Context, namespace, name string, options metav1.ListOptions,
-) (*nameList, error) {
-	page := new(nameList)
-	secrets := c.Secrets(namespace)
-	request := func() *rest.Request {
-		return secrets.request(http.MethodGet).SetHeader("Accept", namesOnly).VersionedParams(&options, c.params)
-	}
-	err := c.fetch(ctx, secrets.operation("list", name), request, func(x *exchange, body []byte) error {
-		return x.unmarshal(body, "meta.k8s.io/v1", "PartialObjectMetadataList", page)
+		return true
 	})
-	return page, err
+	if err != nil {
+		return nil, err
+	}
+	return found, nil
 }
