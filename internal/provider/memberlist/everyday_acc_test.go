@@ -97,7 +97,7 @@ func TestAccMemberlistSecret_RevertingTriggerWarnsOfKeyLoss(t *testing.T) {
 	s.Apply(0)
 	s.Configure(config(1))
 	harness.Wants(t, s.Plan(harness.Changes), "does not undo a rotation", "permanently",
-		harness.Fingerprint("a"), "set promote_key")
+		harness.Fingerprint("a"), "Only promote_key")
 }
 
 func TestAccMemberlistSecret_DeniedCreateAdoptsConcurrentSecret(t *testing.T) {
