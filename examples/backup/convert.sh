@@ -6,7 +6,7 @@
 #     set -o pipefail
 #     document=$(gpg --decrypt node-wire-authority.gpg | bash convert.sh DEPLOYMENT) &&
 #       printf %s "$document" | terraform-provider-billet adopt --deployment DEPLOYMENT \
-#         --state-dir /var/lib/billet/server --store file=-
+#         --fingerprint FINGERPRINT --state-dir /var/lib/billet/server --store file=-
 #   )
 set -euo pipefail
 deployment=${1:?usage: convert.sh DEPLOYMENT <backup}

@@ -42,7 +42,7 @@ func TestAccAdopt_SuggestsCommandToDecodeWrappedDocument(t *testing.T) {
 			must(t, os.WriteFile(f.Store, []byte(c.content), 0o600))
 			output := h.run(failed, "adopt", dir)
 			harness.Wants(t, output, c.advice+c.filter)
-			harness.WantsNot(t, output, "earlier version")
+			harness.WantsNot(t, output, "Restore a damaged store")
 			log := t.TempDir()
 			must(t, os.WriteFile(log+"/printed", h.printed.Bytes(), 0o600))
 			_, err := acctest.Leaks(log, harness.KeyOf(t, publisher))
@@ -74,11 +74,11 @@ func TestAccAdopt_DistinguishesPlaceholderFromDamagedDocument(t *testing.T) {
 		c.Put(placeholder, "AWSCURRENT")
 		for _, output := range []string{h.run(failed, "adopt", t.TempDir()), s.Plan(harness.Refused)} {
 			harness.Wants(t, output, "not an authority", "must have no value")
-			harness.WantsNot(t, output, "list-secret-version-ids")
+			harness.WantsNot(t, output, "To recover")
 		}
 	}
 	c.Put(`{"deployment":"0123`, "AWSCURRENT")
-	harness.Wants(t, h.run(failed, "adopt", t.TempDir()), "malformed", "list-secret-version-ids")
+	harness.Wants(t, h.run(failed, "adopt", t.TempDir()), "malformed", "To recover", "Restore a damaged store")
 	c.WroteNothing(c.Secret())
 }
 

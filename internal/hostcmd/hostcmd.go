@@ -74,7 +74,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		}
 	}
 	if err != nil {
-		r.Outcome, r.Error = outcomeFailed, errorText(err)
+		r.Outcome, r.Error = outcomeFailed, c.failureText(err)
 	}
 	if c.defaultDeployment && errors.Is(err, wirecert.ErrDeployment) {
 		r.Error += noteDefaultDeployment
@@ -205,13 +205,13 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 }
 
 // compare runs status.
-func (o options) compare(ctx context.Context, store wireshare.Store) (report, error) {
-	observation, err := wireshare.Observe(ctx, store, o.stateDir, o.deployment)
+func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report, error) {
+	observation, err := wireshare.Observe(ctx, store, c.stateDir, c.deployment)
 	if err != nil {
 		return report{}, err
 	}
 	decision, refusal := wireshare.Decide(observation, "", wireshare.Settings{}, time.Now())
-	r := o.newReport(observation, decision.Warnings)
+	r := c.newReport(observation, decision.Warnings)
 	r.Outcome = outcomeDiffer
 	switch {
 	case r.Inaccessible != nil && errors.Is(observation.Local.Err(), fs.ErrPermission) &&
@@ -224,13 +224,13 @@ func (o options) compare(ctx context.Context, store wireshare.Store) (report, er
 		return r, refusal
 	case observation.Published.State == wireshare.Absent:
 		r.Message = "No authority is published. " + remedyEmptyStore
-	case o.fingerprint != "" && o.fingerprint != observation.Published.Info.Fingerprint:
-		r.Message = "The published authority is not the expected " + o.fingerprint + ". " +
+	case c.fingerprint != "" && c.fingerprint != observation.Published.Info.Fingerprint:
+		r.Message = "The published authority is not the expected " + c.fingerprint + ". " +
 			remedyUnexpected
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
-		r.Message = errorText(refusal)
+		r.Message = c.failureText(refusal)
 	default:
 		r.Message = "This host lacks the authority or deployment-id. Run adopt."
 	}

@@ -15,12 +15,10 @@ import (
 
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
-var (
-	remedyOverwritten = "If someone overwrote the store, Terraform names the accepted authority and " +
-		"says how to restore it. In the deployment's configuration, run:" + paste.Block("terraform plan")
-	remedyUnexpected = "Check --store and --state-dir. After a rotation, run terraform apply and " +
-		"pass the new output to --fingerprint. " + remedyOverwritten
-)
+var remedyUnexpected = "Check --store and --state-dir. After a rotation or its undo, accept in " +
+	"Terraform the authority of the controller that the nodes are connected to, and pass the new " +
+	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
+	"deployment's configuration:" + paste.Block("terraform plan")
 
 const (
 	remedyEmptyStore = "Check --store and --region. Then run publish on a host that has the " +
@@ -41,19 +39,21 @@ const (
 
 // remedies are printed before the consent flags, because a remedy often avoids a replacement.
 var remedies = map[error]string{
-	wireshare.ErrNoAuthority:        remedyEmptyStore,
-	wireshare.ErrUnexpected:         remedyUnexpected,
-	wireshare.ErrNothingToPublish:   "Check --state-dir, or run adopt.",
-	wireshare.ErrLocalAhead:         "To keep the rotation, run publish on this host.",
-	wireshare.ErrPublishedPresents:  "Check that every node has renewed before you publish a retirement.",
-	wireshare.ErrPredecessorMissing: "Check --store, --region and the AWS account.",
-	wireshare.ErrExpired:            "Rotate the authority with billet on the host that has it.",
-	wireshare.ErrDiffer: "Keep the authority of the controller that the nodes are connected to: " +
-		"run status there. Keeping the wrong authority disconnects every node. " + remedyOverwritten,
+	wireshare.ErrNoAuthority:      remedyEmptyStore,
+	wireshare.ErrUnexpected:       remedyUnexpected,
+	wireshare.ErrNothingToPublish: "Check --state-dir, or run adopt.",
+	wireshare.ErrLocalAhead:       "To keep the rotation, run publish on this host.",
+	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
+	wireshare.ErrPublishedPresents: "Publish a retirement only if every node has renewed. " +
+		wireshare.HowToRetire,
+	wireshare.ErrPredecessorMissing: "Check --store, --region and the AWS account. If Terraform " +
+		"finds an authority in its store, this is the wrong store. In the deployment's configuration, " +
+		"run:" + paste.Block("terraform plan"),
+	wireshare.ErrDiffer: "Keep the authority that the nodes trust. Keeping the wrong authority " +
+		"disconnects every node.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
-	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run:" +
-		wireshare.HowToRetire,
+	wireshare.ErrRetiredElsewhere: "Retire that authority on this host too. " + wireshare.HowToRetire,
 }
 
 // sharedRemedies holds the command-line wording for errors that the resource also reports.
@@ -97,6 +97,28 @@ func errorText(err error) string {
 		text += "The --allow-replacing-* value matches none of these fingerprints. "
 	}
 	text += remedies[refusal.Err]
+	if errors.Is(refusal.Err, wireshare.ErrPredecessorMissing) {
+		text += "If this is the right store and its content was lost, run publish with:" +
+			paste.Block(paste.Command("--fingerprint", refusal.Local))
+	}
+	return text
+}
+
+// failureText is errorText followed by a refusal's consents. No host can tell whether a consent is
+// right, so the first command only compares.
+func (c *invocation) failureText(err error) string {
+	text := errorText(err)
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	if !refused || len(refusal.Consents) == 0 {
+		return text
+	}
+	compare := []string{"terraform-provider-billet", status, "--deployment", c.deployment,
+		"--state-dir", c.stateDir, "--store", c.store.Kind + "=" + c.store.Place}
+	if c.region != "" {
+		compare = append(compare, "--region", c.region)
+	}
+	text += "\n\nTo see which authority the nodes trust, run this on the controller that they are " +
+		"connected to:" + paste.Block(paste.Command(compare...))
 	// Adopting comes first, because it affects one host and keeps the old files.
 	for _, consent := range slices.Backward(refusal.Consents) {
 		switch consent.Attribute {
@@ -108,12 +130,8 @@ func errorText(err error) string {
 				paste.Block(paste.Command("--allow-replacing-published", consent.Value))
 		}
 	}
-	switch {
-	case errors.Is(refusal.Err, wireshare.ErrLocalAhead):
+	if errors.Is(refusal.Err, wireshare.ErrLocalAhead) {
 		text += "\n\n" + remedyUndo
-	case errors.Is(refusal.Err, wireshare.ErrPredecessorMissing):
-		text += " If this is the right store and its content was lost, run publish with:" +
-			paste.Block(paste.Command("--fingerprint", refusal.Local))
 	}
 	return text
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag" //nolint:depguard // golden.Check renders diagnostics
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -19,6 +20,8 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	const old, next, dir = "SHA256:OLD", "SHA256:NEW", "/srv/billet state"
 	local := wireshare.Consent{Attribute: wireshare.AllowReplacingLocal, Value: old}
 	published := wireshare.Consent{Attribute: wireshare.AllowReplacingPublished, Value: next}
+	command := invocation{region: "eu-west-1", options: options{deployment: "0123456789abcdef0123456789abcdef",
+		stateDir: dir, store: stores.Config{Kind: stores.SecretsManager, Place: "billet/ca"}}}
 	var diags diag.Diagnostics
 	for _, refusal := range []*wireshare.Refusal{
 		{Err: wireshare.ErrNoAuthority},
@@ -26,7 +29,8 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		{Err: wireshare.ErrUnexpected, Detail: old, Published: next},
 		{Err: wireshare.ErrDiffer, Local: old, Published: next, Stray: []string{local.Attribute},
 			Consents: []wireshare.Consent{published, local}},
-		{Err: wireshare.ErrLocalAhead, Local: next, LocalPrevious: old, Published: old},
+		{Err: wireshare.ErrLocalAhead, Local: next, LocalPrevious: old, Published: old,
+			Consents: []wireshare.Consent{{Attribute: published.Attribute, Value: old}}},
 		{Err: wireshare.ErrPublishedPresents, Local: next, Published: next, PublishedPrevious: old},
 		{Err: wireshare.ErrRetiredElsewhere, Local: next, LocalPrevious: old, Published: next,
 			Consents: []wireshare.Consent{local}},
@@ -36,7 +40,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		{Err: wireshare.ErrExpired, Published: old},
 		{Err: wireshare.ErrPublishedUnreadable, Cause: context.DeadlineExceeded},
 	} {
-		diags.AddError("(host command)", errorText(refusal))
+		diags.AddError("(host command)", command.failureText(refusal))
 	}
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},

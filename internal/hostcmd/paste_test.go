@@ -31,20 +31,3 @@ func TestStatus_PrintedChmodRepairsFile(t *testing.T) {
 		harness.WantsNot(t, h.run(unchanged, "status", dir), "chmod")
 	}
 }
-
-func TestOverwrittenStore_FirstSuggestedCommandReplacesNeitherAuthority(t *testing.T) {
-	f := harness.NewFleet(t)
-	dir, accepted := f.Publisher()
-	f.Publisher()
-	h := &hosts{t: t, store: "file=" + f.Store}
-	for _, output := range []string{
-		exitsWith(t, 1, h.command("adopt", dir)), exitsWith(t, 1, h.command("publish", dir)),
-		exitsWith(t, 2, h.command("status", dir)),
-		exitsWith(t, 1, h.command("adopt", dir, "--fingerprint", accepted)),
-	} {
-		before, _, found := strings.Cut(output, "\n    terraform plan\n")
-		if !found || strings.Contains(before, "--allow-replacing") {
-			t.Errorf("a consent comes first in:\n%s", output)
-		}
-	}
-}

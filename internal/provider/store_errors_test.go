@@ -3,7 +3,6 @@
 package provider_test
 
 import (
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -78,12 +77,10 @@ func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
 		&secretsmanagerstore.ReplicaError{Subject: secret, PrimaryRegion: "us-east-1"},
 		&secretsmanagerstore.AbsentError{
 			Subject: `secret "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"`},
-		errors.New(secretsmanagerstore.New(nil,
-			secretsmanagerstore.Config{SecretID: "billet/ca", Region: region}).HowToRestore()),
 		&parameterstore.TypeError{Subject: `parameter "` + parameter + `"`, Type: "String"},
 		&parameterstore.OverwrittenError{Parameter: parameter, Ours: 1},
 		&parameterstore.OverwrittenError{Parameter: parameter, Region: region, Ours: 3, Theirs: 2},
-		&parameterstore.OverwrittenError{Parameter: parameter, KMSKeyID: "alias/ca", Ours: 2, Theirs: 3},
+		&parameterstore.OverwrittenError{Parameter: parameter, Ours: 2, Theirs: 3},
 		awscall.Site{Subject: secret}.Fail("GetSecretValue",
 			&smithy.GenericAPIError{Code: "ThrottlingException", Message: "Rate exceeded"}),
 	} {

@@ -57,7 +57,7 @@ var ErrPlaceholder = &NotADocumentError{
 	"the store's value is not an authority",
 	"Check the store's name. Before the first publication, a secret must have no value, and a " +
 		"parameter or a file must not exist. Use a store that nothing else writes. If the value " +
-		"overwrote an authority, put that authority's version back",
+		"overwrote an authority, " + HowToRestoreVersion,
 }
 
 // documentTrace matches what is left of a damaged document: a field name, or the base64 of a file.

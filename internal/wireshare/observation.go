@@ -104,7 +104,7 @@ type exposureReporter interface {
 	Exposed() string
 }
 
-// restorer is a store with its own procedure for restoring an earlier version.
+// restorer is a store that has no earlier version to restore.
 type restorer interface {
 	// HowToRestore says what to do about a document that cannot be read.
 	HowToRestore() string
@@ -177,8 +177,7 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 		err = fmt.Errorf("%w. Check the deployment ID. If the ID is right, leave that authority in "+
 			"place and use a separate store", err)
 	} else if err != nil && !errors.As(err, new(*NotADocumentError)) {
-		how := "restore an earlier version, or move the document away and publish from a host that " +
-			"has the authority"
+		how := HowToRestoreVersion
 		if r, ok := store.(restorer); ok {
 			how = r.HowToRestore()
 		}

@@ -10,11 +10,17 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// HowToRetire follows any advice to retire a previous authority. Without --force billet changes
-// nothing and exits with status 0, and a running server keeps the authority until it restarts.
-var HowToRetire = paste.Block(
-	"sudo -u billet billet ca retire --force --config /etc/billet/billet.yaml",
-	"sudo systemctl restart billet-server")
+// Remedies that need more than one command, because the command alone checks nothing.
+const (
+	// HowToRetire follows any advice to retire a previous authority. billet ca retire deletes the key
+	// without checking the nodes.
+	HowToRetire = `To check the nodes and then retire, follow "Rotate" or "Rotate by hand" in the ` +
+		"provider's CA rotation guide."
+	// HowToRestoreVersion is the advice for a store that holds no valid document. The last valid
+	// version may hold a retired authority.
+	HowToRestoreVersion = `follow "Restore a damaged store" in the provider's guide "Stores and KMS ` +
+		`keys", which checks the authority against a controller`
+)
 
 // Reasons for a *Refusal, to match with errors.Is. Callers add the remedy, which differs between
 // Terraform and the host commands.

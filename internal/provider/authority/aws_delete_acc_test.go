@@ -144,7 +144,7 @@ func TestAccWireAuthority_CorruptSecretSuggestsEarlierVersion(t *testing.T) {
 	t.Parallel()
 	s, c, dir := harness.PublishedSecret(t, "")
 	c.Put(c.DocumentOf(dir)[:200], "AWSCURRENT")
-	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "update-secret-version-stage")
+	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "Restore a damaged store")
 }
 
 // A name equals its ARN, an explicit region equals the inherited region, and empty tags equal no

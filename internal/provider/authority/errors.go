@@ -75,6 +75,7 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if op.assumed.Store.IsNull() { // a read or a delete has no plan
 		op.assumed = op.state
 	}
+	op.assumed.appliedScope = op.plannedScope // a printed command must name the planned region
 	state := op.state
 	if state.Store.IsNull() { // a tainted instance is planned as a create
 		state = op.prior().State.model
@@ -187,11 +188,12 @@ func operationFailed(planned, state model, err error) diag.Diagnostic {
 		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
 			planned.heading(), finding(err), written, causeOf(err), remedyOf(err)))
 	}
-	detail := refusalDetail(planned, refusal, howToRestoreVersion(err), written)
+	describe := refusalDetail
 	if meetsUnrelated(refusal) {
-		detail = unrelatedDetail(planned, state, refusal, err, written)
+		describe = unrelatedDetail
 	}
-	detail += howToTearDown(state, refusal)
+	detail := describe(planned, attrs.Fingerprint(state.Fingerprint), refusal, written) +
+		howToTearDown(state, refusal)
 	if len(refusal.Consents) > 0 {
 		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
 	}
@@ -236,7 +238,7 @@ func remedyOf(err error) string {
 	case errors.As(err, &half):
 		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
-		return " If the nodes trust the overwritten authority, restore that version. Then plan again."
+		return " Plan again. If the plan is refused, it says how to find the authority that the nodes trust."
 	case failure.RemedyOf(err) == failure.AwaitStore:
 		return " The store accepted the authority. In a moment, plan and apply again to update the state."
 	case errors.Is(err, wireshare.ErrChanged):
@@ -259,8 +261,7 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 			howToDeleteUnaccepted))
 	}
 	summary := summaryOf(err)
-	remedy := "If the store is gone for good, remove the resource from the configuration and run:" +
-		stateRemoveCommand
+	remedy := "If the store is gone for good, " + forgetResource
 	var replica *secretsmanagerstore.ReplicaError
 	switch {
 	case errors.As(err, &replica):

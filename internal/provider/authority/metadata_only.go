@@ -35,7 +35,7 @@ var (
 		"Run this " + withReadingRole)
 	errNoVersion = errors.New("aws.metadata_only compares versions of the secret, and the state has " +
 		"no version of the accepted authority yet. To record the version, run this once " +
-		withReadingRole + ":" + paste.Block("terraform apply"))
+		withReadingRole + ":" + paste.Block("terraform apply -refresh-only"))
 )
 
 // versionChangedError says that AWSCURRENT has moved to a version that was not read and accepted.

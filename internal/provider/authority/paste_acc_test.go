@@ -106,7 +106,7 @@ func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 	}
 }
 
-func TestAccPastedRemedy_TeardownEmptiesState(t *testing.T) {
+func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 	t.Parallel()
 	corrupt := func(path string) error { return os.WriteFile(path, []byte("{"), 0o600) }
 	for name, c := range map[string]struct {
@@ -114,11 +114,11 @@ func TestAccPastedRemedy_TeardownEmptiesState(t *testing.T) {
 		storeOnly       bool
 		damage          func(store, dir string) error
 	}{
-		"unreadable host": {policy: "retain", command: "terraform destroy",
+		"unreadable host": {policy: "retain", command: "terraform destroy -refresh=false",
 			damage: func(_, dir string) error { return corrupt(filepath.Join(dir, "ca", "ca.crt")) }},
 		"unreadable store": {policy: "delete_published", command: "terraform state rm", storeOnly: true,
 			damage: func(store, _ string) error { return corrupt(store) }},
-		"host and store gone": {policy: "delete_published", command: "terraform destroy",
+		"host and store gone": {policy: "delete_published", command: "terraform destroy -refresh=false",
 			damage: func(store, dir string) error {
 				return errors.Join(os.Remove(store), os.RemoveAll(dir))
 			}},
@@ -133,9 +133,9 @@ func TestAccPastedRemedy_TeardownEmptiesState(t *testing.T) {
 				omitStateDir(f.Config(stateDir, fmt.Sprintf("deletion_policy = %q", c.policy))))
 			s.Apply(0)
 			prepare(t, c.damage(f.Store, dir))
-			line := harness.Pasted(t, s.Run(harness.Refused, "destroy", "-auto-approve"), c.command)
-			fill := strings.NewReplacer("ADDRESS", harness.Authority, "destroy", "destroy -auto-approve")
-			s.Run(0, strings.Fields(fill.Replace(line))[1:]...)
+			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), c.command)
+			fill := strings.NewReplacer("state rm", "state rm "+harness.Authority, "destroy", "destroy -auto-approve")
+			s.Run(0, strings.Fields(fill.Replace(c.command))[1:]...)
 			if s.Attributes(harness.Authority) != nil {
 				t.Error("the resource is still in state")
 			}

@@ -217,7 +217,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	}
 	op.warnOfDecision(ctx, t, store, observed, choices, undecided)
 	if len(decisions) == 0 {
-		return op.withRestoreCommand(ctx, t, store, observed, choices[0].err)
+		return choices[0].err
 	}
 	claim := op.decisionClaim(t, observed, decisions[0])
 	if err := op.claims.Register(claim); err != nil {

@@ -4,17 +4,13 @@ import (
 	"errors"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 // readFailure classifies the error of a refresh for the plan that reports the error. The recorded
 // observation keeps only the error's text, from which no summary or remedy can be derived.
 type readFailure struct {
 	Summary, Message, Advice string
-	// BadValue means that the store was read, but its value is not an authority of this deployment.
-	BadValue bool `json:",omitempty"`
 }
 
 func (f *readFailure) Error() string { return f.Message }
@@ -26,12 +22,8 @@ func readFailureOf(observed wireshare.Observation) *readFailure {
 	if !refused || refusal.Cause == nil {
 		return nil
 	}
-	published := observed.Published.Err()
-	_, binary := errors.AsType[*secretsmanagerstore.BinaryError](published)
 	return &readFailure{
 		Summary: summaryOf(refusal), Message: refusal.Cause.Error(), Advice: causeOf(refusal.Cause),
-		BadValue: binary || errors.Is(published, wireshare.ErrDocument) ||
-			errors.Is(published, wirecert.ErrDeployment),
 	}
 }
 

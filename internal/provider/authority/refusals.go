@@ -21,12 +21,13 @@ import (
 // theStore is the subject of the sentences that report.Cause builds.
 const theStore = "the store"
 
-var (
-	stateRemoveCommand = paste.Block("terraform state rm ADDRESS")
-	// A destroy with a refresh begins with an ordinary plan, which would be refused again.
-	destroyCommand = paste.Block("terraform destroy -refresh=false")
-	howToForget    = "To leave the store unchanged, remove the resource from the configuration and " +
-		"run:" + stateRemoveCommand
+// Commands that end an instance check nothing, so no message sets them apart for pasting.
+const (
+	forgetResource = "remove the resource from the configuration, and then from the state with " +
+		"terraform state rm."
+	howToForget    = "To leave the store unchanged, " + forgetResource
+	howToStartOver = ` To start over and enroll every node again, see "Restore the authority" in the ` +
+		"provider's troubleshooting guide, which uses terraform state rm."
 )
 
 const howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +
@@ -34,10 +35,8 @@ const howToRestore = "Check state_dir, mounts, and the store's name, region and 
 
 // remedies are printed before the consents, because a remedy often replaces no authority.
 var remedies = map[error]string{
-	wireshare.ErrLost: howToRestore + "\n\nTo start over and enroll every node again, delete " +
-		"authority-created and, if the resource is in state, run:" + stateRemoveCommand,
-	wireshare.ErrGone: howToRestore + "\n\nTo start over and enroll every node again, run:" +
-		stateRemoveCommand,
+	wireshare.ErrLost: howToRestore + howToStartOver,
+	wireshare.ErrGone: howToRestore + howToStartOver,
 	wireshare.ErrNothingToAdopt: "Check the store's name, region and account, or publish first " +
 		"from a host that has the authority.",
 	wireshare.ErrDiffer: "Keeping the wrong authority disconnects every node.",
@@ -45,31 +44,30 @@ var remedies = map[error]string{
 		"aside, and plan again. That disconnects the nodes that hold a certificate from the new " +
 		"authority. To keep the rotation, publish it.",
 	wireshare.ErrPublishedMissing: "Nodes may still trust that authority. Check the store's name, " +
-		"region and account. To restore the copy, run terraform-provider-billet publish on a controller.",
-	wireshare.ErrPublishedForeign: "A rotation that was finished since the last apply looks the " +
-		"same, and must not be undone.",
+		"region and account. If they are right, restore the copy with terraform-provider-billet " +
+		"publish on a controller, and give the accepted authority as --fingerprint.",
+	wireshare.ErrPublishedForeign: "Someone may have overwritten the store. A rotation that was " +
+		"finished or undone since the last apply looks the same.",
 	wireshare.ErrPlanChanged: "Plan again and review the new plan.",
 	wireshare.ErrExpired:     "Rotate the authority with billet on the host that has it.",
 	wireshare.ErrContradiction: "If the nodes trust this host's authority, remove " +
 		"allow_replacing_local. Otherwise remove allow_replacing_published and publish_rotations.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and apply there.",
-	wireshare.ErrRetiredElsewhere: "Once every node trusts the new authority, run on this host:" +
-		wireshare.HowToRetire,
+	wireshare.ErrRetiredElsewhere: "Retire that authority on this host too. " + wireshare.HowToRetire,
 	wireshare.ErrAcceptedGone: "If you are adding state_dir, first apply without it. Otherwise, if " +
 		"the nodes trust the accepted authority, restore it from a backup instead of consenting.",
 	wireshare.ErrOvertaken: "If the nodes trust the authority that was last published, " +
 		"publish it from a host that has it instead of consenting.",
 	wireshare.ErrPublishedPresents: "Consent only if no node needs the previous authority. " +
-		"Otherwise wait for the nodes to renew, run this on the rotating host, and publish from there:" +
-		wireshare.HowToRetire,
+		"Otherwise finish the rotation. " + wireshare.HowToRetire,
 	wireshare.ErrOlderCopy: "The store may have been rolled back. Publish from a host that " +
 		"has retired the previous authority. Consent only if no such host exists.",
 }
 
 // refusalDetail gives the finding, the fingerprints, what was written, and the remedies.
-func refusalDetail(m model, refusal *wireshare.Refusal, restore, written string) string {
-	text := m.heading() + "." + restore
+func refusalDetail(m model, accepted string, refusal *wireshare.Refusal, written string) string {
+	text := m.heading() + "."
 	if refusal.Cause == nil { // with a cause, the finding only repeats the summary
 		text += "\n\n" + sentence(refusal.Finding()+report.Remedy(refusal)) + refusal.Fingerprints()
 	} else { // the cause may end with a command, which must not run into the fingerprints
@@ -78,7 +76,7 @@ func refusalDetail(m model, refusal *wireshare.Refusal, restore, written string)
 	text += written + causeOf(refusal.Cause) + consentNotes(refusal)
 	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
 	if !errors.Is(refusal.Err, wireshare.ErrLost) || refusal.Detail == "" {
-		text += " " + remedies[refusal.Err]
+		text += " " + remedies[refusal.Err] + firstCommand(m, accepted, refusal)
 	}
 	for _, consent := range refusal.Consents {
 		effect, assignment := describeConsent(consent)
@@ -119,11 +117,10 @@ func describeConsent(consent wireshare.Consent) (effect, assignment string) {
 	return effect, paste.Block(consent.Attribute + " = " + value)
 }
 
-// howToTearDown returns the command that ends an instance despite the refusal. The command never
+// howToTearDown says how to end an instance despite the refusal. The advice never
 // deletes a published copy: the deletion could fail, and other hosts may need the copy.
 func howToTearDown(state model, refusal *wireshare.Refusal) string {
-	empty := errors.Is(refusal, wireshare.ErrPublishedMissing) ||
-		errors.Is(refusal, wireshare.ErrGone) || errors.Is(refusal, wireshare.ErrLost)
+	empty := findsEmptyStore(refusal)
 	const ifDestroy = "If this run was a destroy, "
 	var condition string
 	switch {
@@ -140,10 +137,10 @@ func howToTearDown(state model, refusal *wireshare.Refusal) string {
 	}
 	// The empty store may be a new store, while the store in state still holds a copy.
 	if state.deletesPublished() && (!empty || !state.PublishedFingerprint.IsNull()) {
-		return "\n\n" + condition + "remove the resource from the configuration and run:" +
-			stateRemoveCommand
+		return "\n\n" + condition + forgetResource
 	}
-	return "\n\n" + ifDestroy + "use:" + destroyCommand
+	// A destroy with a refresh begins with an ordinary plan, which would be refused again.
+	return "\n\n" + ifDestroy + "repeat it as terraform destroy -refresh=false."
 }
 
 // neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
@@ -168,7 +165,7 @@ func storeInside(err error) diag.Diagnostic {
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
 
-var howToDeleteUnaccepted = "To delete what the store holds now, accept it with an apply first. " +
+const howToDeleteUnaccepted = "To delete what the store holds now, accept it with an apply first. " +
 	howToForget
 
 func deletesUnaccepted(state model) diag.Diagnostic {

@@ -47,7 +47,9 @@ type operation struct {
 	private             privateState
 	// assumed is the plan, with the values in state standing in for an unknown location.
 	assumed model
-	diags   *diag.Diagnostics
+	// plannedScope is the AWS region and account of the store that resolve saw last.
+	plannedScope awsScope
+	diags        *diag.Diagnostics
 }
 
 func (r *authority) Metadata(

@@ -6,30 +6,19 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
-
-// firstPasted returns the first indented paragraph of the error, after Terraform's source excerpt.
-func firstPasted(t *testing.T, output string) string {
-	t.Helper()
-	_, detail, _ := strings.Cut(output, "Error:")
-	_, detail, _ = strings.Cut(detail, "\n\nDeployment ")
-	return harness.Pasted(t, detail, "")
-}
 
 func overwriteParameter(t *testing.T, c *harness.Cloud, value string) {
 	t.Helper()
@@ -50,75 +39,6 @@ func overwrite(t *testing.T, c *harness.Cloud, p harness.Place, value string) {
 	}
 }
 
-func runHostCommand(t *testing.T, line string) {
-	t.Helper()
-	mirror, err := harness.BuiltProvider()
-	prepare(t, err)
-	runInShell(t, wirecert.HostRootVariable+"="+paste.Quote(t.TempDir())+" "+
-		strings.Replace(line, "terraform-provider-billet", paste.Quote(acctest.ProviderBinary(mirror)), 1))
-}
-
-func TestAccOverwrittenStore_FirstCommandRestoresTheAcceptedVersion(t *testing.T) {
-	t.Parallel()
-	for _, value := range []string{"foreign", "placeholder"} {
-		t.Run(value, func(t *testing.T) {
-			harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
-				s := harness.NewSession(t, storeOnlyIn(c, p, ""))
-				s.Apply(0)
-				accepted, other := c.PublishedFingerprint(p), c.Host()
-				document, cause := "CHANGE-ME", "value is not an authority"
-				if value == "foreign" {
-					c.Mint(other, wirecerttest.Options{})
-					document, cause = c.DocumentOf(other), "is not the accepted authority"
-				}
-				for range 2 { // the accepted version is not merely the previous version
-					overwrite(t, c, p, document)
-				}
-				c.Proxy.Forget()
-				output := s.Plan(harness.Refused)
-				c.WroteNothing(p)
-				if got := len(harness.Says(cause).FindAllString(output, -1)); got != 1 {
-					t.Errorf("the cause stands %d times in:\n%s", got, output)
-				}
-				printed := storetest.RunPrinted(t, acctest.SharedMoto(t), firstPasted(t, output), "aws ")
-				harness.WantsNot(t, printed, "files")
-				if got := c.PublishedFingerprint(p); got != accepted {
-					t.Errorf("the store holds %s, want %s", got, accepted)
-				}
-				s.Plan(harness.Empty)
-			})
-		})
-	}
-}
-
-func TestAccOverwrittenStore_RestoresTheRotationThatAHostPublished(t *testing.T) {
-	t.Parallel()
-	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
-		dir := c.Host()
-		c.Mint(dir, wirecerttest.Options{})
-		s := harness.NewSession(t, c.In(p, dir, "publish_rotations = true"))
-		s.Apply(0)
-		_, rotated := c.Rotate(dir)
-		s.Apply(0)
-		overwrite(t, c, p, "CHANGE-ME")
-		storetest.RunPrinted(t, acctest.SharedMoto(t), firstPasted(t, s.Plan(harness.Refused)), "aws ")
-		if got := c.PublishedFingerprint(p); got != rotated {
-			t.Errorf("the store holds %s, want %s", got, rotated)
-		}
-		s.Plan(harness.Empty)
-	})
-}
-
-func TestAccOverwrittenSecret_IsRestoredFromABinaryValue(t *testing.T) {
-	t.Parallel()
-	r, c, _ := adoptedSecret(t)
-	_, err := c.Secrets.PutSecretValue(t.Context(),
-		&secretsmanager.PutSecretValueInput{SecretId: &c.Name, SecretBinary: []byte{0x30, 0x82}})
-	prepare(t, err)
-	storetest.RunPrinted(t, acctest.SharedMoto(t), firstPasted(t, r.Plan(harness.Refused)), "aws ")
-	r.Plan(harness.Empty)
-}
-
 // The redactor registers every word of a value that is not a document.
 func TestAccOverwrittenSecret_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 	t.Parallel()
@@ -129,10 +49,7 @@ func TestAccOverwrittenSecret_PlaceholderDoesNotHideTheDeploymentID(t *testing.T
 		strings.ReplaceAll(storeOnlyIn(c, c.Secret(), ""), wirecerttest.Deployment, deployment))
 	s.Apply(0)
 	c.Put("placeholder for "+deployment, "AWSCURRENT")
-	output := s.Plan(harness.Refused)
-	harness.Wants(t, output, "Deployment "+deployment)
-	storetest.RunPrinted(t, acctest.SharedMoto(t), firstPasted(t, output), "aws ")
-	s.Plan(harness.Empty)
+	harness.Wants(t, s.Plan(harness.Refused), "Deployment "+deployment)
 }
 
 func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
@@ -156,73 +73,61 @@ func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 	}
 }
 
-func TestAccOverwrittenParameter_RestoreKeepsTheKMSKey(t *testing.T) {
-	t.Parallel()
-	c := harness.NewCloud(t)
-	s := harness.NewSession(t, storeOnlyIn(c, c.Parameter(`kms_key_id = "alias/own"`), ""))
-	s.Apply(0)
-	overwriteParameter(t, c, "CHANGE-ME")
-	harness.Wants(t, firstPasted(t, s.Plan(harness.Refused)), "key=alias/own")
-	s.Configure(storeOnlyIn(c, c.Parameter(), ""))
-	server := acctest.SharedMoto(t)
-	storetest.RunPrinted(t, server, firstPasted(t, s.Plan(harness.Refused)), "aws ")
-	key := storetest.RunPrinted(t, server, paste.Block("aws ssm get-parameter-history --region "+
-		harness.TestRegion+" --name "+c.Prefix+"/node-wire-authority --query 'Parameters[-1].[Version,KeyId]'"), "aws ")
-	harness.Wants(t, key, "3", "alias/own")
+// storesGuide returns the only block of the stores guide that contains text.
+func storesGuide(t *testing.T, text string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "stores.md.tmpl"))
+	prepare(t, err)
+	var found []string
+	for _, block := range regexp.MustCompile("(?s)```[a-z]+\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
+		if strings.Contains(block[1], text) {
+			found = append(found, block[1])
+		}
+	}
+	if len(found) != 1 {
+		t.Fatalf("%d blocks of the guide contain %q, want 1", len(found), text)
+	}
+	return found[0]
 }
 
-func TestAccOverwrittenStore_IsRestoredFromControllerIfStoreHasNoHistory(t *testing.T) {
+// The history holds the overlap, with its retired key, and the authority in use.
+func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) {
 	t.Parallel()
-	t.Run("file", func(t *testing.T) {
-		f, _ := awkwardFleet(t)
-		controller, _ := f.Publisher()
-		s := harness.NewSession(t, omitStateDir(f.Config("", "")))
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		controller := newAuthorities(t).install(t, c.Host(), "OLD")
+		var versions []string
+		for _, change := range []func(){func() { c.Rotate(controller) }, func() { c.Retire(controller) }} {
+			change()
+			c.PublishTo(p, controller)
+			if p.Kind == harness.InSecretsManager {
+				versions = append(versions, c.At("AWSCURRENT"))
+			} else {
+				versions = append(versions, fmt.Sprint(len(versions)+1))
+			}
+		}
+		s := harness.NewSession(t, storeOnlyIn(c, p, ""))
 		s.Apply(0)
-		f.Publisher()
-		runHostCommand(t, strings.Replace(firstPasted(t, s.Plan(harness.Refused)),
-			"/var/lib/billet/server", paste.Quote(controller), 1))
+		const damaged = `{"deployment":"0123`
+		overwrite(t, c, p, damaged)
+		output := s.Plan(harness.Refused)
+		harness.Wants(t, output, "Restore a damaged store")
+		harness.WantsNot(t, output, "aws ")
+
+		restore, name, current := storesGuide(t, "put-parameter"), c.Prefix+"/node-wire-authority", ""
+		if p.Kind == harness.InSecretsManager {
+			restore, name, current = storesGuide(t, "update-secret-version-stage"), c.Name, c.At("AWSCURRENT")
+		}
+		for i, version := range versions {
+			fill := strings.NewReplacer("NAME", name, "CURRENT_VERSION", current, "VERSION", version,
+				"KEY", "alias/aws/ssm", "/var/lib/billet/server", paste.Quote(controller))
+			printed := runPasted(t, c.Proxy.URL, fill.Replace(storesGuide(t, "check() {")+restore))
+			harness.WantsNot(t, printed, "LS0tLS1")
+			if restored := c.PublishedDocument(p) != damaged; restored != (i == len(versions)-1) {
+				t.Fatalf("version %d: restored is %t:\n%s", i+1, restored, printed)
+			}
+		}
 		s.Plan(harness.Empty)
 	})
-	t.Run("lookup denied", func(t *testing.T) {
-		r, c, dir := adoptedSecret(t)
-		other := c.Host()
-		c.Mint(other, wirecerttest.Options{})
-		c.Put(c.DocumentOf(other), "AWSCURRENT")
-		c.Proxy.Inject(moto.Deny("DescribeSecret"))
-		harness.Wants(t, firstPasted(t, r.Plan(harness.Refused)), "terraform-provider-billet publish",
-			"--region "+harness.TestRegion, "--fingerprint "+c.Local(dir))
-	})
-}
-
-func TestAccTwoAuthorities_FirstConsentKeepsTheAcceptedAuthority(t *testing.T) {
-	t.Parallel()
-	for _, overwritten := range []string{"store", "host"} {
-		t.Run(overwritten, func(t *testing.T) {
-			s, f, dir := harness.Published(t, "")
-			accepted := f.Local(dir)
-			if overwritten == "store" {
-				f.Publisher()
-			} else {
-				prepare(t, os.RemoveAll(filepath.Join(dir, "ca")))
-				f.Mint(dir, wirecerttest.Options{})
-			}
-			s.Configure(f.Config(dir, firstPasted(t, s.Plan(harness.Refused))))
-			s.Apply(0)
-			if got := s.Attributes(harness.Authority)["fingerprint"]; got != accepted {
-				t.Errorf("accepted %v, want %s", got, accepted)
-			}
-		})
-	}
-}
-
-func TestAccTwoAuthorities_RefusedCreateSuggestsReadOnlyCommandFirst(t *testing.T) {
-	t.Parallel()
-	f, dir := awkwardFleet(t)
-	f.Publisher()
-	f.Mint(dir, wirecerttest.Options{})
-	line := firstPasted(t, harness.NewSession(t, f.Config(dir, "")).Plan(harness.Refused))
-	defer harness.Untouched(t, dir, f.Store)()
-	runHostCommand(t, strings.TrimSpace(line)+" && exit 1 || test $? = 2")
 }
 
 func TestAccCreate_SaysWhetherItMintsOrAdopts(t *testing.T) {

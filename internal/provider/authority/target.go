@@ -36,6 +36,7 @@ func (op *operation) resolve(ctx context.Context, m, state model) target {
 		accepted: attrs.Fingerprint(state.Fingerprint), creates: state.Store.IsNull(),
 	}
 	t.storeID = resolveStoreID(ctx, op.connections, t.store)
+	op.plannedScope = awsScope{Region: t.storeID.region, Account: t.storeID.account}
 	t.unknown = m.id().IsUnknown() || !t.store.locationKnown ||
 		len(unknownSettings(op.connections, t.store)) > 0
 	t.settings = wireshare.Settings{

@@ -76,8 +76,8 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
-			"predecessor %s again. Applying updates the trust bundle and writes nothing. On any "+
-			"controller that missed the retirement, run:", w.Fingerprint, w.Other) + wireshare.HowToRetire
+			"predecessor %s again. Applying updates the trust bundle and writes nothing. A "+
+			"controller may have missed the retirement. ", w.Fingerprint, w.Other) + wireshare.HowToRetire
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
 			detail = dir + " holds no authority. "
@@ -118,7 +118,7 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
-				"%s. Nodes reject the certificates that it signs. On each controller, run:",
+				"%s. Nodes reject the certificates that it signs. Retire it. ",
 				w.Fingerprint, w.Other, timestamp(w.Time)) + wireshare.HowToRetire
 		}
 		return "The authority has expired", fmt.Sprintf(
@@ -171,8 +171,8 @@ func replacementDetail(dir string, w wireshare.Warning) string {
 	}
 	if w.Drops {
 		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
-			"Nodes that trust only the previous authority are cut off. On each host that still presents "+
-			"it, run:", w.Fingerprint, w.Other, where, copies) + wireshare.HowToRetire
+			"Nodes that trust only the previous authority are cut off. Retire it on each host that still "+
+			"presents it. ", w.Fingerprint, w.Other, where, copies) + wireshare.HowToRetire
 	}
 	text := fmt.Sprintf("%s replaces %s in %s. %s", w.Fingerprint, w.Other, where, copies)
 	switch {

@@ -11,7 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
-func TestOverwrittenError_PrintedCommandsRestoreLostVersion(t *testing.T) {
+func TestOverwrittenError_PrintedCommandOnlyListsVersions(t *testing.T) {
 	b := newBench(t)
 	name := b.Place + Leaf
 	for _, value := range []string{"lost-key", "later-key"} {
@@ -21,14 +21,9 @@ func TestOverwrittenError_PrintedCommandsRestoreLostVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	lost := &OverwrittenError{
-		Parameter: name, Region: storetest.Region, KMSKeyID: "alias/ca", Ours: 2, Theirs: 1,
+	lost := &OverwrittenError{Parameter: name, Region: storetest.Region, Ours: 2, Theirs: 1}
+	if out := storetest.RunPrinted(t, server, lost.Error(), "aws "); strings.Contains(out, "-key") {
+		t.Error("the command printed the value")
 	}
-	for _, command := range []string{"get-parameter-history", "put-parameter"} {
-		if out := storetest.RunPrinted(t, server, lost.Error(), command); strings.Contains(out, "-key") {
-			t.Errorf("%s printed the value", command)
-		}
-	}
-	// The CLI appends a newline, which is insignificant after a JSON document.
-	wantHistory(t, b, []byte("lost-key"), []byte("later-key"), []byte("lost-key\n"))
+	wantHistory(t, b, []byte("lost-key"), []byte("later-key"))
 }

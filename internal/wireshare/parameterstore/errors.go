@@ -50,15 +50,14 @@ func (e *TypeError) Error() string {
 // is possible because the service has no conditional overwrite. It wraps wireshare.ErrOverwritten
 // and never ErrChanged, because a retry would report success although an authority was lost.
 type OverwrittenError struct {
-	// Parameter is the full name. Region is "" if unknown. KMSKeyID is the key of this publish, or ""
-	// for the account's default key.
-	Parameter, Region, KMSKeyID string
+	// Parameter is the full name. Region is "" if unknown.
+	Parameter, Region string
 	// Ours and Theirs are the versions of the two writers. The lower version was overwritten. Theirs
 	// is 0 if the other writer deleted the parameter.
 	Ours, Theirs int64
 }
 
-// Error names both versions and the command that restores the overwritten version.
+// Error names both versions and the command that shows their writers.
 func (e *OverwrittenError) Error() string {
 	if e.Theirs == 0 {
 		return fmt.Sprintf("%v: parameter %q was deleted by another writer, history included, and "+
@@ -75,19 +74,9 @@ func (e *OverwrittenError) Error() string {
 	lost := min(e.Ours, e.Theirs)
 	history := awscall.Command(e.Region, "ssm", "get-parameter-history", "--name", e.Parameter,
 		"--query", "Parameters[].[Version,LastModifiedDate,LastModifiedUser]")
-	get := awscall.Command(e.Region, "ssm", "get-parameter",
-		"--name", fmt.Sprintf("%s:%d", e.Parameter, lost),
-		"--with-decryption", "--query", "Parameter.Value", "--output", "text")
-	put := awscall.Command(e.Region, "ssm", "put-parameter", "--name", e.Parameter,
-		"--type", "SecureString", "--tier", "Intelligent-Tiering", "--overwrite",
-		"--value", "file:///dev/stdin")
-	if e.KMSKeyID != "" { // Without --key-id, AWS would use the account's default key.
-		put += " --key-id " + paste.Quote(e.KMSKeyID)
-	}
 	return fmt.Sprintf("%v: on parameter %q, %s. Version %d is kept in the history. "+
-		"To see who wrote each version, run:%sTo restore version %d without printing its keys, run:%s",
-		wireshare.ErrOverwritten, e.Parameter, what, lost, paste.Block(history),
-		lost, paste.Block(get+" | "+put))
+		"To see who wrote each version, run:%s",
+		wireshare.ErrOverwritten, e.Parameter, what, lost, paste.Block(history))
 }
 
 // Unwrap gives wireshare.ErrOverwritten.

@@ -239,7 +239,7 @@ func (p *publication) checkHistory(
 func (p *publication) overwritten(ours, theirs int64) error {
 	p.requests.SetLastOutcome(failure.Written)
 	return &OverwrittenError{
-		Parameter: p.name, Region: p.config.Region, KMSKeyID: p.keyID, Ours: ours, Theirs: theirs,
+		Parameter: p.name, Region: p.config.Region, Ours: ours, Theirs: theirs,
 	}
 }
 

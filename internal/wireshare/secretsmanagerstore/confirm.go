@@ -48,7 +48,7 @@ func (p *publication) confirm(ctx context.Context) error {
 			}
 			if found.current != p.version && found.current != "" {
 				return nil, fmt.Errorf("%w: %s was published, but another writer replaced it with "+
-					"version %s. To undo that, %s", wireshare.ErrOverwritten, written, found.current, p.HowToRestore())
+					"version %s", wireshare.ErrOverwritten, written, found.current)
 			}
 		}
 		return fmt.Errorf("reads return version %s", version), nil

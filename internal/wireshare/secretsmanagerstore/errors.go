@@ -83,7 +83,7 @@ type BinaryError struct{ Subject string }
 // Error names the secret and the remedy.
 func (e *BinaryError) Error() string {
 	return e.Subject + " is stored as binary (SecretBinary) and was not changed. Publish to " +
-		"another secret, or store the value as text (SecretString)"
+		"another secret. If the value overwrote an authority, " + wireshare.HowToRestoreVersion
 }
 
 // ReplicaError says that the secret is a read-only replica.

@@ -7,7 +7,6 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
@@ -78,13 +77,4 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 	}
 	s.lastRead.Store(&SecretVersion{ARN: aws.ToString(output.ARN), ID: *output.VersionId})
 	return []byte(*output.SecretString), *output.VersionId, nil
-}
-
-// HowToRestore says how to recover from an unreadable document. Deleting the secret would not help,
-// because its name stays reserved for the whole recovery window.
-func (s *Store) HowToRestore() string {
-	return "make a valid version AWSCURRENT with update-secret-version-stage. If no version is " +
-		"valid, configure a new secret and publish from a host that has the authority. " +
-		"To list the versions, run:" + paste.Block(awscall.Command(s.config.Region, "secretsmanager",
-		"list-secret-version-ids", "--include-deprecated", "--secret-id", s.config.SecretID))
 }

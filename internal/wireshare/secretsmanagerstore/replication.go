@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // ErrReplicated says that the secret has replicas in other regions.
@@ -28,10 +25,7 @@ func (s *Store) CheckReplication(ctx context.Context) error {
 }
 
 func (s *Store) replicated(found state) error {
-	remove := append([]string{"secretsmanager", "remove-regions-from-replication",
-		"--secret-id", s.config.SecretID, "--remove-replica-regions"}, found.replicaRegions...)
 	return fmt.Errorf(`%w: %s is replicated to %s. Apply deletion_policy = "retain" first, `+
-		"or delete the replicas:%s", ErrReplicated, s.site.Subject,
-		strings.Join(found.replicaRegions, ", "),
-		paste.Block(awscall.Command(s.config.Region, remove...)))
+		"or delete the replicas with aws secretsmanager remove-regions-from-replication",
+		ErrReplicated, s.site.Subject, strings.Join(found.replicaRegions, ", "))
 }

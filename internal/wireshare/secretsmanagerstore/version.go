@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // SecretVersion identifies one value, which never changes. The ARN is part of the identity because
@@ -41,16 +40,4 @@ func (s *Store) CurrentVersion(ctx context.Context) (SecretVersion, error) {
 		return SecretVersion{}, wireshare.ErrNoAuthority
 	}
 	return SecretVersion{ARN: found.arn, ID: found.current}, nil
-}
-
-// RestoreCommand returns the AWS CLI command that makes a version current again, or "" if that version
-// is current or belongs to a different secret. The command fails if AWSCURRENT has moved meanwhile.
-func (s *Store) RestoreCommand(ctx context.Context, version SecretVersion) (string, error) {
-	current, err := s.CurrentVersion(ctx)
-	if err != nil || current.ARN != version.ARN || current.ID == version.ID {
-		return "", err
-	}
-	return awscall.Command(RegionOf(version.ARN), "secretsmanager", "update-secret-version-stage",
-		"--secret-id", version.ARN, "--version-stage", currentStage,
-		"--move-to-version-id", version.ID, "--remove-from-version-id", current.ID), nil
 }
