@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -97,6 +98,7 @@ var shared struct {
 // SharedCluster returns the test binary's control plane, and starts it on first use.
 func SharedCluster(t testing.TB) *Cluster {
 	t.Helper()
+	programs.SkipIfShort(t)
 	shared.Lock()
 	defer shared.Unlock()
 	if shared.cluster == nil {
@@ -109,10 +111,15 @@ func SharedCluster(t testing.TB) *Cluster {
 	return shared.cluster
 }
 
+// SharedMoto returns the test binary's moto server, and starts it on first use.
+func SharedMoto(t testing.TB) *moto.Server {
+	t.Helper()
+	return moto.Shared(t)
+}
+
 // Main runs a package's tests and then stops the shared servers. Call it from TestMain.
 func Main(m *testing.M) int {
-	code := m.Run()
-	stopMoto()
+	code := moto.Main(m)
 	shared.Lock()
 	defer shared.Unlock()
 	if shared.cluster != nil {

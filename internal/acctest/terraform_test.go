@@ -7,11 +7,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // configured prepares Terraform in a directory with a configuration that needs no provider.
 func configured(t *testing.T, text string) *Terraform {
 	t.Helper()
+	programs.SkipIfShort(t)
 	directory := t.TempDir()
 	if err := os.WriteFile(filepath.Join(directory, "main.tf"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -54,6 +55,7 @@ func (h *hosts) command(name, dir string, flags ...string) *exec.Cmd {
 
 // bare returns the binary with exactly these arguments.
 func (h *hosts) bare(arguments ...string) *exec.Cmd {
+	programs.SkipIfShort(h.t)
 	mirror, err := harness.BuiltProvider()
 	must(h.t, err)
 	cmd := exec.CommandContext(h.t.Context(), acctest.ProviderBinary(mirror), arguments...)

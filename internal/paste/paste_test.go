@@ -1,13 +1,14 @@
 package paste
 
 import (
-	"os/exec"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 func TestCommand_ShellReceivesEachWordUnchanged(t *testing.T) {
 	for _, word := range []string{"", "/plain/path", "two words", "it's", `$(echo x) "y" \z`, "*", "~", "#2", "a;b"} {
-		got, err := exec.Command("sh", "-c", Block(Command("printf", "[%s]", word, "end"))).Output()
+		got, err := programs.Command(t, "sh", "-c", Block(Command("printf", "[%s]", word, "end"))).Output()
 		if want := "[" + word + "][end]"; err != nil || string(got) != want {
 			t.Errorf("got %q, %v; want %q", got, err, want)
 		}

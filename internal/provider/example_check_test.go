@@ -2,12 +2,12 @@ package provider_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // A check that cannot run must raise the alarm too.
@@ -55,7 +55,7 @@ func TestDriftCheckExample_PassesOnlyAfterCompleteCleanPlan(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			check := exec.Command("sh", "-c", script)
+			check := programs.Command(t, "sh", "-c", script)
 			check.Dir = t.TempDir()
 			check.Env = append(os.Environ(), "TERRAFORM="+terraform)
 			said, err := check.CombinedOutput()

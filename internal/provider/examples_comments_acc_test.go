@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // commentCommands returns the indented commands of an example's opening comment as a script.
@@ -30,6 +31,7 @@ func commentCommands(t *testing.T, example string) string {
 // and applies without a prompt.
 func terraformOnPath(t *testing.T) []string {
 	t.Helper()
+	programs.SkipIfShort(t)
 	terraform, err := exec.LookPath(cmp.Or(os.Getenv("TF_ACC_TERRAFORM_PATH"), "terraform"))
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -91,6 +92,7 @@ func terraformOutput(t *testing.T, s *harness.Session, format, name string) stri
 
 func providerBinary(t *testing.T) string {
 	t.Helper()
+	programs.SkipIfShort(t)
 	mirror, err := harness.BuiltProvider()
 	if err != nil {
 		t.Fatal(err)

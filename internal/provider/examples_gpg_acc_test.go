@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -17,6 +18,7 @@ import (
 // newKeyring returns the GNUPGHOME variable of an empty keyring that never uses the network.
 func newKeyring(t *testing.T) string {
 	t.Helper()
+	programs.SkipIfShort(t)
 	requirePrograms(t, "gpg", "gpg-agent", "gpgconf")
 	// The path of t.TempDir can be too long for gpg-agent's socket.
 	dir, err := os.MkdirTemp("", "gpg")

@@ -19,6 +19,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
@@ -47,6 +48,7 @@ func workflowStep(t *testing.T, example, job, name string) string {
 // at that release and at the Terraform under test.
 func serveRelease(t *testing.T) []string {
 	t.Helper()
+	programs.SkipIfShort(t)
 	if acctest.UnderOpenTofu() || runtime.GOOS+"_"+runtime.GOARCH != "linux_amd64" {
 		t.Skip("the workflows run Terraform on linux_amd64")
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -27,7 +28,7 @@ func requirePrograms(t *testing.T, names ...string) {
 // runBash runs a script with dir as its working and home directory, and checks the exit status.
 func runBash(t *testing.T, dir string, status int, script string, variables ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "bash", "-c", script)
+	command := programs.Command(t, "bash", "-c", script)
 	command.Dir = dir
 	command.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}, variables...)
 	output, err := command.CombinedOutput()

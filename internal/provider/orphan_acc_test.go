@@ -11,11 +11,13 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // A killed Terraform cannot tell the provider to stop. A shell plays Terraform here, and the test
 // detects the provider's exit by EOF on its standard output.
 func TestProvider_ExitsWhenTerraformIsKilled(t *testing.T) {
+	programs.SkipIfShort(t)
 	mirror, err := harness.BuiltProvider()
 	if err != nil {
 		t.Fatal(err)

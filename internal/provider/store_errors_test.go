@@ -4,7 +4,6 @@ package provider_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -27,7 +27,7 @@ import (
 // shellIn runs a script in a directory.
 func shellIn(t *testing.T, dir, script string) {
 	t.Helper()
-	shell := exec.CommandContext(t.Context(), "sh", "-ec", script)
+	shell := programs.Command(t, "sh", "-ec", script)
 	shell.Dir = dir
 	if out, err := shell.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v: %s", script, err, out)
@@ -37,7 +37,7 @@ func shellIn(t *testing.T, dir, script string) {
 const keyToPKCS8 = "openssl pkey -in ca/ca.key -out key; cat key >ca/ca.key; rm key"
 
 // These errors become the detail of a diagnostic. The headings here only name the test case.
-func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
+func TestGolden_DamagedFileErrorsAreUnchanged(t *testing.T) {
 	var diags diag.Diagnostics
 	const otherID = "echo ffffffffffffffffffffffffffffffff >deployment-id"
 	for _, damage := range []string{
@@ -66,6 +66,11 @@ func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
 		}
 		diags.AddError("(after "+damage+")", strings.ReplaceAll(err.Error(), root, "/srv"))
 	}
+	golden.Check(t, "damaged_files", diags)
+}
+
+func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
+	var diags diag.Diagnostics
 	wrongDirectory := &wirecert.WrongDirectoryError{StateDir: "/srv", Found: "/srv/billet"}
 	diags.AddError("(wrong directory)", wrongDirectory.Error()+report.Remedy(wrongDirectory))
 	const secret, region = `secret "billet/ca" in region eu-west-1`, "eu-west-1"

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -139,7 +139,7 @@ func TestInstall_AsRootGivesFilesToDirectoryOwner(t *testing.T) {
 	data, err := os.ReadFile(os.Args[0])
 	must(t, err)
 	must(t, os.WriteFile(self, data, 0o755))
-	cmd := exec.Command(self, "-test.run=^TestRead_AsDirectoryOwnerInChildProcess$", "-test.v")
+	cmd := programs.Command(t, self, "-test.run=^TestRead_AsDirectoryOwnerInChildProcess$", "-test.v")
 	cmd.Dir = root
 	cmd.Env = []string{"BILLET_TEST_OWNED=" + dir}
 	cmd.SysProcAttr = &syscall.SysProcAttr{

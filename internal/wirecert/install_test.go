@@ -9,13 +9,13 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -357,7 +357,7 @@ func TestLock_IsFreedWhenHolderIsKilled(t *testing.T) {
 	dir, _ := minted(t)
 	self, err := os.Executable()
 	must(t, err)
-	cmd := exec.Command(self)
+	cmd := programs.Command(t, self)
 	cmd.Env = append(os.Environ(), childVar+"=hold", dirVar+"="+dir)
 	out, err := cmd.StdoutPipe()
 	must(t, err)

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -55,7 +55,7 @@ func TestObserve_PrintedChownRepairsLock(t *testing.T) {
 	if err != nil || len(paragraphs) < 2 {
 		t.Fatalf("no command: %v, %s", err, out)
 	}
-	must(t, exec.Command("sh", "-c", paragraphs[1]).Run())
+	must(t, programs.Command(t, "sh", "-c", paragraphs[1]).Run())
 	out, err = runChild(t, "obstacles", dir, nil, as)
 	if err != nil || out != "lock: <nil>\ninstallation: <nil>\n" {
 		t.Errorf("after chown: %v, %s", err, out)
@@ -121,11 +121,11 @@ func TestObserve_ReportsImmutableCADirectory(t *testing.T) {
 	_, a := rotating(t)
 	dir := t.TempDir()
 	must(t, installed(dir, a))
-	if out, err := exec.Command("chattr", "+i", dir+"/ca").CombinedOutput(); err != nil {
+	if out, err := programs.Command(t, "chattr", "+i", dir+"/ca").CombinedOutput(); err != nil {
 		t.Skipf("nothing can be made unchangeable here: %v, %s", err, out)
 	}
 	state, err := wirecert.Observe(t.Context(), dir, deployment)
-	must(t, exec.Command("chattr", "-i", dir+"/ca").Run())
+	must(t, programs.Command(t, "chattr", "-i", dir+"/ca").Run())
 	if err != nil || !errors.Is(state.Obstacle, wirecert.ErrObstacle) {
 		t.Errorf("%v, %v", state.Obstacle, err)
 	}

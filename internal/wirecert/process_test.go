@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -53,7 +54,7 @@ func runChild(
 	if as != nil {
 		self = publicCopy(t, self)
 	}
-	cmd := exec.Command(self)
+	cmd := programs.Command(t, self)
 	// The race detector sleeps a second before each exit unless it is told not to.
 	env = append(env, childVar+"="+child, dirVar+"="+dir, "GORACE=atexit_sleep_ms=0")
 	cmd.Env = append(os.Environ(), env...)

@@ -9,13 +9,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -142,7 +142,7 @@ func runKilled(
 	t *testing.T, h crashSite, s wireshare.Settings, at int,
 ) (step string, clear func()) {
 	t.Helper()
-	cmd := exec.Command(os.Args[0], "-test.run=^TestChildProcess_KillsItselfDuringPublish$")
+	cmd := programs.Command(t, os.Args[0], "-test.run=^TestChildProcess_KillsItselfDuringPublish$")
 	cmd.Env = append(os.Environ(), "BILLET_TEST_CRASH_AT="+strconv.Itoa(at),
 		"GORACE=atexit_sleep_ms=0", "BILLET_TEST_STATE_DIR="+h.stateDir, "BILLET_TEST_STORE="+h.path,
 		"BILLET_TEST_RENAMES="+strconv.FormatBool(h.renames),

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -156,7 +157,7 @@ type host struct {
 
 func startHost(t *testing.T, root, name string) *host {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestChildProcess_MintsInEachRound$")
+	cmd := programs.Command(t, os.Args[0], "-test.run=^TestChildProcess_MintsInEachRound$")
 	cmd.Env = append(os.Environ(), "BILLET_TEST_RACE_ROOT="+root, "BILLET_TEST_RACE_HOST="+name)
 	cmd.Stderr = os.Stderr
 	in, err := cmd.StdinPipe()

@@ -3,7 +3,6 @@ package wireshare_test
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -11,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -63,7 +63,7 @@ func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 			t.Fatal(err)
 		}
 		command := regexp.MustCompile(`mv -T .+`).FindString(err.Error())
-		if out, err := exec.Command("sh", "-c", command).CombinedOutput(); command == "" || err != nil {
+		if out, err := programs.Command(t, "sh", "-c", command).CombinedOutput(); command == "" || err != nil {
 			t.Fatalf("%q: %v, %s", command, err, out)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
@@ -28,6 +29,7 @@ func readmeConfiguration(t *testing.T) string {
 }
 
 func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
+	programs.SkipIfShort(t)
 	cluster := acctest.SharedCluster(t)
 	home, directory := t.TempDir(), t.TempDir()
 	if err := os.Mkdir(filepath.Join(home, ".kube"), 0o700); err != nil {

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // Run runs the steps with terraform-plugin-testing and the real CLI.
@@ -15,6 +17,7 @@ func Run(t *testing.T, steps ...resource.TestStep) {
 // RunCase is Run for a test that needs more than steps, such as CheckDestroy or version checks.
 func RunCase(t *testing.T, testCase resource.TestCase) {
 	t.Helper()
+	programs.SkipIfShort(t)
 	testCase.ProtoV6ProviderFactories = factories()
 	resource.Test(t, testCase)
 }

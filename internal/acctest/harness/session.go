@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // BuiltProvider builds the provider once per test binary, and returns the mirror. The build uses no
@@ -48,6 +49,7 @@ const (
 // NewSession initialises Terraform with the configuration. SetEnv describes the variables.
 func NewSession(t *testing.T, config string, variables ...string) *Session {
 	t.Helper()
+	programs.SkipIfShort(t)
 	s := &Session{T: t, creator: t, variables: variables, terraform: &acctest.Terraform{Directory: t.TempDir()}}
 	s.start()
 	s.Configure(config)

@@ -16,6 +16,8 @@ import (
 	"runtime"
 	"strconv"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 const (
@@ -67,6 +69,7 @@ func Main(run func() int) int {
 // Require skips the test unless a billet binary was supplied.
 func Require(t testing.TB) {
 	t.Helper()
+	programs.SkipIfShort(t)
 	if !Enabled() {
 		t.Skip("set " + BinaryVariable + " to a billet binary to run this test")
 	}

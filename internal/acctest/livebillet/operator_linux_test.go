@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -75,6 +76,7 @@ type operator struct {
 
 // newOperator returns an operator with an empty file store in dir.
 func newOperator(t *testing.T, dir string) *operator {
+	programs.SkipIfShort(t)
 	mirror, err := providerMirror()
 	must(t, err)
 	storeFile := filepath.Join(dir, "store", "authority.json")

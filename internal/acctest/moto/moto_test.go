@@ -7,27 +7,20 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
-)
 
-var shared *Server
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+)
 
 func TestMain(m *testing.M) {
 	if os.Getenv("MOTO_TEST_ORPHAN") != "" {
 		orphan()
 	}
-	var err error
-	if shared, err = Start(context.Background(), os.Stderr); err != nil {
-		panic(err)
-	}
-	code := m.Run()
-	shared.Close()
-	os.Exit(code)
+	os.Exit(Main(m))
 }
 
 // orphan starts a server, prints its URL, and waits to be killed by the parent process.
@@ -73,7 +66,7 @@ const (
 )
 
 func TestProxy_RecordsAndForwardsRequests(t *testing.T) {
-	proxy := shared.Proxy(t)
+	proxy := Shared(t).Proxy(t)
 	send(t, proxy.URL, create, `{"Name":"counted","SecretString":"one",
 		"ClientRequestToken":"00000000-0000-0000-0000-000000000001"}`)
 	response, text, err := send(t, proxy.URL+"/some/prefix", get, `{"SecretId":"counted"}`)
@@ -90,7 +83,7 @@ func TestProxy_RecordsAndForwardsRequests(t *testing.T) {
 }
 
 func TestFault_HonoursSkipAndTimes(t *testing.T) {
-	proxy := shared.Proxy(t)
+	proxy := Shared(t).Proxy(t)
 	fault := Throttle("GetSecretValue", 2)
 	fault.Skip = 1
 	proxy.Inject(fault)
@@ -111,14 +104,14 @@ func TestFault_HonoursSkipAndTimes(t *testing.T) {
 }
 
 func TestLoseResponse_StillExecutesRequest(t *testing.T) {
-	proxy := shared.Proxy(t)
+	proxy := Shared(t).Proxy(t)
 	proxy.Inject(LoseResponse("CreateSecret", 1))
 	body := `{"Name":"lost","SecretString":"one",
 		"ClientRequestToken":"00000000-0000-0000-0000-000000000001"}`
 	if _, _, err := send(t, proxy.URL, create, body); !errors.Is(err, io.EOF) {
 		t.Errorf("got %v", err)
 	}
-	_, text, err := send(t, shared.URL, get, `{"SecretId":"lost"}`)
+	_, text, err := send(t, Shared(t).URL, get, `{"SecretId":"lost"}`)
 	if err != nil || !strings.Contains(text, "one") {
 		t.Errorf("it was not carried out: %s", text)
 	}
@@ -153,7 +146,7 @@ func TestProxy_SerialisesRequestsAcrossProxies(t *testing.T) {
 }
 
 func TestStaleRead_RepeatsPreviousResponse(t *testing.T) {
-	proxy := shared.Proxy(t)
+	proxy := Shared(t).Proxy(t)
 	send(t, proxy.URL, create, `{"Name":"stale","SecretString":"one",
 		"ClientRequestToken":"00000000-0000-0000-0000-000000000001"}`)
 	send(t, proxy.URL, get, `{"SecretId":"stale"}`)
@@ -170,7 +163,7 @@ func TestStaleRead_RepeatsPreviousResponse(t *testing.T) {
 
 // The server is started through a shell, and must not outlive a killed test binary.
 func TestServer_StopsWhenTestBinaryIsKilled(t *testing.T) {
-	child := exec.Command(os.Args[0])
+	child := programs.Command(t, os.Args[0])
 	child.Env = append(os.Environ(), "MOTO_TEST_ORPHAN=1")
 	output, err := child.StdoutPipe()
 	if err != nil {
@@ -203,7 +196,7 @@ func TestServer_StopsWhenTestBinaryIsKilled(t *testing.T) {
 
 func TestRun_FailsIfServerExitsImmediately(t *testing.T) {
 	start := time.Now()
-	_, err := run(t.Context(), exec.Command(os.Args[0], "-test.run=^$", "-no-such-flag"))
+	_, err := run(t.Context(), programs.Command(t, os.Args[0], "-test.run=^$", "-no-such-flag"))
 	if err == nil || time.Since(start) > 30*time.Second {
 		t.Errorf("got %v after %s", err, time.Since(start))
 	}

@@ -41,13 +41,14 @@ func goInstall(command string) route {
 	}}
 }
 
-func pip(requirement string) route {
+// pip installs the requirement at the program's version, with any further requirements.
+func pip(requirement string, others ...string) route {
 	return route{"pip", func(ctx context.Context, version, prefix string) error {
 		if err := run(ctx, nil, "python3", "-m", "venv", prefix); err != nil {
 			return err
 		}
 		return run(ctx, nil, filepath.Join(prefix, "bin", "python"),
-			"-m", "pip", "install", "--quiet", requirement+"=="+version)
+			append([]string{"-m", "pip", "install", "--quiet", requirement + "==" + version}, others...)...)
 	}}
 }
 

@@ -56,6 +56,7 @@ func replace(t *testing.T, text, old, replacement string) string {
 // requireProgram returns the path of a program that only make test-compat installs.
 func requireProgram(t *testing.T, name string) string {
 	t.Helper()
+	programs.SkipIfShort(t)
 	if os.Getenv("BILLET_TEST_COMPAT") == "" {
 		t.Skipf("needs %s: run make test-compat, or set BILLET_TEST_COMPAT=1", name)
 	}
@@ -75,6 +76,7 @@ type workspace struct {
 
 func newWorkspace(t *testing.T, variables ...string) workspace {
 	t.Helper()
+	programs.SkipIfShort(t)
 	mirror, err := acctest.BuildProvider(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -27,18 +26,6 @@ import (
 
 // Region is the default region of the tests.
 const Region = "eu-west-1"
-
-// Run starts moto, assigns it to *server, runs the package's tests and returns the exit code.
-func Run(m *testing.M, server **moto.Server) int {
-	started, err := moto.Start(context.Background(), os.Stderr)
-	if err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	defer started.Close()
-	*server = started
-	return m.Run()
-}
 
 // onlyHost fails the test if a request goes to any host but the endpoint.
 type onlyHost struct {
@@ -106,10 +93,9 @@ type Bench[C any] struct {
 var places atomic.Int64
 
 // NewBench returns an empty store location. connect is the service's NewFromConfig.
-func NewBench[C, O any](
-	t testing.TB, server *moto.Server, connect func(aws.Config, ...func(*O)) *C,
-) *Bench[C] {
+func NewBench[C, O any](t testing.TB, connect func(aws.Config, ...func(*O)) *C) *Bench[C] {
 	t.Helper()
+	server := moto.Shared(t)
 	proxy := server.Proxy(t)
 	return &Bench[C]{
 		Proxy: proxy, Client: connect(Config(t, proxy.URL, Region)),

@@ -17,22 +17,16 @@ import (
 	"github.com/aws/smithy-go"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
-// motoServer starts moto on first use. The server exits with the test binary.
-var motoServer = sync.OnceValues(func() (*moto.Server, error) {
-	return moto.Start(context.Background(), os.Stderr)
-})
+func TestMain(m *testing.M) { os.Exit(moto.Main(m)) }
 
 func awsProxy(t testing.TB) *moto.Proxy {
 	t.Helper()
-	server, err := motoServer()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return server.Proxy(t)
+	return moto.Shared(t).Proxy(t)
 }
 
 const testUserAgent = "terraform-provider-billet/1.2.3 Terraform/1.11.4"
@@ -66,6 +60,9 @@ func useMetadata(t *testing.T, address string) {
 // sharedFile writes ~/.aws/NAME.
 func sharedFile(t *testing.T, home, name, content string) string {
 	t.Helper()
+	if strings.Contains(content, "credential_process") {
+		programs.SkipIfShort(t)
+	}
 	if err := os.MkdirAll(filepath.Join(home, ".aws"), 0o700); err != nil {
 		t.Fatal(err)
 	}

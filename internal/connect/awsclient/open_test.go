@@ -185,10 +185,7 @@ func TestEndpoints_KeepPathAndTrailingSlash(t *testing.T) {
 }
 
 func TestOpen_TrustsCustomCABundle(t *testing.T) {
-	server, err := motoServer()
-	if err != nil {
-		t.Fatal(err)
-	}
+	server := moto.Shared(t)
 	home := isolateEnvironment(t)
 	proxy, authority := server.ProxyTLS(t)
 	bundle := connecttest.WriteFile(t, home, "ca.pem", string(authority))

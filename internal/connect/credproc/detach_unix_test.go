@@ -3,16 +3,17 @@
 package credproc
 
 import (
-	"os/exec"
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // Outside a new session, /dev/tty is Terraform's terminal regardless of standard input. A new
 // process group is not enough.
 func TestDetach_StartsNewSession(t *testing.T) {
-	cmd := exec.CommandContext(t.Context(), "sleep", "60")
+	cmd := programs.Command(t, "sleep", "60")
 	detach(cmd)
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"os/exec"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -18,6 +17,7 @@ import (
 	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -368,7 +368,7 @@ func TestCreate_LostResponseIsUnknownAndNotRetried(t *testing.T) {
 
 // client-go's clientset, informers and discovery packages would enlarge the binary.
 func TestPackage_DoesNotImportClientset(t *testing.T) {
-	output, err := exec.Command("go", "list", "-deps", ".").Output()
+	output, err := programs.Command(t, "go", "list", "-deps", ".").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

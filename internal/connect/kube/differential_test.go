@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -91,6 +92,7 @@ type comparison struct {
 
 func newComparison(t *testing.T) *comparison {
 	t.Helper()
+	programs.SkipIfShort(t)
 	server, directory := newServer(t, serveSecret), t.TempDir()
 	cert, key := server.ca.Issue(t, time.Now().Add(time.Hour), "holder")
 	_, otherKey := server.ca.Issue(t, time.Now().Add(time.Hour), "other")

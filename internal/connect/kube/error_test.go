@@ -14,6 +14,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -55,6 +56,7 @@ func TestSecrets_TimeoutNamesWhatWasAwaited(t *testing.T) {
 }
 
 func TestExecPlugin_ShowsStderrAfterTimeoutOrCancellation(t *testing.T) {
+	programs.SkipIfShort(t)
 	server := newServer(t, serveSecret)
 	for name, c := range map[string]struct {
 		end     func(context.Context) (context.Context, context.CancelFunc)

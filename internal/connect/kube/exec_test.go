@@ -19,6 +19,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -197,6 +198,7 @@ func TestExecPlugin_ErrorsShowStderrButNotStdout(t *testing.T) {
 }
 
 func TestExecPlugin_RejectsOversizedOutput(t *testing.T) {
+	programs.SkipIfShort(t)
 	server := newServer(t, serveSecret)
 	reply := strings.Repeat(" ", 1<<20) + tokenReply("v1", "t", time.Time{})
 	e := &kubeconfig.Exec{
@@ -326,6 +328,7 @@ func TestExecPlugin_ErrorNamesMissingExecutable(t *testing.T) {
 
 // A TLS connection stays authenticated as the certificate that opened it.
 func TestExecPlugin_RenewsClientCertificate(t *testing.T) {
+	programs.SkipIfShort(t)
 	server := newServer(t, serveSecret)
 	directory := t.TempDir()
 	var replies []string
@@ -354,6 +357,7 @@ func TestExecPlugin_RenewsClientCertificate(t *testing.T) {
 
 // Covers a relative command, provideClusterInfo and installHint.
 func TestExecPlugin_RunsFromKubeconfigEntry(t *testing.T) {
+	programs.SkipIfShort(t)
 	server := newServer(t, serveSecret)
 	directory := t.TempDir()
 	info := filepath.Join(directory, "info")

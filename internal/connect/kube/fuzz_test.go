@@ -14,6 +14,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -92,6 +93,7 @@ func errorsWithInjectedText(t *testing.T, place uint8, text, token string) []err
 	k.Token = setting.NewSecret(token)
 	switch place % 8 {
 	case 5: // a program's standard error
+		programs.SkipIfShort(t)
 		k.Token = setting.NewSecret("")
 		script := connecttest.WriteFile(t, t.TempDir(), "said", text)
 		k.Exec = &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c",

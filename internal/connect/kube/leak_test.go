@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -113,6 +114,7 @@ func TestGet_RedactsPartialTokenIn401(t *testing.T) {
 
 // Covers standard error that repeats standard output, and a shell's set -x trace.
 func TestStderr_RedactsEchoedOutputAndArguments(t *testing.T) {
+	programs.SkipIfShort(t)
 	const token, key = "8Qm3TzVbK5rYh7NZp4", "aXc7LrT2-ZZuP0q9"
 	reply := `{"kind":"ExecCredential","apiVersion":"` + testGroup + `v1","status":{"token":"` + token + `"}}`
 	server := newServer(t, func(w http.ResponseWriter, _ *http.Request, _ int) {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -95,6 +96,7 @@ func (p program) runs() []programRun {
 // exec is the exec object that runs p.
 func (p *program) exec(t testing.TB, version string) *kubeconfig.Exec {
 	t.Helper()
+	programs.SkipIfShort(t)
 	if p.Log == "" {
 		p.Log = filepath.Join(t.TempDir(), "runs")
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	connsetting "github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -75,8 +76,6 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 		{"missing source profile", prod + profileRole + "source_profile = base\n"},
 		{"MFA", prod + mfaProfile},
 		{"SSO", prod + ssoProfile},
-		{"process fails", prod + "credential_process = echo please log in >&2; exit 3\n"},
-		{"process prints no JSON", prod + "credential_process = echo hello\n"},
 	} {
 		add(test.name, open(test.config, settings{}))
 	}
@@ -101,6 +100,14 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 		Allowed: []string{"ssm.example.test:443"}})
 	add("timeout", &awsclient.WaitError{For: "credentials", After: time.Minute})
 	golden.Check(t, "aws", diags)
+
+	t.Run("credential_process", func(t *testing.T) {
+		programs.SkipIfShort(t)
+		diags = nil
+		add("process fails", open(prod+"credential_process = echo please log in >&2; exit 3\n", settings{}))
+		add("process prints no JSON", open(prod+"credential_process = echo hello\n", settings{}))
+		golden.Check(t, "aws_process", diags)
+	})
 }
 
 func TestAccProfile_PrintedLoginCommandsRunInShell(t *testing.T) {

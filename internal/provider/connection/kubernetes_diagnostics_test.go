@@ -14,6 +14,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -60,8 +61,7 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		{Host: host, Token: token, Username: "ci"}, {Unknown: []string{"host"}},
 		{Host: host, AllowedClusterUIDs: []string{}}, {Host: host, AllowedClusterUIDs: []string{"UID\n"}},
 		{Host: host, Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion + "alpha1"}},
-		plugin("missing-plugin"), plugin("sh", "-c", "echo Please log in. >&2; exit 1"),
-		plugin("sh", "-c", `echo Update available; echo '{"kind":"ExecCredential"}'`),
+		plugin("missing-plugin"),
 	} {
 		for _, d := range connection.Diagnostics(types.ObjectNull(nil), get(k, nil)) {
 			diags.AddError(d.Summary(), strings.ReplaceAll(d.Detail(), dir, "/home/ci/.kube"))
@@ -97,4 +97,15 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		diags.AddError(fragment, strings.TrimSpace(report.Cause(&failure.Error{Cause: c}, "the API server")))
 	}
 	golden.Check(t, "kubernetes", diags)
+
+	t.Run("running plugin", func(t *testing.T) {
+		programs.SkipIfShort(t)
+		diags = nil
+		for _, script := range []string{
+			"echo Please log in. >&2; exit 1", `echo Update available; echo '{"kind":"ExecCredential"}'`,
+		} {
+			diags.Append(connection.Diagnostics(types.ObjectNull(nil), get(plugin("sh", "-c", script), nil))...)
+		}
+		golden.Check(t, "kubernetes_plugin", diags)
+	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 func TestMain(m *testing.M) {
@@ -32,6 +33,7 @@ var startSecond = sync.OnceValue(func() (err error) {
 // secondCluster returns a cluster for tests that move a resource or replace its cluster.
 func secondCluster(t *testing.T) *acctest.Cluster {
 	t.Helper()
+	programs.SkipIfShort(t)
 	if err := startSecond(); err != nil {
 		t.Fatal(err)
 	}

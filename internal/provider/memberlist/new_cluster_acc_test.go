@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -139,6 +140,7 @@ func (c *twoClusters) wantNewKeyAccepted(t *testing.T, origin string) {
 
 func TestAccMemberlistSecret_HandlesRebuiltCluster(t *testing.T) {
 	t.Parallel()
+	programs.SkipIfShort(t)
 	second, err := acctest.StartCluster()
 	if err != nil {
 		t.Fatal(err)

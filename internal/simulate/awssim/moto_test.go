@@ -20,17 +20,14 @@ import (
 	"github.com/aws/smithy-go"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/seeded"
 )
 
-var server *moto.Server
-
 func TestMain(m *testing.M) {
 	seeded.Rapid()
-	os.Exit(storetest.Run(m, &server))
+	os.Exit(moto.Main(m))
 }
 
 const region = "eu-west-1"
@@ -66,7 +63,7 @@ func real(t *testing.T) *service {
 	// moto closes every connection. A reused connection could close before the response, and the
 	// SDK would then repeat a call that was already executed.
 	transport := &http.Transport{DisableKeepAlives: true}
-	return serviceOf(transport, server.URL)
+	return serviceOf(transport, moto.Shared(t).URL)
 }
 
 // call is one operation that can be sent to both moto and the simulator.

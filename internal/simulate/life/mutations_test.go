@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // mutationTimeout is how long the scenarios may take to catch a mutation.
@@ -48,6 +50,7 @@ func TestMutations_AreAllCaught(t *testing.T) {
 
 // The mutations are run only occasionally, so every test run checks that the patches still apply.
 func TestMutations_StillApply(t *testing.T) {
+	programs.SkipIfShort(t)
 	patches, err := filepath.Glob(filepath.Join("faults", "*.patch"))
 	if err != nil || len(patches) < 20 {
 		t.Fatalf("%d planted faults, %v", len(patches), err)

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // step is one command of a scenario. do is "apply", "plan" (saved), "apply saved", "taint",
@@ -45,6 +47,7 @@ func cliEnv() []string {
 // the Core does not simulate.
 func orphanOrderOfCLI(t *testing.T) OrphanOrder {
 	t.Helper()
+	programs.SkipIfShort(t)
 	command := exec.Command(cliPath(), "version")
 	command.Env = cliEnv()
 	output, err := command.Output()

@@ -8,13 +8,13 @@ import (
 	"io/fs"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -307,7 +307,7 @@ func child(t *testing.T, test string, env ...string) (string, error) {
 		attributes.Credential = &syscall.Credential{Uid: ordinary, Gid: ordinary}
 		binary = publicCopy(t, binary)
 	}
-	cmd := exec.Command(binary, fmt.Sprintf("-test.run=^%s$", test))
+	cmd := programs.Command(t, binary, fmt.Sprintf("-test.run=^%s$", test))
 	// The race detector sleeps a second before each exit unless it is told not to.
 	cmd.Env = append(append(os.Environ(), "GORACE=atexit_sleep_ms=0"), env...)
 	cmd.Dir = "/"

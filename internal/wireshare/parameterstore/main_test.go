@@ -12,9 +12,10 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
+// server is set by newBench.
 var server *moto.Server
 
-func TestMain(m *testing.M) { os.Exit(storetest.Run(m, &server)) }
+func TestMain(m *testing.M) { os.Exit(moto.Main(m)) }
 
 var (
 	document = storetest.Document
@@ -26,7 +27,8 @@ type bench struct{ *storetest.Bench[ssm.Client] }
 
 func newBench(t testing.TB) *bench {
 	t.Helper()
-	b := &bench{storetest.NewBench(t, server, ssm.NewFromConfig)}
+	server = moto.Shared(t)
+	b := &bench{storetest.NewBench(t, ssm.NewFromConfig)}
 	b.Place = "/" + b.Place
 	return b
 }

@@ -11,9 +11,10 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
+// server is set by newBench.
 var server *moto.Server
 
-func TestMain(m *testing.M) { os.Exit(storetest.Run(m, &server)) }
+func TestMain(m *testing.M) { os.Exit(moto.Main(m)) }
 
 const region = storetest.Region
 
@@ -29,7 +30,8 @@ type bench struct {
 
 func newBench(t testing.TB) *bench {
 	t.Helper()
-	return &bench{storetest.NewBench(t, server, secretsmanager.NewFromConfig)}
+	server = moto.Shared(t)
+	return &bench{storetest.NewBench(t, secretsmanager.NewFromConfig)}
 }
 
 func (b *bench) store(change ...func(*Config)) *Store { return b.open(b.Client, change...) }

@@ -16,11 +16,7 @@ import (
 )
 
 func TestSwapAuthority_OneConcurrentWriterWinsEachRound(t *testing.T) {
-	const writers = 8
-	rounds := 30
-	if testing.Short() {
-		rounds = 10
-	}
+	const writers, rounds = 8, 30
 	b := newBench(t)
 	storetest.Atomic(b.Proxy, "CreateSecret", "UpdateSecretVersionStage")
 	stores := make([]wireshare.Store, writers)
