@@ -2,8 +2,8 @@
 // moto lacks: throttling, denials, replicas, stale reads and, above all, lost responses to executed
 // requests.
 //
-// Use the Shared server, and one Proxy per test to keep faults and request counts
-// separate. Tests share the server's accounts, so they must choose unique names.
+// Use the Shared server, and one Proxy per test to keep faults and request counts separate. Tests
+// share the server's accounts, so they must choose unique names.
 // Tests that can run concurrently must send their requests through a proxy.
 package moto
 
