@@ -111,6 +111,9 @@ func besideGossipKeys(_ *testing.T, source *rand.Rand, r *redact.Redactor) {
 }
 
 func TestClean_WronglyRedactsAtMostOneInTenThousandPublicIDs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes 200,000 samples: run without -short")
+	}
 	const redactors, samples = 10, 10_000
 	account := func(source *rand.Rand) string { return fmt.Sprintf("%012d", source.Int64N(1e12)) }
 	uid := func(source *rand.Rand) string {

@@ -57,6 +57,9 @@ func converged(t *testing.T, path string, dirs ...string) {
 // Both controllers plan on an empty store and mint at the same time. The loser adopts the winner's
 // authority.
 func TestPublish_ConcurrentMintsConvergeInOneProcess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("is a stress test: run without -short")
+	}
 	t.Parallel()
 	minted := 0
 	for range rounds {

@@ -207,7 +207,7 @@ func TestOpen_TrustsCustomCABundle(t *testing.T) {
 		t.Error(err)
 	}
 	t.Setenv("AWS_CA_BUNDLE", filepath.Join(home, "absent"))
-	_, _, err = openAWS(t, settings)
+	_, _, err := openAWS(t, settings)
 	wantSettingError(t, err, "custom_ca_bundle", "AWS_CA_BUNDLE")
 	settings.CustomCABundle = connecttest.WriteFile(t, home, "empty.pem", "no certificate")
 	_, _, err = openAWS(t, settings)

@@ -188,6 +188,9 @@ func TestSwapAuthority_OneConcurrentWriterWins(t *testing.T) {
 
 // A concurrent reader gets one of the two complete documents, and never an error.
 func TestReadAuthority_NeverReturnsPartialFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("is a stress test: run without -short")
+	}
 	store, _ := newStore(t)
 	bodies := []string{strings.Repeat("a", 20_000), strings.Repeat("b", 10_000)}
 	must(t, store.PutAuthority(t.Context(), []byte(bodies[0])))
