@@ -69,6 +69,10 @@ def fetch_certificate(listen: str) -> Optional[str]:
                     return ssl.DER_cert_to_PEM_cert(certificate) if certificate else None
         except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError):
             continue
+        except OSError as error:
+            # Python 3.6 reports a connection that closes during the handshake as error 0.
+            if error.errno != 0:
+                raise
     return None
 
 

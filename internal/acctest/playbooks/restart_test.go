@@ -106,8 +106,10 @@ func TestRestart_ChecksACustomCommand(t *testing.T) {
 func TestRestart_OutlastsBilletsRetriesByDefault(t *testing.T) {
 	t.Parallel()
 	livebillet.Require(t)
-	for name, unitName := range map[string]string{"with a unit": "billet-server.service", "without": "other.service"} {
-		t.Run(name, func(t *testing.T) {
+	for unitName, reason := range map[string]string{
+		"billet-server.service": "exited within 60 seconds", "missing.service": "No controller answers",
+	} {
+		t.Run(unitName, func(t *testing.T) {
 			t.Parallel()
 			f := runningFleet(t, realBillet{livebillet.New(t)}, "a")
 			a, unitVariable := f.controllers[0], "-eauthority_service_unit="+unitName
@@ -115,7 +117,7 @@ func TestRestart_OutlastsBilletsRetriesByDefault(t *testing.T) {
 			f.inventory.host("a").RestartCommand = "systemctl try-restart billet-server.service"
 			restore := a.cutOffFromGitHub()
 			f.variables.SettleSeconds = nil
-			f.fails("rotate", "exited within 60 seconds", unitVariable)
+			f.fails("rotate", reason, unitVariable)
 			f.wantNoRestartRecorded(a)
 
 			restore()
