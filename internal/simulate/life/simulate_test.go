@@ -99,6 +99,9 @@ func runSeeds(
 }
 
 func TestSimulation_FixedSeedsViolateNoRule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many random scenarios: run without -short")
+	}
 	runSeeds(t, 1, func(seed uint64) bool { return seed <= fixedSeeds }, func(_ *life.Worker, o outcome) {
 		switch {
 		case o.err != nil:
