@@ -50,6 +50,7 @@ func New(t *testing.T) *Runner {
 // test skips, or fails when CI is set.
 func NewFrom(t *testing.T, source string) *Runner {
 	t.Helper()
+	programs.SkipIfShort(t)
 	playbook, err := programs.Provide(t.Context(), "ansible-core", t.Output())
 	if err != nil {
 		if os.Getenv("CI") != "" {

@@ -34,7 +34,13 @@ func must(t *testing.T, err error) {
 // guideBlock returns the only shell block under a heading of the rotation guide that contains text.
 func guideBlock(t *testing.T, heading, text string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "ca-rotation.md.tmpl"))
+	return blockOf(t, "ca-rotation", heading, text)
+}
+
+// blockOf is guideBlock for the named guide.
+func blockOf(t *testing.T, guide, heading, text string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
 	must(t, err)
 	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n##")

@@ -106,17 +106,20 @@ func TestUndo_RestoresAnAWSStoreFromItsHistoryAfterRetiring(t *testing.T) {
 				"AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test-secret-key",
 				"AWS_REGION=eu-west-1", "AWS_DEFAULT_REGION=eu-west-1")
 			o.provision(h)
-			block := guideBlock(t, undoHeading, "aws ssm")
-			o.values["NAME"], o.values["VERSION"] = place+"/node-wire-authority", "1"
+			const restoreHeading = "Restore a damaged store"
+			block := blockOf(t, "stores", restoreHeading, "aws ssm")
+			o.values["NAME"], o.values["VERSION"], o.values["KEY"] = place+"/node-wire-authority", "1", "alias/aws/ssm"
 			if kind == "secrets_manager" {
-				block, o.values["NAME"] = guideBlock(t, undoHeading, "aws secretsmanager"), place
-				o.values["OLD_VERSION"] = strings.TrimSpace(o.run(h, currentVersion))
+				block, o.values["NAME"] = blockOf(t, "stores", restoreHeading, "aws secretsmanager"), place
+				o.values["VERSION"] = strings.TrimSpace(o.run(h, currentVersion))
 			}
+			block = guideBlock(t, undoHeading, "check()") + block
 			o.simulateRotation(h)
 			o.simulateRetirement(h)
 			if kind == "secrets_manager" {
 				o.values["CURRENT_VERSION"] = strings.TrimSpace(o.run(h, currentVersion))
 			}
+			o.wantFailure(h, strings.Replace(block, "OLD", "NEW", 1))
 			o.undo(func() { o.run(h, block) }, h)
 		})
 	}

@@ -137,7 +137,7 @@ func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {
 		t.Skip(err)
 	}
 	repository := t.TempDir()
-	output, err := exec.Command("sh", "-ec", `cp -R "$0/ansible" "$1"; cd "$1"; git init -q; git add .
+	output, err := programs.Command(t, "sh", "-ec", `cp -R "$0/ansible" "$1"; cd "$1"; git init -q; git add .
 		git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm test`,
 		programs.Root(), repository).CombinedOutput()
 	if err != nil {

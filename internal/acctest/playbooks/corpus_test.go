@@ -3,7 +3,6 @@ package playbooks_test
 import (
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -69,7 +68,7 @@ func TestCorpus_TodayAcceptsWhatAReleaseAccepted(t *testing.T) {
 func releasedCollection(t *testing.T, commit string) string {
 	t.Helper()
 	dir := t.TempDir()
-	output, err := exec.CommandContext(t.Context(), "bash", "-o", "pipefail", "-c", `git -C "$0" archive "$1" ansible | tar -xC "$2"`,
+	output, err := programs.Command(t, "bash", "-o", "pipefail", "-c", `git -C "$0" archive "$1" ansible | tar -xC "$2"`,
 		programs.Root(), commit, dir).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s must be in the history; in a shallow clone, run git fetch --unshallow: %v\n%s", commit, err, output)

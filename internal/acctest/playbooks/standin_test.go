@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -91,6 +92,7 @@ type standInServer struct {
 
 func newStandIn(t *testing.T, name string) *standIn {
 	t.Helper()
+	programs.SkipIfShort(t)
 	// The service account cannot enter the directory of t.TempDir.
 	dir, err := os.MkdirTemp("", "billet")
 	must(t, err)

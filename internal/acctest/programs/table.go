@@ -42,12 +42,12 @@ var table = map[string]program{
 	// mypy and pytest need the plugins' libraries beside them, which a copy on PATH may lack.
 	"mypy": {
 		version: "2.3.0", path: "bin/mypy",
-		routes: []route{conda("mypy", mypyLibraries...), pip("mypy")},
+		routes: []route{conda("mypy", mypyLibraries...), pip("mypy", mypyLibraries...)},
 		remedy: "let pip reach an index",
 	},
 	"pytest": {
 		version: "9.1.1", path: "bin/pytest",
-		routes: []route{conda("pytest", "ansible-core==2.20.3"), pip("pytest")},
+		routes: []route{conda("pytest", "ansible-core==2.20.3"), pip("pytest", "ansible-core==2.20.3")},
 		remedy: "use Python 3.12 or later",
 	},
 	// The oldest Python on which the collection's modules run.
