@@ -8,7 +8,7 @@ PROVIDER := $(BIN)/terraform-provider-billet
 PLUGINS ?= $(HOME)/.terraform.d/plugins
 # Terraform and OpenTofu look for the provider under different registry host names.
 HOSTS := registry.terraform.io registry.opentofu.org
-# What test-compat runs. A test compares this list with the README's version table.
+# What test-compat runs. A test compares this list with the install guide's version table.
 VERSIONS := terraform-1.8.5 terraform-1.10.3 terraform-1.15.5 opentofu-1.9.1 opentofu-1.11.5
 # Prints a program's path, after installing it if necessary: see internal/acctest/programs/table.go.
 PROVIDE := go run ./internal/acctest/programs/provide
@@ -69,7 +69,7 @@ test-python: ## the unit tests of the collection's plugins
 test-docs:
 	@$(WITH_CLI) tools/docs/generate.sh --check $(PROVIDER)
 
-test-compat: ## the README's version table, then hashicorp/aws, the released collections and the oldest Ansible
+test-compat: ## the install guide's version table, then hashicorp/aws, the released collections and the oldest Ansible
 	for cli in $(VERSIONS); do \
 		$(MAKE) --no-print-directory test-cli CLI=$$cli \
 		ARGS='-v -run TestAccThisVersion ./internal/provider' || exit 1; done

@@ -37,5 +37,5 @@ jobs:
         run: |
           mapfile -t files < <(awk '{ print $2 }' checksums.txt)
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$GITHUB_REF_NAME" \
-            --notes "See CHANGELOG.md, and README.md for how to verify and install these files." \
+            --notes "See CHANGELOG.md, and docs/guides/install.md for how to verify and install these files." \
             "${files[@]}" checksums.txt ./*.sig

@@ -1,13 +1,10 @@
 # Writes an encrypted backup whenever the published authority changes. The private keys pass
 # through Terraform's memory to the encryption command, and never enter the state or a plan.
 #
-# Save the recipient's public key beside this file as ops.asc (gpg --armor --export FINGERPRINT). Then:
-#
 #   terraform init
 #   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
 #
-# The backup has the format of a file store, so "adopt --store file=-" restores it from a pipe: see
-# docs/guides/ca-rotation.md. For an older backup of "name base64" lines, add convert.sh to the pipe.
+# ops.asc must hold the recipient's public key. docs/guides/backup.md has the restore command.
 terraform {
   required_version = ">= 1.10"
 
@@ -22,13 +19,18 @@ variable "deployment" {
 }
 
 variable "published" {
-  description = "Path of the file store."
+  description = "Path of the file store. Not needed for an AWS store."
   type        = string
+  default     = null
 }
 
-# --recipient-file encrypts to the key in that file. Do not name the recipient by address: gpg may
-# look the address up on the network, and encrypt the private keys to whatever key it finds. Without gpg:
-#   openssl enc -aes-256-cbc -pbkdf2 -pass file:backup.pass >node-wire-authority.enc
+locals {
+  # For an AWS store, change this value, for example to:
+  #   { secrets_manager = { secret_id = "billet/${var.deployment}/node-wire-authority", region = "eu-west-1" } }
+  store = { file = { path = var.published } }
+}
+
+# Do not name the recipient by address: gpg may encrypt to a key that it finds on the network.
 variable "encrypt" {
   description = "Command that encrypts its standard input and saves the result."
   type        = string
@@ -38,13 +40,13 @@ variable "encrypt" {
 data "billet_wire_authority" "published" {
   deployment = var.deployment
   source     = "published"
-  store      = { file = { path = var.published } }
+  store      = local.store
 }
 
 ephemeral "billet_wire_authority" "published" {
   deployment = var.deployment
   source     = "published"
-  store      = { file = { path = var.published } }
+  store      = local.store
 }
 
 resource "terraform_data" "backup" {

@@ -1,6 +1,5 @@
 # Lets the controllers adopt the authority and publish a rotation. The policy allows reading the
 # private key. It does not allow creating or deleting the secret.
-# Every plan, also a metadata-only plan, needs iam:GetRolePolicy on the controllers' roles.
 variable "controller_role_names" {
   description = "The controllers' IAM roles, such as role_name of billet's control-plane-postgres module."
   type        = set(string)

@@ -1,5 +1,4 @@
 # Creates billet's certificate authority in Secrets Manager before any controller exists.
-# Apply from CI or a workstation, then run playbook.yaml. access.tf grants the controllers access.
 terraform {
   required_version = ">= 1.8"
 

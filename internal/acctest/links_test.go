@@ -1,10 +1,12 @@
 package acctest
 
 import (
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -36,6 +38,72 @@ func TestDocs_LinksAndAnchorsResolve(t *testing.T) {
 	if followed < 100 {
 		t.Errorf("only %d links were found", followed)
 	}
+}
+
+var (
+	// mentioned matches a page's path or URL in text that is not Markdown.
+	mentioned = regexp.MustCompile(`docs/[\w/-]+\.md(?:#[\w-]+)?`)
+	// cited matches how a message names a guide, and optionally one of its headings.
+	cited = regexp.MustCompile(`(?:"([^"]+)" in )?the provider's guide "([^"]+)"`)
+	// joined matches where Go source splits a string across lines.
+	joined = regexp.MustCompile("[\"`] ?\\+\\s*[\"`]")
+)
+
+// Schema descriptions are checked as part of docs/. Messages and comments cannot hold Markdown links,
+// so they give a page's path, or cite a guide by its title.
+func TestSources_NameOnlyPagesAndHeadingsThatExist(t *testing.T) {
+	pages, titles := pages(t), map[string]string{}
+	for page, text := range pages {
+		if title := heading.FindStringSubmatch(text); title != nil && strings.HasPrefix(page, "docs/guides/") {
+			titles[title[1]] = text
+		}
+	}
+	citations := 0
+	for file, source := range sources(t) {
+		text := strings.ReplaceAll(joined.ReplaceAllString(source, ""), `\"`, `"`)
+		for _, link := range mentioned.FindAllString(text, -1) {
+			if problem := follow(pages, "README.md", link); problem != "" {
+				t.Errorf("%s: %s: %s", file, link, problem)
+			}
+		}
+		matches := cited.FindAllStringSubmatch(text, -1)
+		if strings.Count(text, "provider's guide") != len(matches) || uncited.MatchString(text) {
+			t.Errorf(`%s: cite a guide as "HEADING" in the provider's guide "TITLE"`, file)
+		}
+		for _, match := range matches {
+			citations++
+			if page, found := titles[match[2]]; !found || match[1] != "" && !strings.Contains(page, "# "+match[1]+"\n") {
+				t.Errorf("%s: there is no %s", file, match[0])
+			}
+		}
+	}
+	if citations == 0 {
+		t.Error("no citation was found")
+	}
+}
+
+// uncited matches a guide that is named in a form which the test could not follow.
+var uncited = regexp.MustCompile(`provider's (?:\w+ ){1,3}guide`)
+
+// sources returns the product's source and examples, without tests.
+func sources(t *testing.T) map[string]string {
+	t.Helper()
+	found := map[string]string{}
+	kinds := []string{".go", ".py", ".tf", ".sh", ".yml", ".yaml"}
+	for _, directory := range []string{"internal", "examples", "ansible/plugins", "ansible/playbooks", ".github"} {
+		err := fs.WalkDir(os.DirFS(Root()), directory, func(file string, _ fs.DirEntry, err error) error {
+			if err != nil || !slices.Contains(kinds, path.Ext(file)) || strings.HasSuffix(file, "_test.go") {
+				return err
+			}
+			text, err := os.ReadFile(filepath.Join(Root(), filepath.FromSlash(file)))
+			found[file] = string(text)
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return found
 }
 
 // follow returns the problem with a link on a page, or "" if the link works.

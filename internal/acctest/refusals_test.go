@@ -46,7 +46,7 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 func TestReadme_QuotesRealDiagnostic(t *testing.T) {
 	_, rest, _ := strings.Cut(pages(t)["README.md"], "```text\n")
 	refusal, _, _ := strings.Cut(rest, "```")
-	if !strings.HasPrefix(refusal, "Error: ") || !strings.Contains(goldenDiagnostics(t), refusal) {
+	if !strings.HasPrefix(refusal, "Error: ") || !strings.Contains(goldenDiagnostics(t), strings.TrimSpace(refusal)) {
 		t.Errorf("no golden file has the README's refusal:\n%s", refusal)
 	}
 }

@@ -1,17 +1,11 @@
 package hostcmd_test
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func document(t *testing.T, f *harness.Fleet) []byte {
@@ -57,33 +51,4 @@ func TestStdin_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {
 	cmd := h.command("adopt", dir, "--timeout=0.2")
 	cmd.Stdin = silent
 	harness.Wants(t, exitsWith(t, 1, cmd), "timed out", "did not finish")
-}
-
-func TestGuide_RestoresABackupOnlyIfItDecryptsToTheAcceptedAuthority(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "ca-rotation.md.tmpl"))
-	must(t, err)
-	_, section, _ := strings.Cut(string(page), "## Back up and restore\n")
-	_, block, _ := strings.Cut(section, "```shell\n")
-	recipe, _, _ := strings.Cut(block, "```")
-	f, dir := harness.NewFleet(t), t.TempDir()
-	source, _ := f.Publisher()
-	h := &hosts{t: t}
-	recipe = strings.NewReplacer("terraform-provider-billet", paste.Quote(h.command("", dir).Path),
-		" ID ", " "+wirecerttest.Deployment+" ", "/var/lib/billet/server", paste.Quote(dir)).Replace(recipe)
-	restore := func(accepted string, gpgStatus, status int) {
-		// gpg prints the content before it finds that a file was tampered with.
-		cmd := exec.Command("bash", "-o", "pipefail", "-c",
-			fmt.Sprintf("gpg() { cat %s; return %d; }\n%s", paste.Quote(f.Store), gpgStatus,
-				strings.Replace(recipe, "FINGERPRINT", accepted, 1)))
-		cmd.Env = append(h.command("", dir).Env, "PATH="+os.Getenv("PATH"))
-		exitsWith(t, status, cmd)
-	}
-	untouched := harness.Untouched(t, dir)
-	restore(f.Local(source), 2, 2)
-	restore(f.Mint(f.Host(), wirecerttest.Options{}), 0, 1)
-	untouched()
-	restore(f.Local(source), 0, 0)
-	if f.Local(dir) != f.Local(source) {
-		t.Error("the restored authority differs from the backup")
-	}
 }

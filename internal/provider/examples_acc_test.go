@@ -11,6 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -44,11 +45,11 @@ func TestAccDriftCheckExample_AlarmsOnDriftWithReadOnlyAccess(t *testing.T) {
 			w.Put(harness.KeyLine("b") + harness.KeyLine("a"))
 			rotated := check(1)
 			harness.Wants(t, rotated, "in production", "the primary key is not "+harness.Fingerprint("a"),
-				"The live primary key is "+harness.Fingerprint("b"), "#restore-the-key", "ALARM")
+				"The live primary key is "+harness.Fingerprint("b"), "#restore-the-gossip-key", "ALARM")
 			w.Put("AAAA")
-			harness.Wants(t, check(1), "in production", "index 0", "#restore-the-key", "ALARM")
+			harness.Wants(t, check(1), "in production", "index 0", "#restore-the-gossip-key", "ALARM")
 			w.Remove()
-			harness.Wants(t, check(1), "in production", "the Secret does not exist", "#restore-the-key", "ALARM")
+			harness.Wants(t, check(1), "in production", "the Secret does not exist", "#restore-the-gossip-key", "ALARM")
 			if version == "current" {
 				t.Run("prints no JSON", func(t *testing.T) {
 					requirePrograms(t, "jq")
@@ -125,6 +126,35 @@ func TestAccBackupExample_SavesAllFilesAndRepeatsAfterRotation(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.LeaksNothing(harness.KeyOf(t, dir)...)
+}
+
+func TestAccBackupExample_TakesTheStoreFromItsComment(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	c.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority"
+	dir, restored := c.Host(), t.TempDir()
+	fingerprint := c.Mint(dir, wirecerttest.Options{})
+	c.PublishTo(c.Secret(), dir)
+	s := harness.Example(t, "backup", "",
+		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment, "TF_VAR_encrypt=cat >backup"),
+		"  store = { file", "  # { file", "#   { secrets_manager", "store = { secrets_manager")
+	s.Apply(0)
+	if adoptFromFile(t, restored, s.Path("backup")); c.Local(restored) != fingerprint {
+		t.Errorf("the backup holds %s, want %s", c.Local(restored), fingerprint)
+	}
+}
+
+func TestAccCIGuide_DriftCheckRunsAsPrinted(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "kubectl")
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	s := harness.Example(t, "nightly-drift-check/antrea", "", nil, "kube-system", w.Namespace)
+	script := strings.NewReplacer("cd examples/nightly-drift-check/antrea", "", "kube-system", w.Namespace,
+		"SHA256:...", harness.Fingerprint("a"),
+		"../check.sh", paste.Quote(filepath.Join(acctest.Root(), "examples/nightly-drift-check/check.sh")),
+	).Replace(guideRecipe(t, "ci", "Without state"))
+	harness.Wants(t, runInSession(s, 0, script, "KUBECONFIG="+w.Kubeconfig), "no drift")
 }
 
 // The test applies the reference pages' examples, with the test's own namespace, paths and store.

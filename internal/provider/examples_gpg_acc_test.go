@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -61,7 +63,7 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 	for name, want := range map[string]struct{ file, content string }{
 		"backup": {"node-wire-authority.gpg", fingerprint},
 		"ephemeral-resources/billet_memberlist_keys": {"keys.gpg", strings.TrimSpace(harness.KeyLine("a"))},
-		"ephemeral-resources/billet_wire_authority":  {"authority.gpg", "PRIVATE KEY"},
+		"ephemeral-resources/billet_wire_authority":  {"authority.gpg", fingerprint},
 	} {
 		t.Run(name, func(t *testing.T) {
 			const store = "/mnt/shared/billet/node-wire-authority.json"
@@ -77,6 +79,16 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 			s.Write("ops.asc", recipient.publicKey)
 			runInSession(s, 0, apply, keyring)
 			harness.Wants(t, runBash(t, s.Path(""), 0, "gpg --decrypt "+want.file, recipient.keyring), want.content)
+			if want.content != fingerprint {
+				return
+			}
+			restored := filepath.Join(t.TempDir(), "server")
+			onController(t, restored, 0, "export "+recipient.keyring+"\n"+
+				strings.NewReplacer("node-wire-authority.gpg", paste.Quote(s.Path(want.file)), "FINGERPRINT", fingerprint).
+					Replace(guideRecipe(t, "backup", "Restore the authority")))
+			if got := f.Local(restored); got != fingerprint {
+				t.Errorf("the restored host holds %s, want %s", got, fingerprint)
+			}
 		})
 	}
 }

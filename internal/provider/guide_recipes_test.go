@@ -76,10 +76,10 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	}
 	s.Write("ops.asc", recipient.publicKey)
 	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
-	backup := guideRecipe(t, "key-rotation", "Back up the key")
+	backup := guideRecipe(t, "backup", "Back up the gossip key")
 	restore := func(status int) {
 		t.Helper()
-		plan := runWith(recipient.keyring, harness.Refused, guideRecipe(t, "key-rotation", "Restore the key"))
+		plan := runWith(recipient.keyring, harness.Refused, guideRecipe(t, "backup", "Restore the gossip key"))
 		run(status, harness.Pasted(t, plan, ""))
 		run(0, "rm keys.backup")
 	}
@@ -115,7 +115,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 		strings.TrimSpace(harness.KeyLine("a")))
 }
 
-func TestBackupExample_RestoresReleasedLineFormat(t *testing.T) {
+func TestBackupExample_RestoresReleasedFormats(t *testing.T) {
 	t.Parallel()
 	requirePrograms(t, "jq", "openssl")
 	f := harness.NewFleet(t)
@@ -135,14 +135,21 @@ func TestBackupExample_RestoresReleasedLineFormat(t *testing.T) {
 		}
 		return string(lines)
 	}
-	dir, restored := t.TempDir(), t.TempDir()
-	connecttest.WriteFile(t, dir, "backup", asLines(host))
+	dir := t.TempDir()
+	connecttest.WriteFile(t, dir, "lines", asLines(host))
+	// The ephemeral resource's example wrote jsonencode(files).
+	runBash(t, dir, 0, `jq -Rnc '[inputs | split(" ") | {(.[0]): (.[1] | @base64d)}] | add' <lines >object`)
 	connecttest.WriteFile(t, dir, "convert.sh", acctest.ExampleText(t, "backup/convert.sh"))
 	convert := "umask 077; bash convert.sh " + wirecerttest.Deployment + " >authority.json"
-	harness.Wants(t, runBash(t, dir, 1, convert+" </dev/null"), "Was it decrypted?")
-	runBash(t, dir, 0, convert+" <backup")
-	adoptFromFile(t, restored, filepath.Join(dir, "authority.json"))
-	if asLines(restored) != asLines(host) {
-		t.Error("the restored files differ from the original files")
+	for _, input := range []string{" </dev/null", " <<<'{ damaged'", " <<<'" + f.DocumentOf(host) + "'"} {
+		harness.Wants(t, runBash(t, dir, 1, convert+input), "Was it decrypted?")
+	}
+	for _, backup := range []string{"lines", "object"} {
+		restored := t.TempDir()
+		runBash(t, dir, 0, convert+" <"+backup)
+		adoptFromFile(t, restored, filepath.Join(dir, "authority.json"))
+		if asLines(restored) != asLines(host) {
+			t.Errorf("%s: the restored files differ from the original files", backup)
+		}
 	}
 }

@@ -57,15 +57,17 @@ import {
 	}
 }
 
+const installGuide = "docs/guides/install.md"
+
 func TestVersionTable_MatchesMakefileVersions(t *testing.T) {
 	var listed []string
 	row := regexp.MustCompile(`(?m)^\| (Terraform|OpenTofu) ([\d.]+) \|`)
-	for _, match := range row.FindAllStringSubmatch(topLevelFile(t, "README.md"), -1) {
+	for _, match := range row.FindAllStringSubmatch(topLevelFile(t, installGuide), -1) {
 		listed = append(listed, strings.ToLower(match[1])+"-"+match[2])
 	}
 	want := "\nVERSIONS := " + strings.Join(listed, " ") + "\n"
 	if !strings.Contains(topLevelFile(t, "GNUmakefile"), want) {
-		t.Errorf("VERSIONS in GNUmakefile differs from the README, which lists %v", listed)
+		t.Errorf("VERSIONS in GNUmakefile differs from the install guide, which lists %v", listed)
 	}
 }
 
@@ -78,8 +80,8 @@ func topLevelFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// make test-compat runs this test once for each row of the README's version table.
-func TestAccThisVersion_SupportsFeaturesListedInReadme(t *testing.T) {
+// make test-compat runs this test once for each row of the install guide's version table.
+func TestAccThisVersion_SupportsFeaturesListedInGuide(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	// Traced makes Terraform install and start the provider itself.
@@ -91,12 +93,12 @@ func TestAccThisVersion_SupportsFeaturesListedInReadme(t *testing.T) {
 		row += " " + supports(s, w.Kube(), one) + " |"
 	}
 	t.Log("\n" + head + "\n" + row)
-	readme := topLevelFile(t, "README.md")
-	if !strings.Contains(readme, head+"\n") {
-		t.Error("the table in the README has another head")
+	guide := topLevelFile(t, installGuide)
+	if !strings.Contains(guide, head+"\n") {
+		t.Error("the table in the install guide has another head")
 	}
-	if strings.Contains(readme, version) && !strings.Contains(readme, row+"\n") {
-		t.Error("the README says otherwise")
+	if strings.Contains(guide, version) && !strings.Contains(guide, row+"\n") {
+		t.Error("the install guide says otherwise")
 	}
 }
 

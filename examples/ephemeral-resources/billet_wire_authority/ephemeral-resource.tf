@@ -1,4 +1,4 @@
-# Encrypts a copy whenever the certificates change. ops.asc is the recipient's public key.
+# Encrypts a backup whenever the certificates change. ops.asc is the recipient's public key.
 ephemeral "billet_wire_authority" "published" {
   deployment = "0123456789abcdef0123456789abcdef"
   source     = "published"
@@ -15,7 +15,15 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    command     = "printf '%s' \"$FILES\" | gpg --batch --yes --encrypt --recipient-file ops.asc --output authority.gpg"
-    environment = { FILES = jsonencode(ephemeral.billet_wire_authority.published.files) }
+    command = "printf '%s' \"$DOCUMENT\" | gpg --batch --yes --encrypt --recipient-file ops.asc --output authority.gpg"
+    environment = {
+      # The format that the adopt command reads.
+      DOCUMENT = jsonencode({
+        deployment   = ephemeral.billet_wire_authority.published.deployment
+        fingerprint  = ephemeral.billet_wire_authority.published.fingerprint
+        published_at = timestamp()
+        files        = { for name, text in ephemeral.billet_wire_authority.published.files : name => base64encode(text) }
+      })
+    }
   }
 }

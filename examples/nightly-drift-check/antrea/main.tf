@@ -38,7 +38,7 @@ provider "billet" {
 locals {
   cluster = coalesce(var.cluster, "the cluster that ${coalesce(var.kubeconfig, "the environment")} selects")
   drift   = "DRIFT gossip keys in ${local.cluster}, namespace ${var.namespace}"
-  restore = "https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/key-rotation.md#restore-the-key"
+  restore = "https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/backup.md#restore-the-gossip-key"
 }
 
 check "gossip_key" {

@@ -8,24 +8,26 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 
-// readmeConfiguration is the first configuration in the README, as printed.
+// readmeConfiguration joins the README's configurations, as printed.
 func readmeConfiguration(t *testing.T) string {
 	t.Helper()
 	readme, err := os.ReadFile(filepath.Join(acctest.Root(), "README.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, found := strings.Cut(string(readme), "```terraform\n")
-	configuration, _, ended := strings.Cut(rest, "```")
-	if !found || !ended {
-		t.Fatal("the README has no configuration")
+	var configuration strings.Builder
+	for _, rest := range strings.Split(string(readme), "```terraform\n")[1:] {
+		block, _, _ := strings.Cut(rest, "```")
+		configuration.WriteString(block)
 	}
-	return configuration
+	return configuration.String()
 }
 
 func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
@@ -46,7 +48,10 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	terraform, err := acctest.NewTerraform(directory, mirror, "HOME="+home)
+	cloud := harness.NewCloud(t)
+	cloud.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority" // as in the controller guide
+	terraform, err := acctest.NewTerraform(directory, mirror, "HOME="+home, "AWS_ENDPOINT_URL="+cloud.Proxy.URL,
+		"AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,5 +72,9 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	run, err := terraform.Run(t.Context(), "output", "-raw", "primary_key")
 	if err != nil || string(run.Stdout) != held.fingerprint {
 		t.Errorf("the output is %q, the Secret holds %s, %v", run.Stdout, held.fingerprint, err)
+	}
+	run, err = terraform.Run(t.Context(), "output", "-raw", "fingerprint")
+	if published := cloud.PublishedFingerprint(cloud.Secret()); err != nil || string(run.Stdout) != published {
+		t.Errorf("the output is %q, the store holds %s, %v", run.Stdout, published, err)
 	}
 }

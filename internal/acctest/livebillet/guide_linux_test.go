@@ -245,7 +245,7 @@ printf '%%s\n' "$(id -u) $1 $2 $BILLET_STATE_DSN" >>%s
 exec %s "$@"
 `, paste.Command(log), paste.Command(s.deployment.Billet)), 0o755))
 	s.prelude += strings.NewReplacer("/etc/billet/server.env", environment, "--uid=billet", "--uid="+account.User).
-		Replace(guideBlock(t, "Load the PostgreSQL DSN", "with_dsn")) +
+		Replace(blockOf(t, "later-billet", "Load the PostgreSQL DSN", "with_dsn")) +
 		"PATH=" + paste.Command(bin) + `:$PATH; sudo() { shift 2 && with_dsn "$@"; }` + "\n"
 
 	node := s.deployment.AddNode("issued")

@@ -31,10 +31,10 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// guideBlock returns the only shell block under a heading of the rotation guide that contains text.
+// guideBlock returns the only shell block under a heading of the repair guide that contains text.
 func guideBlock(t *testing.T, heading, text string) string {
 	t.Helper()
-	return blockOf(t, "ca-rotation", heading, text)
+	return blockOf(t, "ca-repair", heading, text)
 }
 
 // blockOf is guideBlock for the named guide.

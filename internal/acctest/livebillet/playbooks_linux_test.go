@@ -105,10 +105,10 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	apply := s.useTerraform()
 	s.useAnsible(nodes...)
 
-	s.run(host{}, guideBlock(t, "Rotate", "billetdev.authority.rotate"))
+	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.rotate"))
 	s.wantConnected(nodes...)
 	apply()
-	progress := guideBlock(t, "Rotate", "retire --check")
+	progress := blockOf(t, "ca-rotation", "Rotate", "retire --check")
 	for i, n := range nodes {
 		if i == len(nodes)-1 {
 			s.wantFailure(host{}, progress)
@@ -117,7 +117,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		s.wantConnected(nodes...)
 	}
 	s.run(host{}, progress)
-	s.run(host{}, guideBlock(t, "Rotate", "billetdev.authority.retire\n"))
+	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.retire\n"))
 	s.wantConnected(nodes...)
 	s.wantCutOff(stolen)
 
@@ -132,7 +132,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		if distrustsImpostor(n) {
 			t.Errorf("node %s distrusts OLD already, so the guide's last step is needless", n.Name)
 		}
-		s.run(n.host(), guideBlock(t, "Rotate quickly after a leak", "new-ca.crt"))
+		s.run(n.host(), blockOf(t, "ca-rotation", "Rotate quickly after a leak", "new-ca.crt"))
 		if !distrustsImpostor(n) {
 			t.Errorf("node %s still trusts OLD", n.Name)
 		}

@@ -299,7 +299,7 @@ func TestCredentials_GiveTheSameIdentityAsClientGo(t *testing.T) {
 		}
 	}
 	t.Log(used)
-	page, err := os.ReadFile("../../../templates/index.md.tmpl")
+	page, err := os.ReadFile("../../../templates/guides/connections.md.tmpl")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -98,7 +98,7 @@ func TestAccKubernetes_MergesKubeconfigs(t *testing.T) {
 // to missing files. Tests in internal/connect cover the other details of each row.
 func TestAccKubernetes_SettingPrecedenceMatchesDocs(t *testing.T) {
 	t.Parallel()
-	documentation, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "index.md.tmpl"))
+	documentation, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "connections.md.tmpl"))
 	if err != nil {
 		t.Fatal(err)
 	}

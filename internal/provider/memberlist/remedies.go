@@ -8,7 +8,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// backupFile holds the plain data entry "keys", the same format as the backup in the Antrea guide.
+// backupFile holds the plain data entry "keys", as the backup guide decrypts it.
 const backupFile = "keys.backup"
 
 var (
