@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -68,6 +69,7 @@ func TestHostCommandsGuide_AlertsOnDriftAndExpiry(t *testing.T) {
 			if c.rotate {
 				f.Rotate(dir)
 			}
+			connecttest.WriteFile(t, dir, "deployment-id", wirecerttest.Deployment+"\n")
 			// publish would refuse an expired authority.
 			failOn(t, os.WriteFile(f.Store, []byte(f.DocumentOf(dir)), 0o600))
 			alert := fmt.Sprintf("authority() { terraform-provider-billet \"$@\" --deployment ID --state-dir %s --store file=%s; }\n",
