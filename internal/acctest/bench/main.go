@@ -1,9 +1,9 @@
 // Command bench compares the provider with hashicorp/kubernetes and hashicorp/aws, under real
-// Terraform and against a real API server and moto. It prints a Markdown table.
+// Terraform and against a real API server and moto. It prints a Markdown table of medians.
+// In parentheses are the median and the range of the ratios to the row above, paired by run.
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -13,7 +13,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -38,7 +37,7 @@ func run() (err error) {
 		return launch(path)
 	}
 	sizes := flag.String("sizes", "1,200", "numbers of Secrets, separated by commas")
-	runs := flag.Int("runs", 3, "how often each plan runs")
+	runs := flag.Int("runs", 4, "how often each command runs; an even number balances the order")
 	bin := flag.String("bin", ".cache/bin", "directory of the built provider")
 	withAWS := flag.Bool("aws", false, "also compare with hashicorp/aws, which takes 1.3 GB")
 	peersOnly := flag.Bool("peers-only", false, "skip the measurements of many clusters and authorities")
@@ -135,65 +134,4 @@ func peerPlugin(ctx context.Context, name string) (plugin, error) {
 		return plugin{}, fmt.Errorf("no provider found: delete %s and try again", filepath.Dir(mirror))
 	}
 	return plugin{"hashicorp/" + name, filepath.Join(mirror, found[0])}, nil
-}
-
-// compare alternates between the subjects, so that other load on the machine affects all equally.
-func compare(ctx context.Context, cluster *acctest.Cluster, group []subject, runs int) (err error) {
-	scratch, err := os.MkdirTemp("", "billet-bench-")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, os.RemoveAll(scratch)) }()
-	workspaces := make([]workspace, len(group))
-	for i, s := range group {
-		workspaces[i] = workspace{s, cluster, filepath.Join(scratch, strconv.Itoa(i))}
-		if err := workspaces[i].prepare(ctx); err != nil {
-			return err
-		}
-	}
-	for _, command := range []struct {
-		name, arguments string
-		runs            int
-	}{
-		{"apply", "apply -auto-approve", 1},
-		{"plan", "plan -detailed-exitcode", runs},
-		{"refresh-only", "plan -refresh-only", runs},
-		{"destroy", "destroy -auto-approve", 1},
-	} {
-		samples := make([][]sample, len(group))
-		for range command.runs {
-			for i, w := range workspaces {
-				got, err := w.measure(ctx, strings.Fields(command.arguments))
-				if err != nil {
-					return fmt.Errorf("%s of %d %s: %w", command.name, w.count, w.name, err)
-				}
-				samples[i] = append(samples[i], got)
-			}
-		}
-		printRows(command.name, group, samples)
-	}
-	return nil
-}
-
-func printRows(command string, group []subject, samples [][]sample) {
-	baseline := median(samples[0])
-	for i, s := range group {
-		ratio := func(value, base float64) string {
-			if i == 0 {
-				return ""
-			}
-			return fmt.Sprintf(" (%.2f)", value/base)
-		}
-		got := median(samples[i])
-		fmt.Printf("| %s | %d %s | %.2f%s | %.2f%s | %d%s | %d |\n", command, s.count, s.name,
-			got.CPU, ratio(got.CPU, baseline.CPU), got.wall, ratio(got.wall, baseline.wall),
-			got.RSS/1024, ratio(float64(got.RSS), float64(baseline.RSS)), got.requests)
-	}
-}
-
-// median returns the run whose CPU time is the median. All reported figures thus come from one run,
-// instead of being separate medians.
-func median(samples []sample) sample {
-	byCPU := func(a, b sample) int { return cmp.Compare(a.CPU, b.CPU) }
-	return slices.SortedFunc(slices.Values(samples), byCPU)[len(samples)/2]
 }

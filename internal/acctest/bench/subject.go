@@ -16,14 +16,16 @@ type subject struct {
 	aws *emulator
 }
 
+// The configurations that have a peer delete on destroy, because the peers do.
 const secrets = `
 provider "billet" {
   kubernetes = { config_path = "kubeconfig" }
 }
 resource "billet_memberlist_secret" "x" {
-  count     = local.count
-  namespace = local.namespace
-  name      = "s${count.index}"
+  count           = local.count
+  namespace       = local.namespace
+  name            = "s${count.index}"
+  deletion_policy = "delete"
 }
 `
 
@@ -55,8 +57,9 @@ resource "billet_memberlist_secret" "x" {
 // Both providers take the emulator's address from the environment, and both call GetCallerIdentity.
 const authorityInAWS = `
 resource "billet_wire_authority" "x" {
-  deployment = format("%032x", 1)
-  store      = { secrets_manager = { secret_id = local.namespace } }
+  deployment      = format("%032x", 1)
+  store           = { secrets_manager = { secret_id = local.namespace } }
+  deletion_policy = "delete_published"
 }
 `
 
