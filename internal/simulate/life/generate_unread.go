@@ -68,7 +68,7 @@ func (g *generator) foreignChange(who, name string, secretActs ...string) {
 	case g.IntN(2) == 0:
 		g.add("store-%s %s", g.store, g.pick("delete", "stranger"))
 	default:
-		g.rotateElsewhere(who)
+		g.rotateElsewhere(g.pick(who, "b", "b"))
 	}
 }
 
