@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -29,8 +30,8 @@ func TestLeaks_FindsKeyInEveryEncoding(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			directory := t.TempDir()
 			write(t, filepath.Join(directory, "trace.log"), []byte(content))
-			if _, err := Leaks(directory, canary); err == nil {
-				t.Error("not found")
+			if _, err := Leaks(directory, canary); err == nil || !strings.Contains(err.Error(), "key material") {
+				t.Errorf("not found: %v", err)
 			}
 		})
 	}
@@ -51,8 +52,8 @@ func TestLeaks_FindsKeyInSavedPlan(t *testing.T) {
 	}
 	directory := t.TempDir()
 	write(t, filepath.Join(directory, "1.tfplan"), plan.Bytes())
-	if _, err := Leaks(directory, canary); err == nil {
-		t.Error("not found")
+	if _, err := Leaks(directory, canary); err == nil || !strings.Contains(err.Error(), "key material") {
+		t.Errorf("not found: %v", err)
 	}
 }
 

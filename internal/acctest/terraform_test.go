@@ -2,6 +2,7 @@ package acctest
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -70,8 +71,8 @@ resource "terraform_data" "slow" {
 		cancel()
 	}()
 	began := time.Now()
-	if _, err := terraform.Run(ctx, "apply", "-auto-approve"); err == nil {
-		t.Error("the apply went through")
+	if _, err := terraform.Run(ctx, "apply", "-auto-approve"); !errors.Is(err, context.Canceled) {
+		t.Errorf("the apply was not interrupted: %v", err)
 	}
 	if took := time.Since(began); took > interruptGrace {
 		t.Errorf("it took %s", took)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -44,14 +45,14 @@ func TestAdopt_BadInputExitsWith1AndWritesNothing(t *testing.T) {
 func TestCommands_AdoptNeverWritesStoreAndPublishNeverWritesHost(t *testing.T) {
 	f, dir, empty := harness.NewFleet(t), t.TempDir(), t.TempDir()
 	h := &hosts{t: t, store: "file=" + f.Store}
-	h.run(failed, "adopt", empty)
-	h.run(failed, "publish", empty)
+	harness.Wants(t, h.run(failed, "adopt", empty), "no authority is published")
+	harness.Wants(t, h.run(failed, "publish", empty), "no authority to publish")
 	h.run(differs, "status", empty)
 	f.Mint(dir, wirecerttest.Options{})
 	must(t, os.RemoveAll(filepath.Join(dir, "deployment-id")))
-	h.run(failed, "adopt", dir)
+	harness.Wants(t, h.run(failed, "adopt", dir), "no authority is published")
 	h.run(changed, "publish", dir)
-	h.run(failed, "publish", empty)
+	harness.Wants(t, h.run(failed, "publish", empty), "no authority to publish")
 
 	h.run(unchanged, "publish", dir)
 	harness.Wants(t, h.run(differs, "status", dir), "deployment-id")
@@ -80,7 +81,7 @@ func TestStatus_RedactsSecretsInStoreErrors(t *testing.T) {
 		h := faultyStore(t, harness.Body(400, "application/json",
 			fmt.Sprintf(`{"__type":"AccessDeniedException","message":%q}`, secret)))
 		harness.Wants(t, h.run(failed, "status", dir), redact.Placeholder)
-		harness.WantsNot(t, h.printed.String(), secret)
+		leaktest.WantNone(t, h.printed.String(), secret)
 	}
 }
 

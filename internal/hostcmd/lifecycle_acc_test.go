@@ -57,24 +57,24 @@ func lifecycle(t *testing.T, f *harness.Fleet, h *hosts, config string, emptyPla
 	keys := harness.KeyOf(t, a)
 
 	// propagate carries a change on host a to the store, the state and host b.
-	propagate := func(planSays, stage string) {
-		h.run(failed, "adopt", a)
+	propagate := func(planSays, commandsSay, stage string) {
+		harness.Wants(t, h.run(failed, "adopt", a), commandsSay)
 		h.run(changed, "publish", a, "--fingerprint", minted)
 		harness.Wants(t, runner.Plan(harness.Changes), planSays)
 		runner.ApplySaved(0)
 		emptyPlan(runner)
 		untouched := harness.Untouched(t, b)
 		h.run(differs, "status", b)
-		h.run(failed, "publish", b)
+		harness.Wants(t, h.run(failed, "publish", b), commandsSay)
 		harness.Wants(t, h.run(failed, "adopt", b), "--allow-replacing-local "+minted)
 		untouched()
 		harness.Wants(t, h.run(changed, "adopt", b, "--allow-replacing-local", minted), "moved_aside")
 		harness.Wants(t, h.run(unchanged, "status", b), stage, f.Local(a), "not_after")
 	}
 	_, rotated := f.Rotate(a)
-	propagate("was rotated", "rotating")
+	propagate("was rotated", "holds its predecessor", "rotating")
 	f.Retire(a)
-	propagate("was retired", "steady")
+	propagate("was retired", "a previous authority", "steady")
 
 	stranger := t.TempDir()
 	foreign := f.Mint(stranger, wirecerttest.Options{})
@@ -84,7 +84,7 @@ func lifecycle(t *testing.T, f *harness.Fleet, h *hosts, config string, emptyPla
 	harness.Wants(t, refusal, rotated)
 	harness.Wants(t, refusal, foreign)
 	harness.Wants(t, h.run(failed, "adopt", a), rotated, foreign)
-	h.run(failed, "adopt", t.TempDir(), "--fingerprint", rotated)
+	harness.Wants(t, h.run(failed, "adopt", t.TempDir(), "--fingerprint", rotated), "expected fingerprint")
 	h.run(differs, "status", stranger, "--fingerprint", rotated)
 
 	keys = append(append(keys, harness.KeyOf(t, a)...), harness.KeyOf(t, stranger)...)

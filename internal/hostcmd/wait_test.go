@@ -106,6 +106,6 @@ func TestAdoptWait_EndsAtTheTimeoutOrARefusal(t *testing.T) {
 	harness.Wants(t, h.run(failed, "adopt", foreign), "different authorities")
 	harness.Wants(t, h.run(failed, "adopt", dir, "--fingerprint", f.Local(foreign)), "expected fingerprint")
 	must(t, os.WriteFile(f.Store, []byte("damaged"), 0o600))
-	h.run(failed, "adopt", dir)
+	harness.Wants(t, h.run(failed, "adopt", dir), "cannot be read")
 	harness.WantsNot(t, h.printed.String(), "Waiting for")
 }

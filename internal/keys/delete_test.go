@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kubetesting "k8s.io/client-go/testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
@@ -42,8 +43,7 @@ func TestDeleteAccepted_DeletesWithPreconditionsAndReturnsTheKeys(t *testing.T) 
 		t.Errorf("preconditions %+v", p)
 	}
 	for _, verb := range []string{"%v", "%+v", "%#v"} {
-		if text := fmt.Sprintf(verb, deleted); strings.Contains(text, "wwww") || strings.Contains(text, "119 119") ||
-			strings.Contains(text, "d3d3d3") {
+		if text := fmt.Sprintf(verb, deleted); leaktest.Shows(text, keyW) {
 			t.Errorf("%s prints the key", verb)
 		}
 	}
@@ -183,7 +183,7 @@ func TestDeleteAccepted_RetriesALostRequestOrReportsDoubt(t *testing.T) {
 		}
 		f = newFixture(setup{}, accepted())
 		f.fail("get", io.ErrUnexpectedEOF)
-		if _, err := f.delete(t); err == nil || errors.As(err, &doubt) && doubt.UID != "uid" || failure.WritesOf(err) != nil {
+		if _, err := f.delete(t); !errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, &doubt) && doubt.UID != "uid" || failure.WritesOf(err) != nil {
 			t.Errorf("a failed look: %v", err)
 		}
 		f = newFixture(setup{}, accepted())

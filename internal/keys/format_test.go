@@ -10,6 +10,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 // The vectors were made by running Antrea's own parser.
@@ -126,11 +128,8 @@ func TestKeyring_FormatsOnlyAFingerprint(t *testing.T) {
 	}
 	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x", "%X", "%d"} {
 		for _, value := range []any{ring, holder, Request{Supplied: ring}, result} {
-			text := fmt.Sprintf(verb, value)
-			for _, canary := range []string{"kkkkkkkk", "6b6b6b6b", "107 107 107", "6B6B6B6B", "a2tra2tr"} {
-				if strings.Contains(text, canary) {
-					t.Errorf("%s of %T reveals the key", verb, value)
-				}
+			if leaktest.Shows(fmt.Sprintf(verb, value), key) {
+				t.Errorf("%s of %T reveals the key", verb, value)
 			}
 		}
 	}

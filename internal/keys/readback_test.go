@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -174,7 +175,8 @@ func TestEnsureSecret_DoesNotReadBackAnUnsentWrite(t *testing.T) {
 	f := newFixture(setup{})
 	f.fail("create", &failure.Error{Outcome: failure.NotSent, Err: errors.New("not this cluster")})
 	_, err := f.ensure(t.Context(), Input{})
-	if err == nil || len(failure.WritesOf(err)) != 0 || !slices.Equal(f.verbs(), []string{"get", "create"}) {
+	if err == nil || !strings.Contains(err.Error(), "not this cluster") || len(failure.WritesOf(err)) != 0 ||
+		!slices.Equal(f.verbs(), []string{"get", "create"}) {
 		t.Errorf("%v, sent %v, after %v", err, failure.WritesOf(err), f.verbs())
 	}
 }
@@ -243,7 +245,7 @@ func TestEnsureSecret_RecognizesAWriteThatAProxySentTwice(t *testing.T) {
 	// A supplied key proves nothing, because a different writer may have the same key.
 	f = newFixture(setup{SuppliedKeys: [][]byte{[]byte("0123456789abcdef")}}, secretWith(line(keyW)))
 	f.lose("update", conflict, nil)
-	if result, err = f.ensure(t.Context(), input); err == nil {
-		t.Errorf("%v, %v", result.Action, result.Writes)
+	if result, err = f.ensure(t.Context(), input); !errors.As(err, new(*ChangedError)) {
+		t.Errorf("%v, %v: %v", result.Action, result.Writes, err)
 	}
 }

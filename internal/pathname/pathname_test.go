@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 )
 
@@ -46,7 +47,7 @@ func TestCheck_DescribesInvalidPaths(t *testing.T) {
 func TestCheck_NeverQuotesInput(t *testing.T) {
 	const secret = "c2VjcmV0LXRva2VuLWluLWEta3ViZWNvbmZpZw"
 	for _, text := range []string{"apiVersion: v1\ntoken: " + secret, secret + "\n", secret + "\x00"} {
-		if p := pathname.Check(text); strings.Contains(p.What+p.Remedy, secret[:6]) {
+		if p := pathname.Check(text); leaktest.Shows(p.What+p.Remedy, secret) {
 			t.Errorf("%+v", p)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
@@ -135,7 +136,7 @@ func TestRedactor_FormattingNeverPrintsSecrets(t *testing.T) {
 		fmt.Sprintf("%v %+v %#v %s %q %d", m, m, m, m, m, m),
 		fmt.Sprintf("%+v", struct{ M *redact.Redactor }{m}), log.String(),
 	} {
-		if strings.Contains(text, "hunter2") {
+		if leaktest.Shows(text, "hunter2") {
 			t.Errorf("printed: %s", text)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -49,10 +50,10 @@ func noContent(t *testing.T, text string, files wirecert.Files) {
 			if len(line) < 20 || strings.HasPrefix(line, "-----") || name == wirecert.MarkerName {
 				continue
 			}
-			for _, s := range []string{line, base64.StdEncoding.EncodeToString([]byte(line))} {
-				if strings.Contains(text, s) {
-					t.Errorf("the text quotes %s", name)
-				}
+			// Only a key is searched in parts, because an error may name a certificate's subject.
+			if strings.HasSuffix(name, ".key") && leaktest.Shows(text, line) || strings.Contains(text, line) ||
+				strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(line))) {
+				t.Errorf("the text quotes %s", name)
 			}
 		}
 	}
@@ -313,7 +314,4 @@ func TestAuthority_FormattingNeverPrintsKeys(t *testing.T) {
 		text += string(data)
 	}
 	noContent(t, text, files)
-	if strings.Contains(text, fmt.Sprintf("%x", files[wirecert.KeyName][:20])) {
-		t.Error("the key is there in hex")
-	}
 }

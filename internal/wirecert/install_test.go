@@ -60,6 +60,8 @@ func TestInstall_CopiesAllFilesExactly(t *testing.T) {
 
 func TestInstall_NeverReplacesExistingFiles(t *testing.T) {
 	a := authority(t)
+	refusals := map[string]error{"another authority": wirecert.ErrExists, "only a key": wirecert.ErrIncomplete,
+		"marker of another": wirecert.ErrDeployment, "ca is a link": wirecert.ErrSymlink}
 	for name, prepare := range map[string]func(dir string) error{
 		"another authority": func(d string) error {
 			_, err := wirecerttest.Mint(d, wirecerttest.Options{})
@@ -78,8 +80,8 @@ func TestInstall_NeverReplacesExistingFiles(t *testing.T) {
 			dir := t.TempDir()
 			must(t, prepare(dir))
 			before := tree(t, dir)
-			if err := wirecert.NewWriter(dir, deployment).Install(a); err == nil {
-				t.Error("it was installed")
+			if err := wirecert.NewWriter(dir, deployment).Install(a); !errors.Is(err, refusals[name]) {
+				t.Errorf("got %v", err)
 			}
 			same(t, before, tree(t, dir))
 		})

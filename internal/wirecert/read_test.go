@@ -131,7 +131,7 @@ func TestObserve_ExplainsHowToUndoInterruptedRotation(t *testing.T) {
 	}
 	dir, _ := minted(t)
 	must(t, os.Remove(path(dir, "ca.crt")))
-	if _, err := observe(t, dir); err == nil || strings.Contains(err.Error(), advice) {
+	if _, err := observe(t, dir); !errors.Is(err, wirecert.ErrIncomplete) || strings.Contains(err.Error(), advice) {
 		t.Errorf("without a previous pair: %v", err)
 	}
 }

@@ -2,13 +2,13 @@ package wireshare_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -162,17 +162,5 @@ func TestDeletePublished_ResultHoldsNoDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inJSON, err := json.Marshal(done)
-	if err != nil {
-		t.Fatal(err)
-	}
-	texts := []string{string(inJSON)}
-	for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%x", "%d"} {
-		texts = append(texts, fmt.Sprintf(verb, done))
-	}
-	for _, text := range texts {
-		if strings.Contains(text, a.Info().Fingerprint) || len(text) >= len(encode(t, a)) {
-			t.Errorf("printed: %.60s", text)
-		}
-	}
+	noContent(t, leaktest.Printed(t, done), a)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -53,7 +54,8 @@ func TestDeploymentOf_ReadsIDAndNeverQuotesInvalidInput(t *testing.T) {
 	for _, bad := range [][]byte{nil, []byte("hunter2"), append(body[:len(body):len(body)], "hunter2"...),
 		bytes.Replace(body, []byte(deployment), []byte("hunter2"), 1)} {
 		got, err := wireshare.DeploymentOf(bad)
-		if err == nil || strings.Contains(err.Error(), "hunter2") {
+		if !errors.Is(err, wireshare.ErrDocument) && !errors.Is(err, wirecert.ErrDeployment) ||
+			leaktest.Shows(err.Error(), "hunter2") {
 			t.Errorf("%q, %v", got, err)
 		}
 	}
@@ -205,9 +207,8 @@ func TestDecodeDocument_RefusesInvalidDocuments(t *testing.T) {
 	}
 }
 
-// noContent fails if the text holds a private scalar of the authority or of more, in any encoding
-// that a document uses. Only the first line of a PEM body has the scalar. The later lines hold the
-// public key, which is also in the certificate.
+// noContent fails if the text holds a part of a private key of the authority, or of the key files
+// in more.
 func noContent(t *testing.T, text string, a *wirecert.Authority, more ...[]byte) {
 	t.Helper()
 	files := a.Files()
@@ -215,13 +216,8 @@ func noContent(t *testing.T, text string, a *wirecert.Authority, more ...[]byte)
 		if len(secret) == 0 {
 			continue
 		}
-		line := strings.Split(string(secret), "\n")[1]
-		for _, spelt := range []string{
-			line[12:48], b64(line)[:48], b64(b64(line))[:48], b64(string(secret))[44:100],
-		} {
-			if strings.Contains(text, spelt) {
-				t.Error("the text holds a private key")
-			}
+		if leaktest.Shows(text, leaktest.PrivateKey(t, secret)) {
+			t.Error("the text holds a private key")
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,8 +44,8 @@ func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 		return nil
 	})
 	_, err := wireshare.Publish(ctx, store, dir, deployment, wireshare.Plan{})
-	if err == nil {
-		t.Fatal("it was not stopped")
+	if err == nil || !strings.Contains(err.Error(), "killed") {
+		t.Fatalf("it was not stopped: %v", err)
 	}
 	must(t, os.Mkdir(filepath.Join(dir, "ca"), 0o700)) // without -T, mv would move the staging directory into ca
 	must(t, os.WriteFile(filepath.Join(dir, "ca.installing.txt"), nil, 0o600))

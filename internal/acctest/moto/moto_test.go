@@ -197,7 +197,7 @@ func TestServer_StopsWhenTestBinaryIsKilled(t *testing.T) {
 func TestRun_FailsIfServerExitsImmediately(t *testing.T) {
 	start := time.Now()
 	_, err := run(t.Context(), programs.Command(t, os.Args[0], "-test.run=^$", "-no-such-flag"))
-	if err == nil || time.Since(start) > 30*time.Second {
+	if err == nil || !strings.Contains(err.Error(), "ended before it named its port") || time.Since(start) > 30*time.Second {
 		t.Errorf("got %v after %s", err, time.Since(start))
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/aws/smithy-go"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -107,7 +107,7 @@ func TestRedactError_KeepsTypesAndLeavesNoSecretInTheChain(t *testing.T) {
 	var check func(error)
 	check = func(err error) {
 		for ; err != nil; err = errors.Unwrap(err) {
-			if strings.Contains(err.Error(), secret[4:12]) {
+			if leaktest.Shows(err.Error(), secret) {
 				t.Errorf("%T shows the secret: %v", err, err)
 			}
 			if joined, ok := err.(interface{ Unwrap() []error }); ok {

@@ -3,6 +3,8 @@ package awsclient
 import (
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 func TestOpen_RejectsContentAsPathWithoutQuotingIt(t *testing.T) {
@@ -27,7 +29,7 @@ func TestOpen_RejectsContentAsPathWithoutQuotingIt(t *testing.T) {
 			settings.Region = "eu-west-1"
 			_, _, err := openAWS(t, settings)
 			if err == nil || !strings.Contains(err.Error(), "content where a path belongs") ||
-				strings.Contains(err.Error(), secret[:6]) {
+				leaktest.Shows(err.Error(), secret) {
 				t.Errorf("got %v", err)
 			}
 		})

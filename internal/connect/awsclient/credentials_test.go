@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -102,11 +103,11 @@ func TestOpen_RejectsIncompleteKeyPairInEnvironment(t *testing.T) {
 		"AWS_ACCESS_KEY_ID": "access_key", "AWS_SECRET_ACCESS_KEY": "secret_key",
 	} {
 		isolateEnvironment(t)
-		t.Setenv(name, "sentinel-of-the-half")
+		t.Setenv(name, "Zk3vQ8mTx1Wp9rLc2yHd")
 		settings := Settings{Region: "eu-west-1"}
 		_, dials, err := openAWS(t, settings)
 		wantSettingError(t, err, attribute, name)
-		if len(dials.addresses) != 0 || strings.Contains(err.Error(), "sentinel") {
+		if len(dials.addresses) != 0 || leaktest.Shows(err.Error(), "Zk3vQ8mTx1Wp9rLc2yHd") {
 			t.Errorf("dialled %v, %v", dials.addresses, err)
 		}
 		// Explicit credentials make the incomplete pair irrelevant.
@@ -276,7 +277,7 @@ func TestWebIdentity_RedactsTokenInErrors(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	for ; err != nil; err = errors.Unwrap(err) {
-		if strings.Contains(err.Error(), "eyJx.8Qm3TzVbK5rYh7N.Zp4") {
+		if leaktest.Shows(err.Error(), "eyJx.8Qm3TzVbK5rYh7N.Zp4") {
 			t.Errorf("the text holds the token: %v", err)
 		}
 	}

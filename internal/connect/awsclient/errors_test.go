@@ -16,6 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/smithy-go"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -154,7 +155,7 @@ func TestOpen_ProfileErrorsIncludeRemedy(t *testing.T) {
 				t.Errorf("want %q and %q: %v", c.problem, c.remedy, err)
 			}
 			for ; err != nil; err = errors.Unwrap(err) {
-				if strings.Contains(err.Error(), "Zk3vQ8") {
+				if leaktest.Shows(err.Error(), "Zk3vQ8mTx1Wp9rLc2yHd") {
 					t.Errorf("a secret is shown: %v", err)
 				}
 			}
@@ -216,7 +217,7 @@ func TestOpen_RedactsSourceProfileToken(t *testing.T) {
 	}))
 	t.Cleanup(server.Close)
 	_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
-	if err == nil || !strings.Contains(err.Error(), "x-amz-security-token:") || strings.Contains(err.Error(), token) {
+	if err == nil || !strings.Contains(err.Error(), "x-amz-security-token:") || leaktest.Shows(err.Error(), token) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -231,7 +232,7 @@ func TestRedactError_RedactsUnregisteredPrivateKey(t *testing.T) {
 			err := redactError(redact.New(), &smithy.GenericAPIError{Code: "X", Message: "secret n of 123456789012: " +
 				`{"files":{"ca.key":"` + quoted + `"}} is refused`})
 			for ; err != nil; err = errors.Unwrap(err) {
-				if strings.Contains(err.Error(), body[20:30]) || strings.Contains(err.Error(), file[50:60]) ||
+				if leaktest.Shows(err.Error(), body) ||
 					!strings.Contains(err.Error(), "secret n of 123456789012") {
 					t.Errorf("%v", err)
 				}

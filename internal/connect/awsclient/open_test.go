@@ -14,6 +14,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/smithy-go/logging"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -545,7 +546,7 @@ func TestOpen_FailsWhenSTSRejectsCredentials(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	for ; err != nil; err = errors.Unwrap(err) {
-		if strings.Contains(err.Error(), "wJ8x/Qm3+TzVbK5rYh7N") {
+		if leaktest.Shows(err.Error(), "wJ8x/Qm3+TzVbK5rYh7N") {
 			t.Errorf("the text holds the secret key: %v", err)
 		}
 	}

@@ -70,7 +70,7 @@ func TestOpen_SuggestsSSOLoginOnlyForSSOCredentials(t *testing.T) {
 	t.Setenv("AWS_ACCESS_KEY_ID", "AKIDENV")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "x")
 	_, _, err = openAWS(t, settings)
-	if err == nil || strings.Contains(err.Error(), "SSO") {
+	if err == nil || strings.Contains(err.Error(), "SSO") || !strings.Contains(err.Error(), "no such key") {
 		t.Errorf("keys of the environment: %v", err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -54,7 +55,7 @@ func TestOpen_RedactsSSOToken(t *testing.T) {
 	connecttest.WriteFile(t, cache, "a0f1490a20d0211c997b44bc357e1972deab8ae3.json",
 		`{"accessToken":"`+token+`","expiresAt":"2099-01-01T00:00:00Z"}`)
 	_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x"})
-	if err == nil || !strings.Contains(err.Error(), "no role for") || strings.Contains(err.Error(), token[8:16]) {
+	if err == nil || !strings.Contains(err.Error(), "no role for") || leaktest.Shows(err.Error(), token) {
 		t.Errorf("got %v", err)
 	}
 }

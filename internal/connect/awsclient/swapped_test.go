@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 // Users sometimes swap the two keys at the aws configure prompts. STS quotes an access key ID that
@@ -33,7 +35,7 @@ func TestOpen_RedactsSecretKeySwappedWithAccessKey(t *testing.T) {
 		_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
 		if err == nil || !strings.Contains(err.Error(), "slash-delimited") {
 			t.Errorf("%s: another error: %v", name, err)
-		} else if strings.Contains(err.Error(), secret[2:20]) {
+		} else if leaktest.Shows(err.Error(), secret) {
 			t.Errorf("%s: SHOWN: %v", name, err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
@@ -88,7 +89,7 @@ func TestValidate_QuotesNoValue(t *testing.T) {
 	errs := Settings{Region: secret, RetryMode: secret, UserAgent: []string{secret},
 		AllowedAccountIDs: []string{secret}, AssumeRole: []AssumeRole{{RoleARN: secret, SessionName: secret}},
 		HTTPProxy: secret, CustomCABundle: secret, Endpoints: Endpoints{SSM: secret}}.Validate()
-	if len(errs) < 9 || strings.Contains(fmt.Sprint(errs), secret[:12]) {
+	if len(errs) < 9 || leaktest.Shows(fmt.Sprint(errs), secret) {
 		t.Errorf("%d faults: %v", len(errs), errs)
 	}
 }
@@ -126,8 +127,8 @@ func TestValidate_SkipsUnknownAttributes(t *testing.T) {
 		if got := invalidAttributes(settings); got != "" {
 			t.Errorf("%s: faults of %s", name, got)
 		}
-		if _, err := NewLazy(settings, setting.Process{Env: os.LookupEnv, UserAgent: "test"}).Open(t.Context()); err == nil {
-			t.Errorf("%s: Open went on without a value that is not known", name)
+		if _, err := NewLazy(settings, setting.Process{Env: os.LookupEnv, UserAgent: "test"}).Open(t.Context()); err == nil || !strings.Contains(err.Error(), "is not known yet") {
+			t.Errorf("%s: Open did not refuse the unknown value: %v", name, err)
 		}
 	}
 }
@@ -219,7 +220,7 @@ func TestSettings_NeverPrintCredentials(t *testing.T) {
 	var log strings.Builder
 	slog.New(slog.NewJSONHandler(&log, nil)).Info("x", "aws", settings)
 	for _, text := range append(texts, log.String()) {
-		if strings.Contains(text, "sentinel") || strings.Contains(text, "73656e74") {
+		if leaktest.Shows(text, "sentinel") {
 			t.Errorf("printed: %s", text)
 		}
 	}

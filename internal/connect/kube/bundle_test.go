@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
@@ -22,7 +23,7 @@ func TestOpen_SkipsUnparsableCertificateInBundle(t *testing.T) {
 	}
 	k := server.settings()
 	k.ClusterCACertificate = unparsable + unparsable
-	if _, err := openerIn(connecttest.Variables{}).open(k); err == nil {
-		t.Error("a bundle of which nothing is left is no error")
+	if _, err := openerIn(connecttest.Variables{}).open(k); err == nil || !strings.Contains(err.Error(), "not a valid X.509 certificate") {
+		t.Errorf("a bundle of which nothing is left: %v", err)
 	}
 }

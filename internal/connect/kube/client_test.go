@@ -17,6 +17,7 @@ import (
 	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -213,7 +214,7 @@ func TestGet_DistinguishesNotFoundFromUnexpectedResponses(t *testing.T) {
 					t.Errorf("status: %+v", api.ErrStatus)
 				}
 			}
-			if strings.Contains(err.Error(), "swordfish") {
+			if leaktest.Shows(err.Error(), "swordfish") {
 				t.Errorf("the error shows a body that is no Status: %v", err)
 			}
 			if len(server.requests()) != 1 {
@@ -242,7 +243,7 @@ func TestDelete_ValidatesResponse(t *testing.T) {
 			})
 			c := mustOpen(t, server.settings(), openerIn(connecttest.Variables{}))
 			err := c.Secrets(testNamespace).Delete(t.Context(), testName, metav1.DeleteOptions{})
-			if (err == nil) != test.ok {
+			if (err == nil) != test.ok || err != nil && !strings.Contains(err.Error(), "not a Kubernetes API response") {
 				t.Errorf("error: %v", err)
 			}
 		})

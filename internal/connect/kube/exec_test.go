@@ -19,6 +19,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
@@ -151,7 +152,7 @@ func TestExecPlugin_ConcurrentRequestsShareOneRun(t *testing.T) {
 }
 
 func TestExecPlugin_ErrorsShowStderrButNotStdout(t *testing.T) {
-	const token, note = "printed-token-printed", "please log in again"
+	const token, note = "Zk3vQ8mTx1Wp9rLc2yHd", "please log in again"
 	cert, key := connecttest.NewAuthority(t).Issue(t, time.Now().Add(time.Hour), "ada")
 	reply := func(version, rest string) string {
 		return fmt.Sprintf(`{"kind":"ExecCredential","apiVersion":%q%s}`, testGroup+version, rest)
@@ -187,7 +188,7 @@ func TestExecPlugin_ErrorsShowStderrButNotStdout(t *testing.T) {
 			if failure.Stderr != note || !strings.Contains(err.Error(), note) {
 				t.Errorf("standard error is %q in: %v", failure.Stderr, err)
 			}
-			if strings.Contains(err.Error(), token) {
+			if leaktest.Shows(err.Error(), token) {
 				t.Errorf("standard output is in the error: %v", err)
 			}
 			if len(server.requests()) != 0 {
@@ -230,7 +231,7 @@ func TestStderr_IsBoundedPrintableAndRedacted(t *testing.T) {
 	switch s := failure.Stderr; {
 	case len(s) > 4<<10+10:
 		t.Errorf("%d bytes of standard error", len(s))
-	case strings.Contains(s, canary), strings.Contains(s, connecttest.Base64(canary)):
+	case leaktest.Shows(s, canary):
 		t.Error("a value of env is shown")
 	case strings.ContainsAny(s, "\x1b\x00"), !strings.HasSuffix(s, "the end"):
 		t.Errorf("standard error: %q", s[max(0, len(s)-40):])

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
@@ -48,11 +49,8 @@ func wantNothingOf(t testing.TB, err error, quotation string) {
 	var inspect func(error)
 	inspect = func(err error) {
 		for _, text := range []string{err.Error(), fmt.Sprintf("%+v", err)} {
-			for i := 0; i+6 <= len(quotation); i++ {
-				if strings.Contains(text, quotation[i:i+6]) {
-					t.Errorf("%q of %q is in: %s", quotation[i:i+6], quotation, text)
-					return
-				}
+			if leaktest.Shows(text, quotation) {
+				t.Errorf("a part of %q is in: %s", quotation, text)
 			}
 		}
 		switch wrapper := err.(type) {

@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/klog/v2"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -226,7 +227,7 @@ func TestGet_RedactsProxyPassword(t *testing.T) {
 			})
 			_, err := get(t, mustOpen(t, test.k, o))
 			if err == nil || !strings.Contains(err.Error(), "no route") ||
-				strings.Contains(err.Error(), "proxy-password") {
+				leaktest.Shows(err.Error(), "proxy-password") {
 				t.Errorf("error: %v", err)
 			}
 		})

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/watch"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
@@ -52,7 +53,7 @@ func TestNewError_RedactsUnregisteredGossipKey(t *testing.T) {
 			c := &Cluster{redactor: redact.New()}
 			err := c.newError(operation{verb: "get", resource: "secrets"}, failure.Error{Err: errors.New(
 				`the value "` + quoted + `" of ` + fingerprint + " is not allowed")}, "", nil)
-			if text := err.Error(); strings.Contains(text, quoted[:6]) || !strings.Contains(text, fingerprint) {
+			if text := err.Error(); leaktest.Shows(text, key) || !strings.Contains(text, fingerprint) {
 				t.Errorf("%d bytes: %s", size, text)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -66,10 +67,10 @@ func TestTransport_ProxyRejectionOmitsPassword(t *testing.T) {
 	proxy := connecttest.NewTunnel(t, server.Listener.Addr().String(), "right-password")
 	k := server.settings()
 	k.Host, k.ProxyURL = "https://api.test", strings.Replace(
-		proxy.URL, "http://", "http://u:wrong-password@", 1)
+		proxy.URL, "http://", "http://u:Zk3vQ8mTx1Wp9@", 1)
 	_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
 	if err == nil || !strings.Contains(err.Error(), "Proxy Authentication Required") ||
-		strings.Contains(err.Error(), "password") || len(server.requests()) != 0 {
+		leaktest.Shows(err.Error(), "Zk3vQ8mTx1Wp9") || len(server.requests()) != 0 {
 		t.Errorf("error: %v", err)
 	}
 }
@@ -168,7 +169,7 @@ func TestTransport_DoesNotFollowRedirects(t *testing.T) {
 		http.Redirect(w, r, thief.URL+r.URL.Path, http.StatusTemporaryRedirect)
 	})
 	_, err := get(t, mustOpen(t, server.settings(), openerIn(connecttest.Variables{})))
-	if err == nil || len(thief.requests()) != 0 {
+	if err == nil || !strings.Contains(err.Error(), "307") || len(thief.requests()) != 0 {
 		t.Errorf("%d requests followed: %v", len(thief.requests()), err)
 	}
 }

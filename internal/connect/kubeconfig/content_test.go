@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -46,7 +47,7 @@ func TestResolve_RejectsContentAsPathWithoutQuotingIt(t *testing.T) {
 	} {
 		_, _, err := c.settings.Resolve(Machine{Env: setting.Environment(c.env.Lookup)})
 		if err == nil || !strings.Contains(err.Error(), "content where a path belongs") ||
-			strings.Contains(err.Error(), secret[:6]) {
+			leaktest.Shows(err.Error(), secret) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -49,7 +50,7 @@ func TestResolve_RegistersIgnoredCredentialsForRedaction(t *testing.T) {
 		if _, _, err := test.k.Resolve(m); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if strings.Contains(m.Redactor.Clean("found "+test.secret), test.secret) {
+		if leaktest.Shows(m.Redactor.Clean("found "+test.secret), test.secret) {
 			t.Errorf("%s is not redacted", name)
 		}
 	}

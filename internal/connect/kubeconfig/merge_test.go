@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -77,7 +78,7 @@ func TestResolve_ReportsUnusableFileOnItsSetting(t *testing.T) {
 				invalid.Variable != test.variable || !strings.Contains(err.Error(), test.says) {
 				t.Errorf("error: %v", err)
 			}
-			if strings.Contains(err.Error(), canary) {
+			if leaktest.Shows(err.Error(), canary) {
 				t.Errorf("the error quotes the file: %v", err)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -215,7 +216,7 @@ func TestResolve_RejectsTokenAsNameOrHostWithoutQuotingIt(t *testing.T) {
 		{ConfigPath: file, ConfigContextCluster: token}, {ConfigPath: file, ConfigContextAuthInfo: token},
 	} {
 		_, _, err := k.Resolve(machineIn(nil))
-		if err == nil || strings.Contains(err.Error(), "eyJ") || !strings.Contains(err.Error(), "holds a token") {
+		if err == nil || leaktest.Shows(err.Error(), token) || !strings.Contains(err.Error(), "holds a token") {
 			t.Errorf("error: %v", err)
 		}
 	}

@@ -3,8 +3,9 @@ package kubeconfig
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 // The proxy URL and plugin arguments are plain strings that may contain credentials.
@@ -17,7 +18,7 @@ func TestSettings_NeverPrintCredentials(t *testing.T) {
 		fmt.Sprintf("%v %+v %#v", k, k, k), fmt.Sprintf("%+v", &k), string(encoded),
 		fmt.Sprintf("%+v", k.Exec),
 	} {
-		if strings.Contains(text, "swordfish") {
+		if leaktest.Shows(text, "swordfish") {
 			t.Errorf("shown: %s", text)
 		}
 	}

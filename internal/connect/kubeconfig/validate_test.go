@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -178,8 +179,8 @@ func TestValidate_SkipsUnknownAttributes(t *testing.T) {
 		if errs := k.Validate(); len(errs) != 0 {
 			t.Errorf("%s: %v", name, setting.Errors(errs))
 		}
-		if _, _, err := k.Resolve(machineIn(connecttest.Variables{})); err == nil {
-			t.Errorf("%s: Open went on without a value that is not known", name)
+		if _, _, err := k.Resolve(machineIn(connecttest.Variables{})); err == nil || !strings.Contains(err.Error(), "is not known yet") {
+			t.Errorf("%s: Resolve did not refuse the unknown value: %v", name, err)
 		}
 	}
 	k := Settings{Username: "u", Token: setting.NewSecret("t"), Unknown: []string{attrPassword}}
@@ -197,7 +198,7 @@ func TestValidate_QuotesNoValue(t *testing.T) {
 		ClusterCACertificate: connecttest.Base64("-----BEGIN " + canary),
 	}
 	text := setting.Errors(k.Validate()).Error()
-	if strings.Contains(text, canary) || strings.Contains(text, connecttest.Base64(canary)) {
+	if leaktest.Shows(text, canary) {
 		t.Errorf("a fault quotes the value:\n%s", text)
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -27,8 +27,7 @@ func TestSecret_IsNeverPrinted(t *testing.T) {
 		for _, verb := range []string{
 			"%v", "%+v", "%#v", "%s", "%q", "%x", "%X", "%d", "%p", "%T", "%t", "%10.3s", "%w", "%!",
 		} {
-			if got := fmt.Sprintf(verb, thing); strings.Contains(got, text) ||
-				strings.Contains(got, fmt.Sprintf("%x", text)) {
+			if got := fmt.Sprintf(verb, thing); leaktest.Shows(got, text) {
 				t.Errorf("%s of %T shows the secret: %s", verb, thing, got)
 			}
 		}
@@ -36,7 +35,7 @@ func TestSecret_IsNeverPrinted(t *testing.T) {
 		var logged bytes.Buffer
 		slog.New(slog.NewTextHandler(&logged, nil)).Info("x", "thing", thing)
 		slog.New(slog.NewJSONHandler(&logged, nil)).Info("x", "thing", thing)
-		if strings.Contains(string(encoded)+logged.String(), text) {
+		if leaktest.Shows(string(encoded)+logged.String(), text) {
 			t.Errorf("an encoder shows the secret in a %T", thing)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 // The diagnostic must not quote a pasted key, or repeat "not a fingerprint".
@@ -22,7 +24,7 @@ func TestFingerprintValidators_RefuseWithoutQuotingValue(t *testing.T) {
 				t.Fatalf("%s %s: %v", name, value, resp.Diagnostics)
 			}
 			detail := resp.Diagnostics[0].Detail()
-			if strings.Contains(detail, "YWFh") || strings.Count(detail, "not a fingerprint") > 1 ||
+			if leaktest.Shows(detail, key) || strings.Count(detail, "not a fingerprint") > 1 ||
 				!strings.Contains(detail, "an_attribute") {
 				t.Errorf("%s: %s", name, detail)
 			}

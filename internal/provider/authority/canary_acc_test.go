@@ -70,7 +70,7 @@ func TestAccWireAuthority_NeverLeaksKeysOrCredentials(t *testing.T) {
 		show(first)
 		first.ApplySaved(0)
 		documents = append(documents, c.PublishedDocument(p))
-		second.Plan(harness.Refused) // behind
+		harness.Wants(t, second.Plan(harness.Refused), "Refusing to replace the local authority")
 		imported := c.Traced(p, dir, "")
 		imported.Run(0, "import", harness.Authority, fmt.Sprintf("deployment=%s,state_dir=%s,%s=%s", wirecerttest.Deployment,
 			dir, p.Kind, map[string]string{harness.InSecretsManager: c.Name, harness.InParameterStore: c.Prefix}[p.Kind]))
@@ -96,7 +96,7 @@ func TestAccWireAuthority_NeverLeaksKeysOrCredentials(t *testing.T) {
 		harness.Wants(t, first.Plan(harness.Refused), "The published authority cannot be read")
 		c.Proxy.Heal()
 		c.Proxy.Inject(moto.Deny(p.Read))
-		first.Plan(harness.Refused)
+		harness.Wants(t, first.Plan(harness.Refused), "AccessDenied")
 		for _, s := range []*harness.Session{first, second, imported} {
 			s.WantNoCanaries(canaries(t, documents...))
 		}

@@ -1,7 +1,6 @@
 package authority_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -35,7 +35,7 @@ func TestMoveState_DecodesOrRefusesEachSourceState(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	document := string(quoted)
+	document, key := string(quoted), leaktest.PrivateKey(t, held.Authority.Files()[wirecert.KeyName])
 	const secret, parameter = "aws_secretsmanager_secret_version", "aws_ssm_parameter"
 	arn := "arn:aws:secretsmanager:eu-west-1:123456789012:secret:s-AbCdEf"
 	const noDocument = "holds no published authority"
@@ -61,7 +61,7 @@ func TestMoveState_DecodesOrRefusesEachSourceState(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			resp, diagnostics := p.Move(fromAWS, test.source, authorityResource, written.Replace(test.state))
 			for _, one := range diagnostics {
-				if !strings.Contains(one.Summary, test.refusal) || strings.Contains(one.Detail, "hunter2") ||
+				if !strings.Contains(one.Summary, test.refusal) || leaktest.Shows(one.Detail, []byte("hunter2"), key) ||
 					strings.Contains(one.Detail, document[20:40]) {
 					t.Errorf("%s: %s", one.Summary, one.Detail)
 				}
@@ -79,10 +79,8 @@ func TestMoveState_DecodesOrRefusesEachSourceState(t *testing.T) {
 				state["deployment"] != deployment || identity["secrets_manager"]+identity["ssm_parameter"] != test.place {
 				t.Errorf("moved to %s with %s, identity %v", state["fingerprint"], state["deployment"], identity)
 			}
-			for _, canary := range canaries(t, string(body)) {
-				if bytes.Contains(slices.Concat(resp.TargetState.MsgPack, resp.TargetPrivate), canary) {
-					t.Error("there is a private key in the moved state")
-				}
+			if leaktest.Shows(string(slices.Concat(resp.TargetState.MsgPack, resp.TargetPrivate)), key) {
+				t.Error("there is a private key in the moved state")
 			}
 		})
 	}

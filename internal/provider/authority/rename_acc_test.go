@@ -27,7 +27,7 @@ func TestAccWireAuthority_RenameKeepsFingerprintOfLostAuthority(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s.ApplySaved(harness.Refused)
+	harness.WantsOneOf(t, s.ApplySaved(harness.Refused), "Key in state would be regenerated", "the accepted authority is gone")
 	// The address in state, and therefore the error, depends on whether Terraform ran the create or
 	// the delete first.
 	refusal := regexp.MustCompile(`Key in state would be regenerated|Refusing to mint: the accepted authority is gone`)

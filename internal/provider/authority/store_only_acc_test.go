@@ -234,11 +234,12 @@ func TestAccStoreOnly_ReplacementNeverMints(t *testing.T) {
 	removeTree(t, f.Store)
 	harness.Wants(t, s.Apply(harness.Refused, "-replace="+harness.Authority), publishedMissing)
 	s.Configure(strings.Replace(config, `"test"`, `"renamed"`, 1))
-	s.Apply(harness.Refused) // the message depends on which address Terraform plans first
+	// The error depends on which address Terraform plans first.
+	harness.WantsOneOf(t, s.Apply(harness.Refused), publishedMissing, "Key in state would be regenerated")
 	s.Configure(config)
 	s.Run(0, "taint", harness.Authority)
 	harness.Wants(t, s.Apply(harness.Refused), publishedMissing)
-	s.Apply(harness.Refused, "-refresh=false")
+	harness.Wants(t, s.Apply(harness.Refused, "-refresh=false"), "Key in state would be regenerated")
 	got := s.Attributes(harness.Authority)["fingerprint"]
 	if got != accepted || harness.Tree(t, f.Store) != "" {
 		t.Errorf("accepted %v, want %v and an empty store", got, accepted)

@@ -41,7 +41,7 @@ func TestAccRefresh_ShowsNoValuesOfAnUnreadableSide(t *testing.T) {
 			}
 			s.Plan(harness.Changes, "-refresh-only")
 			harness.Wants(t, s.Shown(), `"resource_drift"`)
-			s.Plan(harness.Refused)
+			harness.Wants(t, s.Plan(harness.Refused), "authority cannot be read")
 
 			// Without a refresh, only the values kept in private state show that the store holds a
 			// copy to delete.

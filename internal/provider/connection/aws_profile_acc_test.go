@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
@@ -130,7 +131,7 @@ func TestAccProfile_ShowsRedactedStderrOfSourceProfile(t *testing.T) {
 		"source_profile = r\n[profile r]\ncredential_process = sh "+s.Path("tool"))
 	output := s.Plan(harness.Refused)
 	harness.Wants(t, output, `profile "r"`, "exit status 3", "please log in", redact.Placeholder)
-	harness.WantsNot(t, output, harness.TestSessionToken)
+	leaktest.WantNone(t, output, harness.TestSessionToken)
 }
 
 func TestAccProfile_ShellSyntaxErrorSuggestsQuoting(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 func TestAccProfile_NamesSettingRejectedBySDK(t *testing.T) {
@@ -51,6 +52,6 @@ func TestAccCredentialProcess_AcceptsCommonTimesAndNamesTheWrongField(t *testing
 		s.Write("reply", reply)
 		output := s.Plan(harness.Refused)
 		harness.Wants(t, output, want)
-		harness.WantsNot(t, output, secret[:10])
+		leaktest.WantNone(t, output, secret)
 	}
 }

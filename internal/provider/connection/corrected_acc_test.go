@@ -77,7 +77,7 @@ func TestAccStoredConnection_FailsUntilCorrected(t *testing.T) {
 			c := newStoredConnection(t, "")
 			before := c.Secret()
 			breakIt(c)
-			c.Plan(harness.Refused)
+			harness.Wants(t, c.Plan(harness.Refused), refreshFailed, "Error: Kubernetes")
 			c.Configure(c.resource("", c.Context("test"), ""))
 			harness.Wants(t, c.Plan(harness.Changes), refreshFailed)
 			c.ApplySaved(0)
@@ -142,9 +142,9 @@ func TestAccStoredConnection_SafetyChecksStillApplyAfterConnectionIsCorrected(t 
 	harness.Wants(t, c.Plan(harness.Changes), "Key was rotated since the last apply")
 	c.Remove()
 	harness.Wants(t, c.Apply(harness.Refused), "Memberlist Secret is missing")
-	c.Apply(harness.Refused, "-replace="+harness.SecretAddress)
+	harness.Wants(t, c.Apply(harness.Refused, "-replace="+harness.SecretAddress), "Memberlist Secret is missing")
 	c.Run(0, "taint", harness.SecretAddress)
-	c.Apply(harness.Refused)
+	harness.Wants(t, c.Apply(harness.Refused), "Key in state would be regenerated")
 	if harness.Wrote(c.RecordingProxy) != 0 {
 		t.Errorf("wrote: %v", c.RecordingProxy.Requests())
 	}
@@ -161,7 +161,7 @@ func TestAccStoredConnection_FailureNeverPassesADriftCheck(t *testing.T) {
 	refresh := len(c.RecordingProxy.Requests())
 
 	c.RecordingProxy.Forget()
-	c.Plan(harness.Refused)
+	harness.Wants(t, c.Plan(harness.Refused), refreshFailed, "Error: Kubernetes")
 	if n := len(c.RecordingProxy.Requests()); n != refresh {
 		t.Errorf("the plan sent %d requests, and its refresh alone sends %d", n, refresh)
 	}

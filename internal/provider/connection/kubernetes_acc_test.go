@@ -77,7 +77,7 @@ func TestAccKubernetes_ReadFailureKeepsStateAndPlansNoCreate(t *testing.T) {
 			printed := s.Plan(harness.Refused)
 			harness.Wants(t, printed, w.Namespace, test.says)
 			harness.WantsNot(t, printed, "will be created")
-			s.Apply(harness.Refused, "-refresh-only")
+			harness.Wants(t, s.Apply(harness.Refused, "-refresh-only"), test.says)
 			if s.State() != state {
 				t.Error("the state changed")
 			}

@@ -7,6 +7,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
@@ -20,7 +21,7 @@ func TestAccKubernetes_AcceptsSameCredentialsAsClientGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	cert, key := holder.AuthInfos["test"].ClientCertificateData, holder.AuthInfos["test"].ClientKeyData
-	const password, pair = "unused-password-Zq81xT", "client-certificate: crt, client-key: key, "
+	const password, pair = "Wp9rLc2yHd-Zq81xT", "client-certificate: crt, client-key: key, "
 	list := connecttest.PEM("X509 CRL", []byte("revoked"))
 	server := fmt.Sprintf("host = %q\ncluster_ca_certificate = %q\n",
 		w.Cluster.Config.Host, string(w.Cluster.Config.CAData))
@@ -51,9 +52,7 @@ func TestAccKubernetes_AcceptsSameCredentialsAsClientGo(t *testing.T) {
 			}
 			printed := harness.NewSession(t, providerWith(test.arguments)+w.TestResource("")).Plan(harness.Refused)
 			harness.Wants(t, printed, `User "`+test.want)
-			for _, secret := range []string{password, ada.Token, "PRIVATE KEY"} {
-				harness.WantsNot(t, printed, secret)
-			}
+			leaktest.WantNone(t, printed, password, ada.Token, "PRIVATE KEY")
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
@@ -48,7 +49,7 @@ echo '{"kind":"ExecCredential","status":{"token":"`+token+`"},"SecretAccessKey":
 echo 'got `+token+`' >&2`) {
 		printed := s.Plan(harness.Refused)
 		harness.Wants(t, printed, "standard output", want, "got "+redact.Placeholder)
-		harness.WantsNot(t, printed, token[16:22])
+		leaktest.WantNone(t, printed, strings.TrimPrefix(token, "standard-output-"))
 		if strings.Count(printed, redact.Placeholder) != 1 {
 			t.Errorf("more than the token is redacted:\n%s", printed)
 		}
@@ -77,8 +78,7 @@ func TestAccRedaction_CoversCredentialsInPluginStderr(t *testing.T) {
 		printed := s.Plan(harness.Refused)
 		harness.Wants(t, printed, useful...)
 		for _, secret := range secrets {
-			harness.WantsNot(t, printed, secret[:6])
-			harness.WantsNot(t, printed, secret[len(secret)-6:])
+			leaktest.WantNone(t, printed, secret)
 		}
 	}
 }
@@ -110,6 +110,6 @@ func TestAccRedaction_KeepsPublicIDsBesideAQuotedKey(t *testing.T) {
 	printed := s.Apply(harness.Refused)
 	harness.Wants(t, printed, account, uid, redact.Placeholder, redact.Placeholder, redact.Placeholder)
 	for _, quote := range quotes {
-		harness.WantsNot(t, printed, quote)
+		leaktest.WantNone(t, printed, quote)
 	}
 }

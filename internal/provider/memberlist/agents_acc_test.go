@@ -15,6 +15,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 const (
@@ -164,7 +165,7 @@ func failedWaitKeepsKeyAndPrintsUndo(t *testing.T) {
 	f.proxy.Intercept(nil)
 	f.Plan(harness.Empty, "-refresh=false")
 	for _, letter := range []string{"a", "b"} { // saved plans are left out, because they copy main.tf
-		harness.WantsNot(t, f.State()+output, harness.KeyLine(letter))
+		leaktest.WantNone(t, f.State()+output, harness.KeyLine(letter))
 	}
 
 	f.silence("cut-off")

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 const (
@@ -61,7 +62,7 @@ func TestMemberlistSecret_MoveReadsEverySourceSchema(t *testing.T) {
 				t.Error("a key that is read in the provider's cluster would count as accepted")
 			}
 			for _, secret := range []string{strings.TrimSpace(harness.KeyLine("a")), "AAAA"} {
-				if strings.Contains(string(resp.TargetState.MsgPack)+string(resp.TargetPrivate), secret) {
+				if leaktest.Shows(string(resp.TargetState.MsgPack)+string(resp.TargetPrivate), secret) {
 					t.Error("there is key material in the moved state")
 				}
 			}
@@ -90,7 +91,7 @@ func TestMemberlistSecret_MoveRejectsUnsupportedSource(t *testing.T) {
 			if len(diagnostics) != 1 || !strings.Contains(diagnostics[0].Summary, test.want) {
 				t.Fatalf("%d diagnostics, state %t", len(diagnostics), resp.TargetState != nil)
 			}
-			if strings.Contains(diagnostics[0].Summary+diagnostics[0].Detail, secret) {
+			if leaktest.Shows(diagnostics[0].Summary+diagnostics[0].Detail, secret) {
 				t.Error("the error quotes the source")
 			}
 		})

@@ -28,9 +28,11 @@ func TestAccMemberlistSecret_RenameKeepsLostKeyInState(t *testing.T) {
 			s.Plan(harness.Changes)
 			before := w.Secret()
 			w.Remove()
-			s.ApplySaved(harness.Refused)
+			// The error depends on whether Terraform runs the create or the delete first.
+			refusals := []string{"Memberlist Secret is missing", "Key in state would be regenerated"}
+			harness.WantsOneOf(t, s.ApplySaved(harness.Refused), refusals...)
 			for range 2 {
-				s.Apply(harness.Refused)
+				harness.WantsOneOf(t, s.Apply(harness.Refused), refusals...)
 			}
 			const renamed = harness.SecretResource + ".renamed"
 			left := s.Attributes(renamed)

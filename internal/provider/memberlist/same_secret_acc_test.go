@@ -91,7 +91,7 @@ resource "billet_memberlist_secret" "test" {
 }`, policy))
 	}
 	s := harness.NewSession(t, config("delete"))
-	s.Apply(harness.Refused)
+	harness.Wants(t, s.Apply(harness.Refused), "local-exec provisioner error")
 	before := w.Secret()
 	// A plan cannot tell a tainted resource from a second address, so apply skips the deletion. The
 	// provisioner fails each time.
@@ -130,7 +130,7 @@ func TestAccMemberlistSecret_TaintWithCreateBeforeDestroyKeepsSecret(t *testing.
   provisioner "local-exec" { command = %q }`, command))
 	}
 	s := harness.NewSession(t, config("false"))
-	s.Apply(harness.Refused)
+	harness.Wants(t, s.Apply(harness.Refused), "local-exec provisioner error")
 	before := w.Secret()
 	s.Configure(config("true"))
 	harness.Wants(t, s.Apply(0, "-refresh=false"), "Deletion skipped", "another resource")

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 // keysWO returns a keys_wo argument with one key for each letter.
@@ -148,7 +149,7 @@ func TestAccMemberlistSecret_RejectsInvalidSuppliedKeysWithoutQuoting(t *testing
 	for _, command := range []string{"validate", "plan"} {
 		printed := s.Run(harness.Refused, command)
 		harness.Wants(t, printed, slices.Repeat([]string{"Invalid keys"}, len(wrong))...)
-		if strings.Contains(printed, canary) || strings.Contains(printed, good) {
+		if leaktest.Shows(printed, canary, good) {
 			t.Errorf("%s: a diagnostic quotes a key", command)
 		}
 		for name, test := range wrong {

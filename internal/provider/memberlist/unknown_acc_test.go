@@ -27,7 +27,9 @@ func TestAccMemberlistSecret_UnknownConsentIsCheckedAtApply(t *testing.T) {
 			s.Configure(w.Config("allow_replacing_key = "+harness.Unknown) +
 				harness.UnknownUntilApply(test.consent))
 			harness.Wants(t, s.Plan(harness.Changes), "A new key may be written")
-			s.ApplySaved(test.exitCode)
+			if output := s.ApplySaved(test.exitCode); test.exitCode != 0 {
+				harness.Wants(t, output, "Memberlist Secret is missing")
+			}
 			if created := w.Secrets() != ""; created != (test.exitCode == 0) {
 				t.Errorf("a key was made: %t", created)
 			}

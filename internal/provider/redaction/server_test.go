@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
@@ -51,7 +52,7 @@ func checkEveryMethod(t *testing.T, server tfprotov6.ProviderServer) int {
 		})
 		found := out[0].Elem().FieldByName("Diagnostics").Interface().([]*tfprotov6.Diagnostic)
 		for _, one := range found {
-			if strings.Contains(one.Summary+one.Detail, secret[2:8]) || one.Attribute != nil {
+			if leaktest.Shows(one.Summary+one.Detail, secret) || one.Attribute != nil {
 				t.Errorf("%s: %q %q", method.Name, one.Summary, one.Detail)
 			}
 		}
@@ -71,7 +72,7 @@ func TestServer_RedactsDiagnosticsOfEveryCall(t *testing.T) {
 func TestCallFunction_RedactsFunctionAndProtocolErrors(t *testing.T) {
 	server := redaction.New(leaky{}, redact.New(secret))
 	resp, err := server.CallFunction(context.Background(), nil)
-	if strings.Contains(resp.Error.Text, secret[:6]) || strings.Contains(err.Error(), secret[:6]) {
+	if leaktest.Shows(resp.Error.Text, secret) || leaktest.Shows(err.Error(), secret) {
 		t.Errorf("%q, %q", resp.Error.Text, err)
 	}
 }
@@ -85,7 +86,7 @@ func TestListResource_RedactsEachResult(t *testing.T) {
 	n := 0
 	for result := range stream.Results {
 		n++
-		if strings.Contains(result.Diagnostics[0].Detail, secret[2:8]) {
+		if leaktest.Shows(result.Diagnostics[0].Detail, secret) {
 			t.Errorf("left: %q", result.Diagnostics[0].Detail)
 		}
 	}

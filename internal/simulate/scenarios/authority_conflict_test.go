@@ -41,7 +41,7 @@ func TestAuthority_RenamePublishesOnlySuccessorOfAccepted(t *testing.T) {
 			if err != nil && !os.IsNotExist(err) {
 				t.Fatal(err)
 			}
-			if diags.HasErrors() == c.passes || (err == nil) != c.passes {
+			if diags.HasError("Accepted authority is missing from this host", "New resource would use a different authority") == c.passes || (err == nil) != c.passes {
 				t.Errorf("%s, %s first: published %v, %s", name, order, err == nil, diags)
 			}
 		}

@@ -71,7 +71,7 @@ func TestAuthority_RefusesSeveralNewHostsThatMayMintSecondAuthority(t *testing.T
 	here.Values["state_dir"] = terraform.Unknown{Value: here.Values["state_dir"]}
 	_, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{somewhere, here, old}}), state,
 		terraform.Options{})
-	if !diags.HasErrors() {
+	if !diags.HasError("Plan may create two authorities for one deployment") {
 		t.Errorf("the plan passes: %s", diags)
 	}
 }
@@ -235,7 +235,7 @@ func checkEmptyStoreIsRefused(t *testing.T, unreadable bool) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if _, diags := env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{}); !diags.HasErrors() {
+		if _, diags := env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{}); !diags.HasError("Refusing to publish a replaced authority") {
 			t.Errorf("the old authority is published again: %s", diags)
 		}
 		if state, diags = env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{RefreshOnly: true}); diags.HasErrors() {
@@ -264,7 +264,7 @@ func TestAuthority_DoesNotRepublishRevertedRotation(t *testing.T) {
 	if err := os.WriteFile(f.Store, old, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, diags = env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{}); !diags.HasErrors() {
+	if _, diags = env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{}); !diags.HasError("Refusing to replace the published authority") {
 		t.Errorf("it is published again: %s", diags)
 	}
 }

@@ -137,7 +137,7 @@ func TestAuthority_NewHostWithUnknownArgumentsMintsNoSecondAuthority(t *testing.
 				slices.Reverse(both)
 			}
 			_, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{Resources: both}), state, terraform.Options{})
-			if _, err := os.Stat(filepath.Join(root, "late", "ca")); !os.IsNotExist(err) || !diags.HasErrors() {
+			if _, err := os.Stat(filepath.Join(root, "late", "ca")); !os.IsNotExist(err) || !diags.HasError("Plan may create two authorities for one deployment") {
 				t.Errorf("%s is not known, %s first: another authority was made: %s", unknown, first, diags)
 			}
 		}

@@ -53,7 +53,7 @@ func TestAuthority_ReadFailuresDoNotLetSupersededAuthorityBePublished(t *testing
 		env.requireNoErrors(diags)
 		behind, state = detour(t, f, active, env, behind, state)
 		_, diags = env.core.Run(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{behind}}), state, terraform.Options{})
-		if !diags.HasErrors() {
+		if !diags.HasError("Refusing to publish a replaced authority") {
 			t.Errorf("%s: the old authority is published: %s", name, diags)
 		}
 	}
@@ -82,7 +82,7 @@ func TestAuthority_DoesNotPublishRevertedRotationToNewStore(t *testing.T) {
 		}
 		r = withFileStore(r, elsewhere)
 		if _, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{r}}), state,
-			terraform.Options{}); !diags.HasErrors() {
+			terraform.Options{}); !diags.HasError("Refusing to publish a replaced authority", "Refusing to replace the published authority") {
 			t.Errorf("empty %v: it is published again: %s", empty, diags)
 		}
 	}
@@ -142,7 +142,7 @@ func TestAuthority_FailedReplacementDoesNotMakeUsedConsentValidAgain(t *testing.
 		}
 		return awssim.Denied(c)
 	})
-	if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasErrors() || len(state.Instances) == 0 {
+	if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasError("The published authority cannot be read") || len(state.Instances) == 0 {
 		t.Fatalf("%d objects: %s", len(state.Instances), diags)
 	}
 	env.clearFailures()
@@ -214,7 +214,7 @@ func TestAuthority_DoesNotRepublishRevertedRotationFromBackup(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, diags := env.core.Run(t.Context(), config, state, terraform.Options{}); !diags.HasErrors() {
+		if _, diags := env.core.Run(t.Context(), config, state, terraform.Options{}); !diags.HasError("Accepted authority is missing from this host", "Refusing to replace the published authority") {
 			t.Errorf("empty %v: %s is published again: %s", empty, next, diags)
 		}
 	}

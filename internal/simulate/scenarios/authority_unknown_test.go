@@ -48,7 +48,7 @@ func TestAuthority_RefusesUnknownRegionWithoutRefresh(t *testing.T) {
 	config.Providers[""]["aws"].(map[string]any)["region"] = terraform.Unknown{Value: "us-east-1"}
 	wrote := len(env.account.Writes())
 	_, diags := env.core.Run(t.Context(), config, state, terraform.Options{SkipRefresh: true})
-	if !diags.HasErrors() || len(env.account.Writes()) != wrote {
+	if !diags.HasError("Unknown AWS settings require a refreshed plan") || len(env.account.Writes()) != wrote {
 		t.Errorf("it is published elsewhere: %s", diags)
 	}
 }

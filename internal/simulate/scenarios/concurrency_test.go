@@ -153,7 +153,7 @@ func TestSecret_InterleavedRenameGeneratesNoKey(t *testing.T) {
 	if both.destroyResponse == nil {
 		t.Fatal("the halves were walked one after the other")
 	}
-	if !diags.HasErrors() || env.cluster.Secret("kube-system", keys.DefaultName) != nil {
+	if !diags.HasError("Key in state would be regenerated", "Memberlist Secret is missing") || env.cluster.Secret("kube-system", keys.DefaultName) != nil {
 		t.Errorf("a new key is in the place of the accepted one: %s", diags)
 	}
 }

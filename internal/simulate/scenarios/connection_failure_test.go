@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
@@ -163,7 +164,7 @@ func TestSecret_ReportsAPIServerWarningRedacted(t *testing.T) {
 	_, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{
 		Resources: []terraform.Resource{secretBlock("")}}), terraform.State{}, terraform.Options{})
 	if text := diags.String(); diags.HasErrors() || strings.Count(text, "policy p would deny this") != 1 ||
-		!strings.Contains(text, "cluster.test") || strings.Contains(text, providerToken[:6]) {
+		!strings.Contains(text, "cluster.test") || leaktest.Shows(text, providerToken) {
 		t.Error(text)
 	}
 }
@@ -196,7 +197,7 @@ func (c connectionFailure) check(t *testing.T, path callPath, call func(context.
 		}
 	}
 	for _, secret := range []string{providerToken, providerSecretKey} {
-		if strings.Contains(text, secret[:8]) {
+		if leaktest.Shows(text, secret) {
 			t.Errorf("%s: a credential is in: %s", c.name, text)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/redaction"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
@@ -82,7 +83,7 @@ func TestRedaction_HidesSecretKeyGivenAsAccessKey(t *testing.T) {
 		return &awssim.Refusal{Status: 400, Code: "IncompleteSignature", Message: "Credential=" + secret + "/20261219"}
 	})
 	_, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-	if !diags.HasErrors() || strings.Contains(diags.String(), secret) || !strings.Contains(diags.String(), "Credential=") {
+	if !diags.HasErrors() || leaktest.Shows(diags.String(), secret) || !strings.Contains(diags.String(), "Credential=") {
 		t.Error(diags)
 	}
 }
@@ -118,7 +119,8 @@ func TestRedaction_HidesPrivateKeyInInvalidArgument(t *testing.T) {
 	for _, r := range []terraform.Resource{authority, parameter, secret} {
 		_, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 			terraform.Options{})
-		if !diags.HasErrors() || strings.Contains(diags.String(), "BEGIN") {
+		if !diags.HasError("Invalid value") || strings.Contains(diags.String(), "BEGIN") ||
+			leaktest.Shows(diags.String(), leaktest.PrivateKey(t, key)) {
 			t.Errorf("%s: %s", r.Address, diags)
 		}
 	}

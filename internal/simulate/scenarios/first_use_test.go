@@ -92,7 +92,7 @@ func TestSecret_DestroyEventuallyForgetsRecreatedSecret(t *testing.T) {
 	state, _ := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"deletion_policy": "delete"}), terraform.State{})
 	env.recreateOtherSecret()
 	state, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{}), state, terraform.Options{})
-	if !diags.HasErrors() {
+	if !diags.HasError("Cannot delete a recreated Secret") {
 		t.Error("somebody else's Secret was deleted")
 	}
 	env.mustApply(env.withProvider(terraform.Config{}), state)

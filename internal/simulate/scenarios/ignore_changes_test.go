@@ -81,7 +81,7 @@ func TestSecret_IgnoredConsentHasNoEffect(t *testing.T) {
 	plan, diags := env.core.Plan(t.Context(), config("z", late), state, terraform.Options{})
 	env.requireNoErrors(diags)
 	env.writeOther(http.MethodDelete, "/antrea-memberlist-keys", nil)
-	if _, diags = env.core.Apply(t.Context(), plan, state); !diags.HasErrors() {
+	if _, diags = env.core.Apply(t.Context(), plan, state); !diags.HasError("Memberlist Secret is missing") {
 		t.Error("a new key was made")
 	}
 }

@@ -75,10 +75,10 @@ func TestSecret_ImportOfMissingSecretStaysRefused(t *testing.T) {
 	unknown.Providers[""]["kubernetes"] = map[string]any{
 		"host": terraform.Unknown{Value: "https://cluster.test"}, "token": providerToken}
 	state, diags := env.core.Run(t.Context(), unknown, terraform.State{}, terraform.Options{})
-	if !diags.HasErrors() {
+	if !diags.HasError("Moved or imported Secret has no key") {
 		t.Fatal("a key was made")
 	}
-	if _, diags = env.core.Run(t.Context(), config, state, terraform.Options{}); !diags.HasErrors() || len(env.cluster.Writes()) != 0 {
+	if _, diags = env.core.Run(t.Context(), config, state, terraform.Options{}); !diags.HasError("Moved or imported Secret has no key") || len(env.cluster.Writes()) != 0 {
 		t.Errorf("a key was made in the second run: %s", diags)
 	}
 }

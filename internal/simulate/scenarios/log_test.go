@@ -29,7 +29,7 @@ func TestLog_RecordsDecisionsAndRequestsWithoutSecrets(t *testing.T) {
 	redactor := redact.New(providerToken, providerSecretKey, string(secret.Data["keys"]))
 	redactor.AddStoreValue(document)
 	env.cluster.Restore(empty)
-	if _, diags = env.core.Plan(ctx, config, state, terraform.Options{}); !diags.HasErrors() {
+	if _, diags = env.core.Plan(ctx, config, state, terraform.Options{}); !diags.HasError("Memberlist Secret is missing") {
 		t.Error("a key that is gone is made anew")
 	}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
@@ -46,7 +47,7 @@ current-context: o
 	config := env.secretViaKubeconfig(path, nil)
 	config.Resources[0].Values["kubernetes"].(map[string]any)["config_context"] = "r"
 	_, diags = env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-	if text = diags.String(); !strings.Contains(text, "c-m-7xk2abcd") || strings.Contains(text, secret[:6]) {
+	if text = diags.String(); !strings.Contains(text, "c-m-7xk2abcd") || leaktest.Shows(text, secret) {
 		t.Errorf("the error does not say which cluster:\n%s", text)
 	}
 	// The token also contains the user name that a RoleBinding needs.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
@@ -26,14 +27,13 @@ func fileWith(t *testing.T, name, content string) string {
 	return path
 }
 
-func privateKey(t *testing.T) (pem, piece string) {
+func privateKey(t *testing.T) (pem, scalar string) {
 	t.Helper()
 	pair, err := wirecerttest.NewPair(wirecerttest.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	pem = string(pair.KeyPEM)
-	return pem, strings.Split(pem, "\n")[1][10:50]
+	return string(pair.KeyPEM), string(leaktest.PrivateKey(t, pair.KeyPEM))
 }
 
 // A credential program can print secrets that it fetched itself, in a shell trace or an error
@@ -46,25 +46,25 @@ func TestRedaction_HidesSecretsInCredentialProgramOutput(t *testing.T) {
 		signature[i] = byte(i*i*7 + i*131 + 89)
 	}
 	jwt := "eyJhbGciOiJSUzI1NiJ9.eyJzdWIiOiJhZGEiLCJqdGkiOiI3In0." + base64.RawURLEncoding.EncodeToString(signature)
-	key, piece := privateKey(t)
-	for name, c := range map[string]struct{ script, content, piece string }{
-		"a private key in a variable":   {`set -x; KEY=$(cat FILE); exit 1`, key, piece},
-		"a private key that is printed": {`cat FILE >&2; exit 1`, key, piece},
+	key, scalar := privateKey(t)
+	for name, c := range map[string]struct{ script, content, secret string }{
+		"a private key in a variable":   {`set -x; KEY=$(cat FILE); exit 1`, key, scalar},
+		"a private key that is printed": {`cat FILE >&2; exit 1`, key, scalar},
 		"a private key in JSON": {`cat FILE >&2; exit 1`,
-			`{"type":"service_account","private_key":"` + strings.ReplaceAll(key, "\n", `\n`) + `"}`, piece},
+			`{"type":"service_account","private_key":"` + strings.ReplaceAll(key, "\n", `\n`) + `"}`, scalar},
 		"a kubeconfig": {`cat FILE >&2; exit 1`,
 			"users:\n- name: a\n  user:\n    client-key-data: " + base64.StdEncoding.EncodeToString([]byte(key)) + "\n",
-			base64.StdEncoding.EncodeToString([]byte(key))[60:90]},
+			scalar},
 		"an ExecCredential whose pipeline fails": {`set -x; REPLY=$(cat FILE); echo "$REPLY" | no-such-jq`,
-			`{"kind":"ExecCredential","status":{"clientKeyData":"` + strings.ReplaceAll(key, "\n", `\n`) + `"}}`, piece},
+			`{"kind":"ExecCredential","status":{"clientKeyData":"` + strings.ReplaceAll(key, "\n", `\n`) + `"}}`, scalar},
 		"a password after -p": {`set -x; : az login --service-principal -u 1b2c -p "$(cat FILE)" --tenant t; exit 1`,
-			password, password[3:30]},
-		"a token passed to another command": {`set -x; echo "$(cat FILE)" >/dev/null; exit 1`, jwt, jwt[70:110]},
+			password, password},
+		"a token passed to another command": {`set -x; echo "$(cat FILE)" >/dev/null; exit 1`, jwt, string(signature)},
 		"a session cookie": {`cat FILE >&2; exit 22`,
-			"< HTTP/2 302\n< set-cookie: KEYCLOAK_IDENTITY=" + jwt + "; Version=1; Path=/realms/x/\n", jwt[70:110]},
-		"a token in a sentence": {`echo "error: token $(cat FILE) has expired" >&2; exit 1`, jwt, jwt[70:110]},
+			"< HTTP/2 302\n< set-cookie: KEYCLOAK_IDENTITY=" + jwt + "; Version=1; Path=/realms/x/\n", string(signature)},
+		"a token in a sentence": {`echo "error: token $(cat FILE) has expired" >&2; exit 1`, jwt, string(signature)},
 		// A control case, which is known to be redacted.
-		"control": {`set -x; TOKEN=$(cat FILE); exit 1`, password, password[3:30]},
+		"control": {`set -x; TOKEN=$(cat FILE); exit 1`, password, password},
 	} {
 		env := newEnvironment(t, "")
 		config := env.withProvider(terraform.Config{Resources: []terraform.Resource{secretBlock("")}})
@@ -72,10 +72,10 @@ func TestRedaction_HidesSecretsInCredentialProgramOutput(t *testing.T) {
 			"api_version": "client.authentication.k8s.io/v1", "command": "sh",
 			"args": []any{"-c", strings.ReplaceAll(c.script, "FILE", fileWith(t, "fetched", c.content))}}}
 		_, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-		if !diags.HasErrors() {
+		if !diags.HasError("Kubernetes credential plugin failed") {
 			t.Errorf("%s: no error", name)
 		}
-		if strings.Contains(diags.String(), c.piece) {
+		if leaktest.Shows(diags.String(), c.secret) {
 			t.Errorf("%s: SHOWN:\n%s", name, diags)
 		}
 		// Run the same program as an AWS credential_process.
@@ -88,7 +88,7 @@ func TestRedaction_HidesSecretsInCredentialProgramOutput(t *testing.T) {
 		if !strings.Contains(diags.String(), "Its standard error") {
 			t.Errorf("%s, AWS: %s", name, diags)
 		}
-		if strings.Contains(diags.String(), c.piece) {
+		if leaktest.Shows(diags.String(), c.secret) {
 			t.Errorf("%s, AWS: SHOWN:\n%s", name, diags)
 		}
 	}
@@ -116,7 +116,7 @@ func privateOf(t *testing.T, state terraform.State, address string) string {
 // output.
 func TestRedaction_KeepsCredentialProcessOutputOutOfState(t *testing.T) {
 	programs.SkipIfShort(t)
-	key, piece := privateKey(t)
+	key, scalar := privateKey(t)
 	env := newEnvironment(t, t.TempDir())
 	config := terraform.Config{Resources: []terraform.Resource{
 		authorityIn("secrets_manager", "secret_id", "fleet")(env.root)}}
@@ -126,14 +126,13 @@ func TestRedaction_KeepsCredentialProcessOutputOutOfState(t *testing.T) {
 		"shared_config_files": []any{fileWith(t, "config", "[profile x]\ncredential_process = sh -c 'set -x; KEY=$(cat "+
 			fileWith(t, "key.pem", key)+"); exit 1'\n")}}
 	plan, diags := env.core.Plan(t.Context(), again, state, terraform.Options{RefreshOnly: true})
-	if strings.Contains(diags.String(), piece) {
+	if leaktest.Shows(diags.String(), scalar) {
 		t.Errorf("SHOWN:\n%s", diags)
 	}
 	if plan == nil {
 		t.Fatal(diags)
 	}
-	if kept := privateOf(t, plan.Refreshed, "billet_wire_authority.a"); strings.Contains(kept, piece) ||
-		strings.Contains(kept, strings.ReplaceAll(piece, "/", `\/`)) {
+	if kept := privateOf(t, plan.Refreshed, "billet_wire_authority.a"); leaktest.Shows(kept, scalar) {
 		t.Errorf("KEPT IN THE STATE:\n%s", kept)
 	}
 }
@@ -157,12 +156,12 @@ func TestRedaction_HidesContainerCredentialsPath(t *testing.T) {
 		authorityIn("secrets_manager", "secret_id", "fleet")(env.root)}})
 	config.Providers[""]["aws"] = map[string]any{"region": "eu-west-1", "max_retries": 0}
 	env.net.Decide(func(network.Request) network.Fault { return network.Fault{Kind: network.Refused} })
-	if plan, _ := env.core.Plan(t.Context(), config, state, terraform.Options{RefreshOnly: true}); plan != nil &&
-		strings.Contains(privateOf(t, plan.Refreshed, "billet_wire_authority.a"), id) {
+	if plan, _ := env.core.Plan(t.Context(), config, state, terraform.Options{RefreshOnly: true}); plan == nil ||
+		leaktest.Shows(privateOf(t, plan.Refreshed, "billet_wire_authority.a"), id) {
 		t.Error("KEPT IN THE STATE")
 	}
 	_, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-	if strings.Contains(diags.String(), id[:20]) {
+	if !diags.HasError("AWS credentials could not be verified") || leaktest.Shows(diags.String(), id) {
 		t.Errorf("SHOWN:\n%s", diags)
 	}
 }
@@ -193,8 +192,7 @@ func TestRedaction_HidesKeyPrintedOneBytePerLine(t *testing.T) {
 	if string(live) != string(key) {
 		t.Fatal("not the live key")
 	}
-	piece := fmt.Sprintf("%d,\n    %d,\n    %d,\n    %d,\n    %d,\n    %d", key[3], key[4], key[5], key[6], key[7], key[8])
-	if strings.Contains(diags.String(), piece) {
+	if text := strings.Join(strings.Fields(diags.String()), " "); !strings.Contains(text, "not allowed") || leaktest.Shows(text, key) {
 		t.Errorf("SHOWN:\n%s", diags)
 	}
 }
@@ -210,7 +208,7 @@ func TestRedaction_HidesPasswordInExecArguments(t *testing.T) {
 			"api_version": "client.authentication.k8s.io/v1", "command": "sh",
 			"args": []any{"-c", `echo "unknown command: login $*" >&2; exit 2`, "login", "-u", "ada", flag, password}}}
 		_, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-		if strings.Contains(diags.String(), password[3:30]) {
+		if !strings.Contains(diags.String(), "unknown command") || leaktest.Shows(diags.String(), password) {
 			t.Errorf("%s: SHOWN:\n%s", flag, diags)
 		}
 	}
@@ -225,7 +223,7 @@ func TestRedaction_HidesTokenGivenAsContext(t *testing.T) {
 		"apiVersion: v1\nkind: Config\ncontexts: [{name: prod, context: {cluster: c}}]\nclusters: [{name: c, cluster: {server: https://x.test}}]\n"),
 		"config_context": token}
 	_, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-	if strings.Contains(diags.String(), token[8:30]) {
+	if !diags.HasError("Invalid connection setting") || leaktest.Shows(diags.String(), strings.TrimPrefix(token, "sha256~")) {
 		t.Errorf("SHOWN:\n%s", diags)
 	}
 }

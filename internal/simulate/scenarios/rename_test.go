@@ -79,7 +79,7 @@ func TestAuthority_PlanRefusesDifferentAuthoritiesForOneHost(t *testing.T) {
 	for order, pick := range orders {
 		f := harness.NewFleet(t)
 		root := t.TempDir()
-		host, old := f.Publisher()
+		host, _ := f.Publisher()
 		second := filepath.Join(root, "second.json")
 		data, err := os.ReadFile(f.Store)
 		if err == nil {
@@ -91,19 +91,14 @@ func TestAuthority_PlanRefusesDifferentAuthoritiesForOneHost(t *testing.T) {
 		f.Rotate(host)
 		f.Retire(host)
 		f.Publish(host)
-		now := f.Local(host)
 		env := newEnvironment(t, root)
 		dir := filepath.Join(root, "state")
 		config := env.withProvider(terraform.Config{Resources: []terraform.Resource{
 			authorityAt("a", dir, f.Store), authorityAt("b", dir, second)}})
-		plan, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{})
-		if diags.HasErrors() {
-			continue // the expected outcome
-		}
 		env.core.Pick = pick
-		_, diags = env.core.Apply(t.Context(), plan, terraform.State{})
-		which := map[string]string{old: "the retired one", now: "the present one"}[f.Local(dir)]
-		t.Errorf("%s: the plan promised both, and the host holds %s; errors: %v", order, which, diags.HasErrors())
+		if _, diags := env.core.Plan(t.Context(), config, terraform.State{}, terraform.Options{}); !diags.HasError("Two resources plan different contents") {
+			t.Errorf("%s: %s", order, diags)
+		}
 	}
 }
 
@@ -129,7 +124,7 @@ func TestAuthority_RenameByImportAdoptsNoForeignAuthority(t *testing.T) {
 				ID: "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + ",file=" + f.Store}}
 		}
 		_, diags := env.core.Run(t.Context(), env.withProvider(config), state, terraform.Options{})
-		if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) {
+		if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) || !diags.HasError("New resource would use a different authority") {
 			t.Errorf("import %v: accepted was %s, and the host has %s without consent: %s", imports, accepted,
 				strings.Replace(f.Local(dir), stranger, "a stranger", 1), diags)
 		}
@@ -155,14 +150,8 @@ func TestSecret_RenameByImportGeneratesNoKey(t *testing.T) {
 			if imports {
 				next.Imports = []terraform.Import{{To: "billet_memberlist_secret.renamed", ID: "kube-system"}}
 			}
-			plan, diags := env.core.Plan(t.Context(), next, state, terraform.Options{})
-			if diags.HasErrors() {
-				continue // the expected outcome
-			}
-			_, applied := env.core.Apply(t.Context(), plan, state)
-			if len(env.other.Secret("kube-system", keys.DefaultName).Data["keys"]) > 0 {
-				t.Errorf("%s, import %v: a new key is in the place of the accepted one. The plan said: %s\nThe apply said: %s",
-					order, imports, diags, applied)
+			if _, diags := env.core.Plan(t.Context(), next, state, terraform.Options{}); !diags.HasError("Key in state would be regenerated") {
+				t.Errorf("%s, import %v: %s", order, imports, diags)
 			}
 		}
 	}

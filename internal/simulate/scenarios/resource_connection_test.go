@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
@@ -141,7 +142,7 @@ func TestRedaction_HidesPasswordInExecCommand(t *testing.T) {
 			"api_version": harness.ExecVersion, "command": "tool login --password " + password}}})
 	_, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{r}}), terraform.State{},
 		terraform.Options{})
-	if text := diags.String(); !diags.HasErrors() || !strings.Contains(text, "tool login") || strings.Contains(text, password) {
+	if text := diags.String(); !diags.HasErrors() || !strings.Contains(text, "tool login") || leaktest.Shows(text, password) {
 		t.Error(text)
 	}
 }

@@ -38,7 +38,7 @@ func TestSecret_SecondAddressAdoptsWithoutWriting(t *testing.T) {
 		}
 		// Replacing the first resource would delete the Secret that the second resource manages.
 		_, diags := env.core.Run(t.Context(), config, state, terraform.Options{Replace: []string{secretAddress}})
-		if !diags.HasErrors() {
+		if !diags.HasError("Plan deletes an object that is still in use") {
 			t.Errorf("%s: it is replaced", name)
 		}
 		env.assertKeys("a")
@@ -117,7 +117,7 @@ func TestSecret_SecondAddressRejectsForeignKey(t *testing.T) {
 		}
 		return network.Fault{}
 	})
-	if _, diags = env.core.Apply(t.Context(), plan, state); !done || !diags.HasErrors() {
+	if _, diags = env.core.Apply(t.Context(), plan, state); !done || !diags.HasError("Secret changed since the plan") {
 		t.Errorf("changed %v: %s", done, diags)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
@@ -63,7 +64,7 @@ func TestSecret_RefusesKeyInTriggerOrAnnotation(t *testing.T) {
 		resource.Values["keys_wo"], resource.Values[argument] = []any{key}, one.value
 		_, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{resource}}),
 			terraform.State{}, terraform.Options{})
-		if text := diags.String(); !strings.Contains(text, argument+" holds a key") || strings.Contains(text, key) {
+		if text := diags.String(); !strings.Contains(text, argument+" holds a key") || leaktest.Shows(text, key) {
 			t.Errorf("%s: %s", argument, text)
 		}
 	}
@@ -98,7 +99,7 @@ func TestSecret_NewConnectionDoesNotRegenerateLostKey(t *testing.T) {
 			return diags
 		},
 	} {
-		if diags := run(); !diags.HasErrors() || len(env.other.Writes()) != wrote {
+		if diags := run(); !diags.HasError("Key in state would be regenerated") || len(env.other.Writes()) != wrote {
 			t.Errorf("%s: a key was made in the place of a lost one: %s", name, diags)
 		}
 	}
@@ -113,7 +114,7 @@ func TestSecret_PlanRefusesDestroyWithUnreachableCluster(t *testing.T) {
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if _, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{}), state, terraform.Options{}); !diags.HasErrors() {
+	if _, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{}), state, terraform.Options{}); !diags.HasError("Cannot delete the Secret with the connection in state") {
 		t.Errorf("the plan passes: %s", diags)
 	}
 }
@@ -131,7 +132,7 @@ func TestSecret_TaintWithEditedConnectionDoesNotRegenerateLostKey(t *testing.T) 
 	config := env.secretViaKubeconfig(path, nil)
 	config.Resources[0].Values["kubernetes"].(map[string]any)["allowed_cluster_uids"] = []any{uid}
 	_, diags := env.core.Run(t.Context(), config, state.Taint(secretAddress), terraform.Options{})
-	if !diags.HasErrors() || len(env.other.Writes()) != wrote {
+	if !diags.HasError("Key in state would be regenerated") || len(env.other.Writes()) != wrote {
 		t.Errorf("a key was made in the place of a lost one: %s", diags)
 	}
 }
@@ -278,7 +279,7 @@ func TestSecret_ImportWithoutApplyStillRequiresConnection(t *testing.T) {
 		Imports: []terraform.Import{{To: r.Address, ID: "kube-system/" + keys.DefaultName}}}), terraform.State{}, terraform.Options{})
 	env.requireNoErrors(diags)
 	nowhere := terraform.Config{Providers: map[string]map[string]any{"": {}}, Resources: []terraform.Resource{r}}
-	if _, diags := env.core.Plan(t.Context(), nowhere, state, terraform.Options{}); !diags.HasErrors() {
+	if _, diags := env.core.Plan(t.Context(), nowhere, state, terraform.Options{}); !diags.HasError("No cluster is configured") {
 		t.Errorf("nobody has looked, and the plan passes: %s", diags)
 	}
 }

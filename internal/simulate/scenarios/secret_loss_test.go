@@ -62,7 +62,7 @@ func TestSecret_FailedReplacementKeepsAcceptedKey(t *testing.T) {
 		failure(env)
 		state, diags = env.core.Apply(t.Context(), plan, state)
 		one := state.Instances[secretAddress]
-		if !diags.HasErrors() || one.Current == nil || !strings.Contains(one.Current.Value.String(), harness.Fingerprint("a")) {
+		if !diags.HasError("Kubernetes API request failed", "Secret changed since the plan", "Secret has invalid keys") || one.Current == nil || !strings.Contains(one.Current.Value.String(), harness.Fingerprint("a")) {
 			t.Errorf("%s: the state has forgotten the accepted key: %s", name, diags)
 		}
 	}
@@ -138,7 +138,7 @@ func TestSecret_ReplacementWithoutCredentialsKeepsAcceptedKey(t *testing.T) {
 		plan, diags := env.core.Plan(t.Context(), config, state, options)
 		env.requireNoErrors(diags)
 		env.net.Decide(refusing("other.test"))
-		if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasErrors() {
+		if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasError("Kubernetes API request failed") {
 			t.Fatal("it was replaced")
 		}
 		env.clearFailures()
@@ -147,7 +147,7 @@ func TestSecret_ReplacementWithoutCredentialsKeepsAcceptedKey(t *testing.T) {
 			t.Errorf("tainted %v: all is well again: %s", tainted, diags)
 		}
 		env.editOtherSecret(func(s *corev1.Secret) { delete(s.Data, "keys") })
-		if _, diags = env.core.Plan(t.Context(), config, state, terraform.Options{}); !diags.HasErrors() ||
+		if _, diags = env.core.Plan(t.Context(), config, state, terraform.Options{}); !diags.HasError("Key in state would be regenerated") ||
 			strings.Contains(diags.String(), "credential") {
 			t.Errorf("tainted %v: a new key is planned: %s", tainted, diags)
 		}
@@ -169,11 +169,11 @@ func TestSecret_RenameOfTerminatingSecretKeepsAcceptedKey(t *testing.T) {
 		env.requireNoErrors(diags)
 		env.writeOther(http.MethodDelete, "/antrea-memberlist-keys", nil)
 		env.core.Pick = pick
-		if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasErrors() {
+		if state, diags = env.core.Apply(t.Context(), plan, state); !diags.HasError("Secret is being deleted") {
 			t.Fatal("it was adopted")
 		}
 		env.editOtherSecret(func(s *corev1.Secret) { s.Finalizers = nil })
-		if _, diags = env.core.Plan(t.Context(), renamed, state, terraform.Options{}); !diags.HasErrors() {
+		if _, diags = env.core.Plan(t.Context(), renamed, state, terraform.Options{}); !diags.HasError("Key in state would be regenerated") {
 			t.Errorf("%s: a new key is planned", name)
 		}
 	}
@@ -261,7 +261,7 @@ func TestSecret_FailedNamespaceMoveDoesNotMakeUsedConsentValidAgain(t *testing.T
 		return nil
 	}})
 	state, diags := env.core.Run(t.Context(), configFor("b", "elsewhere"), state, terraform.Options{})
-	if !diags.HasErrors() {
+	if !diags.HasError("Kubernetes API request failed") {
 		t.Fatal("it was deleted")
 	}
 	env.other.Admit()
@@ -285,7 +285,7 @@ func TestSecret_KeyObservedOnlyByApplyCountsAsInUse(t *testing.T) {
 		env.requireNoErrors(diags)
 		env.editOtherSecret(func(s *corev1.Secret) { s.Data["keys"] = []byte(harness.KeyLine("b")) })
 		state, diags = env.core.Apply(t.Context(), plan, state)
-		if !diags.HasErrors() {
+		if !diags.HasError("Secret changed since the plan") {
 			t.Fatal("it is accepted")
 		}
 		env.writeOther(http.MethodDelete, "/antrea-memberlist-keys", nil)

@@ -32,6 +32,19 @@ func (d Diagnostics) HasErrors() bool {
 	return false
 }
 
+// HasError reports whether an error's summary contains one of the phrases. A test of a refusal uses
+// HasError, because HasErrors is also true after an unrelated error.
+func (d Diagnostics) HasError(phrases ...string) bool {
+	for _, one := range d {
+		for _, phrase := range phrases {
+			if one.Severity == tfprotov6.DiagnosticSeverityError && strings.Contains(one.Summary, phrase) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // ProviderBugs returns the errors that Terraform reports as bugs in the provider.
 func (d Diagnostics) ProviderBugs() Diagnostics {
 	var found Diagnostics

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -18,8 +19,8 @@ func TestFinishDir_RefusesSubstitutedLinkOrDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, next := range map[string]func(*os.File) error{"kept": keepOwner, "handed over": inheritDirOwner} {
-		if err := finishDir(link, DirMode, next); err == nil {
-			t.Errorf("%s: a link was taken for the new directory", name)
+		if err := finishDir(link, DirMode, next); !errors.Is(err, syscall.ENOTDIR) && !errors.Is(err, syscall.ELOOP) {
+			t.Errorf("%s: the link was not refused: %v", name, err)
 		}
 	}
 	if info, err := os.Stat(target); err != nil || info.Mode().Perm() != 0o755 {

@@ -247,7 +247,7 @@ func TestStore_FailsForMissingDirectoryWithoutCreatingIt(t *testing.T) {
 		errPut := store.PutAuthority(t.Context(), []byte("x"))
 		errDelete := errorOf(store.Delete(t.Context(), ""))
 		for _, err := range []error{err, errSwap, errPut, errDelete} {
-			if err == nil || errors.Is(err, wireshare.ErrNoAuthority) {
+			if err == nil || !strings.Contains(err.Error(), " directory") || errors.Is(err, wireshare.ErrNoAuthority) {
 				t.Errorf("%s: %v", path, err)
 			}
 		}

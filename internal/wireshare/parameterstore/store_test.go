@@ -76,7 +76,7 @@ func TestReadAuthority_RefusesResponseForOtherParameter(t *testing.T) {
 		b.Proxy.Inject(moto.Fault{Act: func(*moto.Exchange) moto.Response {
 			return moto.Response{Status: 200, Body: []byte(body)}
 		}})
-		if _, _, err := b.store().ReadAuthority(t.Context()); err == nil ||
+		if _, _, err := b.store().ReadAuthority(t.Context()); err == nil || !strings.Contains(err.Error(), "does not describe this parameter") ||
 			errors.Is(err, wireshare.ErrNoAuthority) {
 			t.Errorf("%s: %v", body, err)
 		}

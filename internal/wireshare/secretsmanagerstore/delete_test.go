@@ -54,8 +54,8 @@ func TestDelete_FailsIfDifferentVersionWasScheduled(t *testing.T) {
 			x.Forward()
 			return moto.Refusal(400, codeInvalidRequest, "already scheduled")
 		}})
-	if done, err := store.Delete(t.Context(), version); err == nil {
-		t.Errorf("a success: %v", done)
+	if done, err := store.Delete(t.Context(), version); err == nil || !strings.Contains(err.Error(), codeInvalidRequest) {
+		t.Errorf("%v, %v", done, err)
 	}
 }
 
@@ -82,12 +82,12 @@ func TestDelete_RemovesDeletionStageIfAccessIsDenied(t *testing.T) {
 	store := b.store()
 	version := publish(t, store, document("A"))
 	b.Proxy.Inject(moto.Deny("DeleteSecret"))
-	if _, err := store.Delete(t.Context(), version); err == nil {
-		t.Fatal("it was not refused")
+	if _, err := store.Delete(t.Context(), version); err == nil || !strings.Contains(err.Error(), "AccessDenied") {
+		t.Fatalf("it was not denied: %v", err)
 	}
 	b.Proxy.Heal()
 	schedule(t, b, 7)
-	if _, err := store.Delete(t.Context(), version); err == nil || wireshare.IsOwnDeletion(err) {
+	if _, err := store.Delete(t.Context(), version); err == nil || !strings.Contains(err.Error(), "scheduled for deletion") || wireshare.IsOwnDeletion(err) {
 		t.Errorf("it is taken for this one's: %v", err)
 	}
 }
@@ -137,8 +137,8 @@ func TestDelete_ResumesWithoutMarkingVersionAgain(t *testing.T) {
 	store := b.store()
 	version := publish(t, store, document("A"))
 	b.Proxy.Inject(storetest.DenyReadsAfter("DescribeSecret", moto.LoseRequest("DeleteSecret", 0))...)
-	if _, err := store.Delete(t.Context(), version); err == nil {
-		t.Fatal("it was deleted")
+	if _, err := store.Delete(t.Context(), version); failure.WritesOf(err).Outcome() != failure.Unknown {
+		t.Fatalf("the deletion is not in doubt: %v", err)
 	}
 	b.Proxy.Heal()
 	b.Proxy.Forget()

@@ -212,7 +212,7 @@ func TestReadAuthority_WaitsUntilNewValueIsVisible(t *testing.T) {
 	}
 	b.Proxy.Heal()
 	b.Proxy.Inject(moto.NotFound("GetSecretValue", 0))
-	if _, _, err := store.ReadAuthority(t.Context()); err == nil ||
+	if _, _, err := store.ReadAuthority(t.Context()); err == nil || !strings.Contains(err.Error(), "ResourceNotFoundException") ||
 		errors.Is(err, wireshare.ErrNoAuthority) {
 		t.Errorf("a value that DescribeSecret shows was called %v", err)
 	}
