@@ -22,8 +22,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // Streams are the standard streams of a command.
@@ -191,14 +190,13 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 	if r.Inaccessible != nil {
 		r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)
 	}
-	if parameter, ok := store.(*parameterstore.Store); ok && r.Changed && parameter.KeyLookupDenied() {
-		r.Warnings = append(r.Warnings, warningDefaultKey)
-	}
-	// A write to a secret whose KMS key clearly differs has already been refused, so a possible
-	// mismatch is only a warning here.
-	if secret, ok := store.(*secretsmanagerstore.Store); ok && err == nil {
-		if doubt := secret.CheckKey(ctx); doubt != nil {
-			r.Warnings = append(r.Warnings, "--kms-key-id may not be the secret's key: "+errorText(doubt))
+	// A write under the wrong KMS key has already been refused, so a doubt is only a warning here.
+	if keyed, ok := store.(awssettings.Store); ok && (err == nil || r.Changed) {
+		switch doubt := keyed.CheckKey(ctx); {
+		case errors.Is(doubt, awssettings.ErrDefaultKeyUsed):
+			r.Warnings = append(r.Warnings, warningDefaultKey)
+		case doubt != nil && err == nil:
+			r.Warnings = append(r.Warnings, "--kms-key-id may not be the store's key: "+errorText(doubt))
 		}
 	}
 	return r, err

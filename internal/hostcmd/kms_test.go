@@ -47,7 +47,7 @@ func TestPublish_KeepsTheParametersKMSKey(t *testing.T) {
 }
 
 func TestPublish_ChecksTheSecretsKMSKey(t *testing.T) {
-	const warning = "may not be the secret's key"
+	const warning = "may not be the store's key"
 	c := harness.NewCloud(t)
 	dir, _ := c.Publisher()
 	h := awsHosts(t, c, harness.InSecretsManager)

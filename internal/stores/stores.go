@@ -8,6 +8,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -59,15 +61,43 @@ func (c Config) Open(account *awsclient.Account, redactor *redact.Redactor) wire
 	if c.Kind == File {
 		return filestore.New(c.Place).WithRedactor(redactor)
 	}
-	region := c.RegionIn(account)
+	c.Region = c.RegionIn(account)
 	if c.Kind == SSMParameter {
-		return parameterstore.New(account.SSM(region), parameterstore.Config{
-			Prefix: c.Place, KMSKeyID: c.KMSKeyID, Tags: c.Tags, DefaultTags: c.DefaultTags,
-			Region: region,
-		})
+		return parameterstore.New(account.SSM(c.Region), c.parameter())
 	}
-	return secretsmanagerstore.New(account.SecretsManager(region), secretsmanagerstore.Config{
+	secret := c.secret()
+	secret.CallerAccount = account.ID()
+	return secretsmanagerstore.New(account.SecretsManager(c.Region), secret)
+}
+
+// Settings returns the settings that the store has once they are all applied.
+func (c Config) Settings() awssettings.Settings {
+	if c.Kind == SecretsManager {
+		return c.secret().Settings()
+	}
+	return c.parameter().Settings()
+}
+
+// TakesDefaultTags reports whether DefaultTags apply. A parameter is tagged only if it has Tags.
+func (c Config) TakesDefaultTags() bool { return c.Kind == SecretsManager || len(c.Tags) > 0 }
+
+// CheckTags refuses the tags that would be sent after the applied tags, if AWS would reject them.
+func (c Config) CheckTags(applied map[string]string) error {
+	if c.Kind == SecretsManager {
+		return awstags.Validate(c.Settings().Tags)
+	}
+	return c.parameter().CheckTags(applied)
+}
+
+func (c Config) parameter() parameterstore.Config {
+	return parameterstore.Config{
+		Prefix: c.Place, KMSKeyID: c.KMSKeyID, Tags: c.Tags, DefaultTags: c.DefaultTags, Region: c.Region,
+	}
+}
+
+func (c Config) secret() secretsmanagerstore.Config {
+	return secretsmanagerstore.Config{
 		SecretID: c.Place, KMSKeyID: c.KMSKeyID, Description: c.Description, Tags: c.Tags,
-		DefaultTags: c.DefaultTags, Region: region, CallerAccount: account.ID(), Owner: c.Owner,
-	})
+		DefaultTags: c.DefaultTags, Region: c.Region, Owner: c.Owner,
+	}
 }

@@ -129,10 +129,11 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	op.private = privateState{
 		Private: op.private.Private, Observation: &result.Observation,
 		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
+		KeyVersion: op.private.KeyVersion,
 	}
 	op.recordScope(ctx, t.store, store)
 	op.recordVersion(op.plan, store, result.Observation.Published)
-	return op.applySettings(ctx, t, store, settingsBefore, result.Outcome)
+	return op.applySettings(ctx, t, store, settingsBefore, t.done(result.Outcome))
 }
 
 // spendOutdatedConsents marks as used the consents that name an authority that is no longer in use.

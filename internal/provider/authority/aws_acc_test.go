@@ -102,7 +102,7 @@ func TestAccWireAuthority_MovesFromFileToBothAWSStores(t *testing.T) {
 		s.Configure(c.In(p, dir, ""))
 		printed := s.Plan(harness.Changes)
 		harness.Wants(t, printed, "will be updated in-place", "0 to add, 1 to change, 0 to destroy")
-		harness.WantsNot(t, printed, "The published copy is missing")
+		harness.WantsNot(t, printed, "The published copy was missing")
 		s.ApplySaved(0)
 		s.Plan(harness.Empty)
 		if !strings.Contains(s.State(), `"outcome": "published"`) {

@@ -201,7 +201,7 @@ func TestAccWireAuthority_ApplyFailsWhileOwnDeletionIsScheduled(t *testing.T) {
 	before := s.State()
 	s.Run(0, "destroy", "-auto-approve")
 	s.Write("terraform.tfstate", before)
-	harness.Wants(t, s.Plan(harness.Changes), "Warning: The secret is scheduled for deletion", "every apply stops")
+	harness.Wants(t, s.Plan(harness.Changes), "Warning: The secret is scheduled for deletion", "any other apply stops")
 	harness.Wants(t, s.ApplySaved(harness.Refused), "restore-secret --secret-id")
 	if _, err := c.Secrets.RestoreSecret(t.Context(), &secretsmanager.RestoreSecretInput{SecretId: &c.Name}); err != nil {
 		t.Fatal(err)

@@ -79,7 +79,7 @@ func TestAccWireAuthority_FailedAWSReadIsNotAbsence(t *testing.T) {
 			t.Error("the state or the published document changed")
 		}
 		c.Proxy.Inject(moto.NotFound(p.Read, 0), moto.NotFound("DescribeSecret", 0))
-		harness.Wants(t, s.Plan(harness.Changes), "The published copy is missing", "Applying publishes", c.Local(dir))
+		harness.Wants(t, s.Plan(harness.Changes), "The published copy was missing", "Applying publishes", c.Local(dir))
 	})
 }
 

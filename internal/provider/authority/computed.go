@@ -14,20 +14,26 @@ type attribute struct {
 	in                func(*model) *types.String
 }
 
+// liveNote ends the description of each attribute that reports the last refresh.
+const liveNote = " Null after a failed refresh, so use it only in `check` blocks, inside `try`. " +
+	"Dependents use `fingerprint`."
+
 // computed lists every computed attribute. The schema, the plan and the apply all use this list.
 var computed = []attribute{
 	{"id", "`deployment:state_dir`, or `deployment` alone without `state_dir`.",
 		func(m *model) *types.String { return &m.ID }},
 	{"fingerprint", "Fingerprint of the accepted authority: `SHA256:` and the unpadded base64 of " +
-		"SHA-256 over its public key.", func(m *model) *types.String { return &m.Fingerprint }},
-	{"local_fingerprint", "Fingerprint of the host's authority, or null.",
+		"SHA-256 over its public key. Dependent resources and outputs should use this attribute.",
+		func(m *model) *types.String { return &m.Fingerprint }},
+	{"local_fingerprint", "Fingerprint of the host's authority, or null." + liveNote,
 		func(m *model) *types.String { return &m.LocalFingerprint }},
-	{"local_previous_fingerprint", "Fingerprint of the host's previous authority during a rotation.",
+	{"local_previous_fingerprint", "Fingerprint of the host's previous authority during a " +
+		"rotation." + liveNote,
 		func(m *model) *types.String { return &m.LocalPreviousFingerprint }},
-	{"published_fingerprint", "Fingerprint of the published authority, or null.",
+	{"published_fingerprint", "Fingerprint of the published authority, or null." + liveNote,
 		func(m *model) *types.String { return &m.PublishedFingerprint }},
 	{"published_previous_fingerprint", "Fingerprint of the published previous authority during a " +
-		"rotation.", func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
+		"rotation." + liveNote, func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
 	{"outcome", "Result of the last change: `minted`, `published`, `adopted` or `already_held`.",
 		func(m *model) *types.String { return &m.Outcome }},
 	{"replaced_fingerprint", "Fingerprint that the last change replaced, or null.",
@@ -38,7 +44,7 @@ var computed = []attribute{
 		func(m *model) *types.String { return &m.TrustBundlePEM }},
 	{"not_after", "Expiry time (RFC 3339, UTC).",
 		func(m *model) *types.String { return &m.NotAfter }},
-	{"published_at", "Time of the last publish (RFC 3339, UTC).",
+	{"published_at", "Time of the last publish (RFC 3339, UTC)." + liveNote,
 		func(m *model) *types.String { return &m.PublishedAt }},
 }
 

@@ -31,7 +31,7 @@ func TestAccConditionalWarnings_UnknownStoreMayNotNeedPublishing(t *testing.T) {
 	removeTree(t, f.Store)
 	path := fmt.Sprintf("%q", f.Store)
 	s.Configure(strings.Replace(f.Config(dir, ""), path, harness.Unknown, 1) + harness.UnknownUntilApply(path))
-	harness.Wants(t, s.Plan(harness.Changes), "The published copy is missing", "Not known before apply: store",
+	harness.Wants(t, s.Plan(harness.Changes), "The published copy was missing", "Not known before apply: store",
 		"one possible outcome")
 }
 

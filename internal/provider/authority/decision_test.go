@@ -151,12 +151,12 @@ func TestComputed_ListsEveryComputedAttributeOnce(t *testing.T) {
 func TestReplacementDetail_ReportsDroppedPreviousAuthority(t *testing.T) {
 	along := wireshare.Warning{Kind: wireshare.WarnReplaces, Fingerprint: "M", Other: "N", Carried: true,
 		Names: []string{"local"}, Along: "OLD"}
-	text := replacementDetail("/d", along)
+	text := replacementDetail("/d", destination{}, along)
 	if !strings.Contains(text, "OLD is dropped too") || strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 	along.Along = ""
-	if text = replacementDetail("/d", along); !strings.Contains(text, "No node is cut off") {
+	if text = replacementDetail("/d", destination{}, along); !strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 }

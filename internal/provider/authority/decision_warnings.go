@@ -22,7 +22,7 @@ func statesOutcome(kind wireshare.WarningKind) bool {
 // choiceWarnings returns the findings of the first choice, and the outcomes of every choice that
 // is allowed. An outcome is conditional if any argument in unknown can change it.
 func choiceWarnings(
-	m model, at storeID, choices []choice, unknown []string,
+	m model, at destination, choices []choice, unknown []string,
 ) (diags diag.Diagnostics) {
 	for i, candidate := range choices {
 		for _, warning := range candidate.decision.Warnings {
@@ -41,7 +41,7 @@ func choiceWarnings(
 // createWarning says which existing authority a new instance will use. accepted is the fingerprint
 // of the replaced instance, if any. A mint has a separate warning.
 func createWarning(
-	m model, at storeID, accepted string, choices []choice, unknown []string,
+	m model, at destination, accepted string, choices []choice, unknown []string,
 ) (diags diag.Diagnostics) {
 	for _, decision := range allowed(choices) {
 		var warning diag.Diagnostic
@@ -51,8 +51,7 @@ func createWarning(
 		case decision.Fingerprint == accepted:
 			warning = authorityStays(deployment, accepted)
 		case decision.Action == wireshare.ActionPublish:
-			warning = diag.NewWarningDiagnostic("This host's authority will be published", fmt.Sprintf(
-				"Nothing is minted. Applying publishes %s from %s at %s.", decision.Fingerprint, m.dir(), at))
+			warning = hostPublishes(m, at, decision.Fingerprint)
 		default:
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
 				"Nothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
@@ -61,6 +60,11 @@ func createWarning(
 		diags.Append(lifecycle.Conditional(warning, unknown...))
 	}
 	return diags
+}
+
+func hostPublishes(m model, to destination, fingerprint string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("This host's authority will be published", fmt.Sprintf(
+		"Nothing is minted. Applying publishes %s from %s at %s.%s", fingerprint, m.dir(), to, to.inEffect()))
 }
 
 // authorityStays warns an operator who replaces the resource to get rid of a leaked key. Terraform

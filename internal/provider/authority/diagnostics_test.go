@@ -20,6 +20,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
@@ -28,6 +29,8 @@ const (
 	newPrint   = "SHA256:NEWk7Qe2RzU9bYx4MvA1sDj8WgP5tLc3FhN6iKo0mBw"
 	otherPrint = "SHA256:OTHERp3Hs8JdV2nCq6ZxT1yLb9GkE4uRf7MaW5iXe0o"
 )
+
+const exampleKeyARN = "arn:aws:kms:eu-west-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab"
 
 var exampleTime = time.Date(2031, 3, 1, 12, 0, 0, 0, time.UTC)
 
@@ -152,13 +155,17 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&secretsmanagerstore.ScheduledError{Subject: secret, SecretID: "billet/ca",
 			Region: "eu-west-1", Date: exampleTime},
 		&secretsmanagerstore.BinaryError{Subject: secret}, replica,
-		exampleKeyError(secretsmanagerstore.DifferentKey), errValueNeeded, errNoVersion,
+		exampleKeyError(awssettings.DifferentKey), errValueNeeded, errNoVersion,
 		&versionChangedError{accepted: secretsmanagerstore.SecretVersion{ID: "3f1c9a"},
 			current: secretsmanagerstore.SecretVersion{ID: "b07e42"}},
 		&secretsmanagerstore.AbsentError{
 			Subject: `secret "arn:aws:secretsmanager:eu-west-1:123456789012:secret:billet/ca-AbCdEf"`},
 		&awscall.SizeError{Subject: secret, Size: 70000, Limit: 65536,
 			Remedy: "Check the certificates for extra content"},
+		&awscall.Error{Call: "GetSecretValue", Subject: secret, Code: "DecryptionFailure",
+			Message: exampleKeyARN + " is pending deletion."},
+		&awscall.Error{Call: "GetSecretValue", Subject: secret, Code: "DecryptionFailure",
+			Message: exampleKeyARN + " is disabled."},
 		&awsclient.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}},
 		&awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
 			Allowed: []string{"secrets.example.test:443"}},
@@ -170,6 +177,8 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		diags = append(diags, operationFailed(storeOnly, storeOnly, err))
 	}
 	golden.Check(t, "authority_host_and_aws", append(diags,
+		tagsRejected(store{kind: ssmParameter, place: "/billet"},
+			store{kind: ssmParameter, tags: map[string]string{"team": "R&D"}}.config(nil).CheckTags(nil)),
 		settingsFailed(storeOnly.store(), context.DeadlineExceeded),
 		settingsFailed(storeOnly.store(), &keyChangeError{errPostponed, "alias/old"}),
 		deleteFailed(deleting, &deleteError{error: replica}),
@@ -177,14 +186,14 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 			secretsmanagerstore.ErrReplicated, secret)})))
 }
 
-func exampleKeyError(comparison secretsmanagerstore.KeyComparison) error {
+func exampleKeyError(comparison awssettings.KeyComparison) error {
 	actual := "alias/aws/secretsmanager"
-	if comparison == secretsmanagerstore.IncomparableKey {
+	if comparison == awssettings.IncomparableKey {
 		actual = "1234abcd-12ab-34cd-56ef-1234567890ab"
 	}
-	return &secretsmanagerstore.KeyError{Subject: `secret "billet/ca" in region eu-west-1`,
-		SecretID: "billet/ca", Region: "eu-west-1", Configured: "alias/billet", Actual: actual,
-		Comparison: comparison}
+	return &awssettings.KeyError{Subject: `secret "billet/ca" in region eu-west-1`,
+		Configured: "alias/billet", Actual: actual, Comparison: comparison,
+		Command: "aws secretsmanager update-secret --secret-id billet/ca --kms-key-id alias/billet --region eu-west-1"}
 }
 
 func retiredError(t *testing.T) error {
@@ -225,36 +234,40 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	mint := []choice{{decision: wireshare.Decision{Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
 	inAccount := secret
 	inAccount.account = "123456789012"
+	parameter := storeID{kind: ssmParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
 	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Installed: newPrint,
 		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
 	op.warnOfUnknown(target{}, []string{"store"})
 	golden.Check(t, "authority_warnings", slices.Concat(
-		choiceWarnings(host, file, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
-		choiceWarnings(storeOnly, secret, mint, nil),
-		choiceWarnings(storeOnly, inAccount, mint, []string{"mint_if_absent"}),
-		notRefreshed(host, wireshare.Observation{Local: unreadable, Published: unreadable}),
+		choiceWarnings(host, destination{storeID: file}, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
+		choiceWarnings(storeOnly, destination{secret, describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
+		choiceWarnings(storeOnly, destination{inAccount, describeEncryption(store{keyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
+		notRefreshed(host.dir(), inAccount,
+			wireshare.Observation{Deployment: host.Deployment.ValueString(), Local: unreadable, Published: unreadable}),
 		applyWarnings(host, adopted, nil),
 		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),
-		keyWarning(storeOnly.store(), exampleKeyError(secretsmanagerstore.DifferentKey)),
-		keyWarning(storeOnly.store(), exampleKeyError(secretsmanagerstore.IncomparableKey)),
+		keyWarning(storeOnly.store(), exampleKeyError(awssettings.DifferentKey)),
+		keyWarning(storeOnly.store(), exampleKeyError(awssettings.IncomparableKey)),
 		keyWarning(storeOnly.store(), context.DeadlineExceeded),
-		createWarning(host, file, oldPrint, []choice{
+		createWarning(host, destination{storeID: file}, oldPrint, []choice{
 			{decision: wireshare.Decision{Action: wireshare.ActionHold, Fingerprint: oldPrint}},
 			{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: otherPrint}},
 			{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: otherPrint}},
 		}, nil),
 		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
 		diag.Diagnostics{
-			consentNeedsHost(), destroyWarning(storeOnly),
-			destroyWarning(host), destroyWarning(deleting), onlyCopyAtStake(storeOnly),
+			consentNeedsHost(), destroyWarning(storeOnly, inAccount),
+			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtStake(storeOnly),
 			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),
 			decisionDeferred(storeOnly, []string{"mint_if_absent"},
 				[]choice{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
-			parameterKeepsKey(store{kind: ssmParameter, place: "/billet"}),
-			settingsRetried(storeOnly.store()),
-			defaultTagsChanged(storeOnly.store(), map[string]string{"a": "1"}, map[string]string{"b": "2"}),
+			keyChanges(target{store: store{kind: ssmParameter}, storeID: parameter}, "alias/old"),
+			keyChanges(target{store: store{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
+			keyDrifted(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
+			settingsRetried(inAccount),
+			defaultTagsChanged(inAccount, map[string]string{"a": "1"}, map[string]string{"b": "2"}),
 			settingsDenied(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),
 			settingsDenied(storeOnly.store(), []string{"tags"}, &awscall.Error{Call: "UntagResource",

@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -60,6 +61,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	}
 	if e, ok := errors.AsType[*settingsError](err); ok {
 		return report.One(settingsFailed(op.plan.store(), e))
+	}
+	if e, ok := errors.AsType[*tagsError](err); ok {
+		return report.One(tagsRejected(op.assumed.store(), e.error))
 	}
 	switch shared := lifecycle.Diagnostic(err); {
 	case err == nil:
@@ -139,7 +143,7 @@ func summaryOf(err error) string {
 		tooLarge    *awscall.SizeError
 		recorded    *readFailure
 		version     *versionChangedError
-		key         *secretsmanagerstore.KeyError
+		key         *awssettings.KeyError
 	)
 	switch {
 	case errors.As(err, &recorded):
@@ -150,6 +154,10 @@ func summaryOf(err error) string {
 		return "No secret version is recorded in state"
 	case errors.As(err, &version):
 		return "Secret version changed since the authority was last read"
+	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion:
+		return "KMS key is pending deletion"
+	case awscall.KeyStateOf(err) == awscall.KeyDisabled:
+		return "KMS key is disabled"
 	case errors.As(err, &key):
 		return "Refusing to publish under a different KMS key"
 	case errors.As(err, &invalid):
@@ -222,6 +230,9 @@ func causeOf(err error) string {
 	}
 	if errors.Is(err, wireshare.ErrNotConfirmed) && failure.CauseOf(err) == failure.Rejected {
 		return "" // a lagging NotFound has the same HTTP status as a rejection
+	}
+	if awscall.KeyStateOf(err) != awscall.KeyUsable {
+		return "" // the error says how to bring the key back
 	}
 	return report.Cause(err, theStore)
 }

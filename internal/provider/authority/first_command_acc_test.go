@@ -16,6 +16,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -50,7 +51,7 @@ func runPasted(t *testing.T, endpoint, script string) string {
 	mirror, err := harness.BuiltProvider()
 	prepare(t, err)
 	// Older versions of the AWS CLI ignore AWS_ENDPOINT_URL.
-	shell := exec.CommandContext(t.Context(), "bash", "-c", fmt.Sprintf(`
+	shell := programs.Command(t, "bash", "-c", fmt.Sprintf(`
 terraform-provider-billet() { %s "$@"; }
 aws() { command aws --endpoint-url "$AWS_ENDPOINT_URL" "$@"; }
 %s`, paste.Quote(acctest.ProviderBinary(mirror)), script))

@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
@@ -143,5 +144,5 @@ func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
 	actual.observe(observed)
 	op.plan.fillUnknown(actual)
 	op.private.Observation, op.private.Owner = &observed, cmp.Or(op.private.Owner, rand.Text())
-	return op.applySettings(ctx, t, secret, op.appliedSettings(t), wireshare.OutcomeAlreadyHeld)
+	return op.applySettings(ctx, t, secret, op.appliedSettings(t), awssettings.Keep)
 }

@@ -50,6 +50,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return op.planUnknownCreate(ctx, t, claim, prior)
 	}
 
+	if err := op.checkTags(t); err != nil {
+		return err
+	}
 	op.plan.ID = op.plan.id()
 	err := op.decide(ctx, t, nil)
 	if accepted := op.destroyed(); err != nil && accepted != "" {
@@ -135,7 +138,10 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		op.warnOfStandingConsents(t)
 	}
 	op.planSettings(t)
-	return op.checkLockable()
+	if op.plansNoChange() {
+		return nil
+	}
+	return cmp.Or(op.checkLockable(), op.checkTags(t))
 }
 
 // normalize sets the optional computed arguments and op.assumed, and names the unknown arguments.
@@ -165,7 +171,7 @@ func (op *operation) checkStore(ctx context.Context, t target) error {
 // checkLockable refuses an update of a host that cannot be locked. Every update takes the lock.
 func (op *operation) checkLockable() error {
 	observed := op.private.Observation
-	if observed == nil || observed.Local.Unlockable == "" || op.plansNoChange() {
+	if observed == nil || observed.Local.Unlockable == "" {
 		return nil
 	}
 	return &wireshare.Refusal{Err: wirecert.ErrLock, Detail: observed.Local.Unlockable,
@@ -298,13 +304,15 @@ func (op *operation) previewCreate(ctx context.Context) (wireshare.Decision, dia
 		return wireshare.Decision{}, nil
 	}
 	t.settings.Used = op.prior().Consents
-	observed, err := t.observe(ctx, open(ctx, op.connections, t.store, t.dir), nil)
+	store := open(ctx, op.connections, t.store, t.dir)
+	observed, err := t.observe(ctx, store, nil)
 	if err != nil {
 		return wireshare.Decision{}, nil
 	}
 	choices, undecided := t.choose(&op.plan, observed, func(wireshare.Decision) error { return nil })
-	warnings := choiceWarnings(op.assumed, t.storeID, choices, undecided)
-	warnings.Append(createWarning(op.assumed, t.storeID, attrs.Fingerprint(op.state.Fingerprint),
+	to, _ := t.destination(ctx, store, observed, allowed(choices))
+	warnings := choiceWarnings(op.assumed, to, choices, undecided)
+	warnings.Append(createWarning(op.assumed, to, attrs.Fingerprint(op.state.Fingerprint),
 		choices, undecided)...)
 	return choices[0].decision, warnings
 }
@@ -325,7 +333,9 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 	case op.state.deletesPublished() && op.state.publishedDiffers():
 		return &notAcceptedError{op.state}
 	}
+	var at storeID // a destroy that deletes nothing must send no request
 	if op.state.deletesPublished() {
+		at = resolveStoreID(ctx, op.connections, op.state.store())
 		opened := connect(ctx, op.connections, op.appliedStore(), op.state.dir())
 		if store, ok := opened.(replicatedStore); ok {
 			if err := store.CheckReplication(ctx); err != nil {
@@ -333,6 +343,6 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 			}
 		}
 	}
-	op.diags.Append(destroyWarning(op.state))
+	op.diags.Append(destroyWarning(op.state, at))
 	return nil
 }

@@ -31,6 +31,8 @@ type privateState struct {
 	AcceptedVersion *acceptedVersion
 	// Settings is nil for a file store, and in a state that predates the record.
 	Settings *settingsRecord
+	// KeyVersion is the last version of a parameter whose KMS key needs no lookup, or empty.
+	KeyVersion wireshare.Version
 	// LastRead is nil unless the last refresh could not read a side.
 	LastRead *lastRead
 }
@@ -55,6 +57,7 @@ func (p *privateState) entries() lifecycle.Entries {
 		lifecycle.Bind("takes", &p.Successor),
 		lifecycle.Bind("accepted_version", &p.AcceptedVersion),
 		lifecycle.Bind("store_settings", &p.Settings),
+		lifecycle.Bind("key_version", &p.KeyVersion),
 		lifecycle.Bind("last_read", &p.LastRead),
 	)
 }

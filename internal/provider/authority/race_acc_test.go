@@ -215,7 +215,7 @@ func TestAccWireAuthority_SendsNoRequestWhileAWSSettingsAreUnknown(t *testing.T)
 			s := harness.NewSession(t, c.Provider(fmt.Sprintf(test.argument, harness.Unknown))+
 				c.Authority(p, dir, "")+harness.UnknownUntilApply(fmt.Sprintf("%q", test.value)))
 			const unknownAgain = "-replace=terraform_data.unknown"
-			harness.Wants(t, s.Plan(harness.Changes), "AWS settings are not known yet", "aws."+leaf)
+			harness.Wants(t, s.Plan(harness.Changes), "AWS settings are unknown until apply", "aws."+leaf)
 			c.Asked()
 			if printed := s.ApplySaved(0); c.PublishedFingerprint(p) != x {
 				t.Fatalf("nothing was published: %s", printed)

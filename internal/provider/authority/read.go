@@ -67,7 +67,8 @@ func (op *operation) refresh(ctx context.Context) error {
 	case err != nil:
 		return err
 	case !imported:
-		op.diags.Append(notRefreshed(*state, observed)...)
+		op.diags.Append(notRefreshed(state.dir(), resolveStoreID(ctx, op.connections, state.store()),
+			observed)...)
 	case observed.Local.Err() != nil, observed.Published.Err() != nil:
 		_, err := wireshare.Decide(observed, "", wireshare.Settings{}, time.Now())
 		return err
@@ -96,6 +97,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	}
 	op.recordVersion(*state, store, observed.Published)
 	op.recordInitialSettings()
+	op.refreshKey(ctx, store, observed.Published)
 	if private.Observation != nil {
 		observed = observed.Since(*private.Observation, false)
 	}

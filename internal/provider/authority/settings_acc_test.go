@@ -68,7 +68,7 @@ func TestAccSettings_ChangesAreAppliedAndOtherTagsPreserved(t *testing.T) {
 	c.Proxy.Forget()
 	s.Plan(harness.Changes)
 	c.Asked("GetSecretValue")
-	harness.WantsNot(t, s.ApplySaved(0), "Warning")
+	harness.WantsNot(t, s.ApplySaved(0), settingsDenied)
 	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: stage:prod tier:default]")
 
 	s.Configure(withSettings(c, `{ tier = "new" }`, changed))

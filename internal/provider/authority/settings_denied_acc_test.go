@@ -87,7 +87,7 @@ func TestAccSettings_ReadOnlyRoleSucceedsIfParameterAlreadyHasKMSKey(t *testing.
 	reader := harness.NewSession(t, storeOnlyIn(c, c.Parameter(`kms_key_id = "alias/old"`), ""))
 	reader.Apply(0)
 	reader.Configure(storeOnlyIn(c, c.Parameter(`kms_key_id = "alias/new"`), ""))
-	harness.WantsNot(t, reader.Apply(0), "Warning")
+	harness.WantsNot(t, reader.Apply(0), "Cause:")
 	reader.Plan(harness.Empty)
 }
 
@@ -197,7 +197,7 @@ resource "terraform_data" "tags" { input = { team = "net" } }`)
 	wantTags(t, c, p, "map[stage:prod team:net]")
 
 	s.Configure(storeWith(c, p, "{}", `tags = { "aws:team" = "net" }`))
-	harness.Wants(t, s.Run(1, "apply", "-auto-approve"), "is reserved")
+	harness.Wants(t, s.Plan(harness.Refused), "is reserved")
 	s.Configure(storeWith(c, p, `{ stage = "prod" }`, ""))
 	s.Apply(0)
 	wantTags(t, c, p, "map[]")

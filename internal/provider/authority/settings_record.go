@@ -9,15 +9,14 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // settingsRecord holds the store settings that the last apply achieved.
 type settingsRecord struct {
 	// Applied lags behind the configuration after a failure, so that the next update sends the change
 	// again. Its tags include the default tags.
-	Applied secretsmanagerstore.Settings `json:"applied"`
+	Applied awssettings.Settings `json:"applied"`
 	// DefaultTags are the provider's default_tags as of that apply, which the state does not show.
 	DefaultTags map[string]string `json:"default_tags,omitempty"`
 	// Unremoved lists the tags that were removed from the tags argument but are still on the store.
@@ -35,27 +34,18 @@ func (op *operation) defaultTags() map[string]string {
 	return op.connections.AWS.DefaultTags()
 }
 
-// takesDefaultTags mirrors the stores: a parameter is tagged only if it has tags of its own.
-func (s store) takesDefaultTags() bool { return s.kind == secretsManager || len(s.tags) > 0 }
+func (s store) takesDefaultTags() bool { return s.config(nil).TakesDefaultTags() }
 
 // configuredSettings returns the settings that the store has once the configuration is fully
 // applied.
-func (op *operation) configuredSettings(s store) secretsmanagerstore.Settings {
-	if s.kind == secretsManager {
-		return secretsmanagerstore.Config{
-			KMSKeyID: s.kmsKeyID, Description: s.description, Tags: s.tags, DefaultTags: op.defaultTags(),
-		}.Settings()
-	}
-	return secretsmanagerstore.Settings{
-		KMSKeyID: s.kmsKeyID,
-		Tags:     parameterstore.Config{Tags: s.tags, DefaultTags: op.defaultTags()}.AllTags(),
-	}
+func (op *operation) configuredSettings(s store) awssettings.Settings {
+	return s.config(op.defaultTags()).Settings()
 }
 
 // recordInitialSettings records the current default_tags for an import or an earlier release's
 // state, so that later plans can detect a change.
 func (op *operation) recordInitialSettings() {
-	if s := op.state.store(); op.private.Settings == nil && s.kind == secretsManager &&
+	if s := op.state.store(); op.private.Settings == nil && s.takesDefaultTags() &&
 		op.connections != nil && !op.connections.AWSOptions.DefaultTagsUnknown {
 		op.private.Settings = &settingsRecord{
 			Applied: op.configuredSettings(s), DefaultTags: op.defaultTags(),
@@ -65,7 +55,7 @@ func (op *operation) recordInitialSettings() {
 
 // recordSettings records what an apply leaves on the planned store.
 func (op *operation) recordSettings(
-	t target, applied secretsmanagerstore.Settings,
+	t target, applied awssettings.Settings,
 ) *settingsRecord {
 	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags()}
 	wanted := op.configuredSettings(t.store).Tags

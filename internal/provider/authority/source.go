@@ -174,7 +174,7 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 func readFailed(source source, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
 		"Deployment %s, %s.%sNothing was written.%s",
-		source.Deployment.ValueString(), source.place(), finding(err), report.Cause(err, theStore)))
+		source.Deployment.ValueString(), source.place(), finding(err), causeOf(err)))
 }
 
 func noAuthority(source source) diag.Diagnostic {

@@ -26,6 +26,8 @@ type store struct {
 	tags                map[string]string
 	// locationKnown means that kind, place and region are known.
 	locationKnown bool
+	// keyUnknown means that kms_key_id is unknown until apply. kmsKeyID is then empty.
+	keyUnknown bool
 	// owner identifies the instance, which must recognize a deletion that it scheduled itself.
 	owner string
 	// appliedScope is set only for the store in state.
@@ -68,6 +70,8 @@ func storeOf(value types.Object) store {
 		where, _ := nested.Attributes()[place].(types.String)
 		region, _ := nested.Attributes()["region"].(types.String)
 		s.locationKnown = !where.IsUnknown() && !region.IsUnknown()
+		key, _ := nested.Attributes()["kms_key_id"].(types.String)
+		s.keyUnknown = key.IsUnknown()
 		if tags, ok := nested.Attributes()["tags"].(types.Map); ok {
 			s.tags = attrs.TextsOf(tags)
 		}
@@ -90,6 +94,14 @@ func (s store) sameSpelling(other store) bool {
 // ownRegion is the region in the store's region argument or ARN, or empty.
 func (s store) ownRegion() string {
 	return stores.Config{Place: s.place, Region: s.region}.OwnRegion()
+}
+
+// config describes the store to package stores.
+func (s store) config(defaultTags map[string]string) stores.Config {
+	return stores.Config{
+		Kind: s.kind, Place: s.place, Region: s.region, KMSKeyID: s.kmsKeyID,
+		Description: s.description, Tags: s.tags, DefaultTags: defaultTags, Owner: s.owner,
+	}
 }
 
 // String names the store in messages.
@@ -139,10 +151,7 @@ func connect(
 	if dir != "" {
 		wireshare.RegisterLocalKeys(dir, redactor)
 	}
-	config := stores.Config{
-		Kind: s.kind, Place: s.place, Region: s.region, KMSKeyID: s.kmsKeyID,
-		Description: s.description, Tags: s.tags, Owner: s.owner,
-	}
+	config := s.config(nil)
 	if s.kind == inFile {
 		return config.Open(nil, redactor)
 	}

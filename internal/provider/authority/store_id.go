@@ -70,7 +70,7 @@ func (id storeID) same(other storeID) bool {
 
 // String names the store with its region and account.
 func (id storeID) String() string {
-	text := id.kind + " " + cmp.Or(id.secretID, id.name)
+	text := id.kind + " " + cmp.Or(id.secretID, strings.TrimPrefix(id.name, id.region))
 	if id.region != "" {
 		text += " in region " + id.region
 	}

@@ -69,7 +69,9 @@ func TestAccWireAuthority_UnknownMintIfAbsentIsDecidedAtApply(t *testing.T) {
 			s := harness.NewSession(t, resource+f.Config(dir, use))
 			harness.Wants(t, s.Plan(harness.Changes), "Decision is deferred until apply", "mint_if_absent",
 				"may mint a new authority")
-			s.ApplySaved(code)
+			if output := s.ApplySaved(code); code != 0 {
+				harness.Wants(t, output, "There is no authority to adopt")
+			}
 			if minted := f.Local(dir) != ""; minted != (code == 0) {
 				t.Errorf("minted: %v", minted)
 			}
@@ -165,7 +167,7 @@ resource "terraform_data" "store" {
 	s := harness.NewSession(t, config(f.Store, 1))
 	s.Apply(0)
 	s.Configure(config(f.Store, 2))
-	harness.Wants(t, s.Plan(harness.Changes), "The store is not known yet")
+	harness.Wants(t, s.Plan(harness.Changes), "The store is unknown until apply")
 	s.ApplySaved(0)
 	s.Plan(harness.Empty)
 	s.Configure(config(other, 3))

@@ -20,26 +20,35 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
+// Terraform repeats a plan's warnings after the apply. A warning therefore says what the plan found
+// and what applying does, and never what is true now.
+
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
 func (op *operation) warnOfDecision(
 	ctx context.Context, t target, store wireshare.Deleter, observed wireshare.Observation,
 	choices []choice, undecided []string,
 ) {
 	unknown := slices.Concat(op.assumedArguments(), undecided)
-	op.diags.Append(choiceWarnings(op.assumed, t.storeID, choices, unknown)...)
-	if t.creates {
-		op.diags.Append(createWarning(op.assumed, t.storeID, t.accepted, choices, unknown)...)
+	decisions := allowed(choices)
+	to, keyDoubt := t.destination(ctx, store, observed, decisions)
+	op.diags.Append(choiceWarnings(op.assumed, to, choices, unknown)...)
+	publishing := slices.IndexFunc(decisions, publishes)
+	switch {
+	case t.creates:
+		op.diags.Append(createWarning(op.assumed, to, t.accepted, choices, unknown)...)
+	case t.newStore && publishing >= 0:
+		warning := hostPublishes(op.assumed, to, decisions[publishing].Fingerprint)
+		op.diags.Append(lifecycle.Conditional(warning, unknown...))
 	}
 	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
 		op.diags.Append(consentNeedsHost())
 	}
-	mayPublish := slices.ContainsFunc(allowed(choices), publishes)
-	if reporter, ok := store.(wireshare.LeftoverReporter); ok && mayPublish {
+	if reporter, ok := store.(wireshare.LeftoverReporter); ok && publishing >= 0 {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
 			op.diags.Append(lifecycle.Conditional(storeLeftovers(names), unknown...))
 		}
 	}
-	op.warnOfKey(ctx, t, store, allowed(choices))
+	op.diags.Append(keyWarning(t.store, keyDoubt)...)
 }
 
 // warnOfUnknown says what an update assumes for its unknown arguments.
@@ -53,7 +62,7 @@ func (op *operation) warnOfUnknown(t target, unknown []string) {
 	case op.plan.storeOnly():
 		op.diags.Append(onlyCopyAtStake(op.state))
 	case !t.newStore:
-		op.diags.AddWarning("The store is not known yet", fmt.Sprintf("The plan assumes %s. If apply "+
+		op.diags.AddWarning("The store is unknown until apply", fmt.Sprintf("The plan assumes %s. If apply "+
 			"finds a different store, it publishes this host's authority there. If the plan is refused "+
 			"because the old store is gone, first create the new store with -target.", op.state.store()))
 	}
@@ -65,12 +74,12 @@ func (op *operation) warnOfStandingConsents(t target) {
 	}
 }
 
-func warningText(m model, at storeID, w wireshare.Warning) (summary, detail string) {
+func warningText(m model, at destination, w wireshare.Warning) (summary, detail string) {
 	dir, deployment := m.dir(), m.Deployment.ValueString()
 	switch w.Kind {
 	case wireshare.WarnRotated:
-		return "Published authority was rotated", fmt.Sprintf("%s is the successor of the accepted "+
-			"authority %s. Applying accepts the successor and writes nothing.", w.Fingerprint, w.Other)
+		return "Published authority was rotated", fmt.Sprintf("%s is the successor of %s. Applying "+
+			"accepts the successor and writes nothing.", w.Fingerprint, w.Other)
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
 			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
@@ -80,27 +89,27 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			"controller may have missed the retirement. ", w.Fingerprint, w.Other) + wireshare.HowToRetire
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
-			detail = dir + " holds no authority. "
+			detail = "in " + dir + " or "
 		}
-		return "A new authority will be minted", detail + fmt.Sprintf("Nothing is published at %s. If "+
-			"deployment %s already has an authority, do not apply: its nodes would not trust the new "+
-			"authority. First run terraform-provider-billet publish on a controller that has the "+
-			"authority.%s", at, deployment, mountHint(m)+accountHint(at))
-	case wireshare.WarnCopyGone:
-		return "The published copy is missing", fmt.Sprintf(
-			"Nothing is published at %s. Applying publishes %s there.%s", m.store(), w.Fingerprint,
+		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
+			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
+			"trust a new authority. If such nodes exist, their authority belongs in the store, from "+
+			"terraform-provider-billet publish on a controller.%s", detail, at, at.inEffect(), deployment,
 			mountHint(m))
+	case wireshare.WarnCopyGone:
+		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
+			"Applying publishes %s there.%s%s", at, w.Fingerprint, at.inEffect(), mountHint(m))
 	case wireshare.WarnReplaces:
 		if w.Drops {
-			return "Previous authority will be dropped", replacementDetail(dir, w)
+			return "Previous authority will be dropped", replacementDetail(dir, at, w)
 		}
-		return "Authority will be replaced", replacementDetail(dir, w)
+		return "Authority will be replaced", replacementDetail(dir, at, w)
 	case wireshare.WarnDirectoryGone:
-		return "Local authority is missing", fmt.Sprintf("%s no longer holds %s. Applying adopts the "+
-			"published copy. If a disk is not mounted, mount it instead.", dir, w.Fingerprint)
+		return "Local authority was missing", fmt.Sprintf("The plan did not find %s in %s. Applying "+
+			"adopts the published copy. Check that the directory's disk is mounted.", w.Fingerprint, dir)
 	case wireshare.WarnFirstRun:
-		return "billet has not run on this host yet", fmt.Sprintf(
-			"%s has no deployment-id. Applying writes that file, so that billet joins this deployment.", dir)
+		return "billet has not run on this host yet", fmt.Sprintf("The plan found no deployment-id in "+
+			"%s. Applying writes that file, so that billet joins this deployment.", dir)
 	case wireshare.WarnNoIdentity:
 		file := paste.Quote(filepath.Join(dir, "deployment-id"))
 		return "deployment-id is missing", "Without this file, billet generates a new deployment ID " +
@@ -114,7 +123,7 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			dir + ". If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
-			fmt.Sprintf("The accepted authority is %s. Applying accepts %s.", w.Other, w.Fingerprint)
+			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other)
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
@@ -132,22 +141,22 @@ func warningText(m model, at storeID, w wireshare.Warning) (summary, detail stri
 			timestamp(w.Time))
 	case wireshare.WarnMisowned:
 		return "billet cannot read its authority",
-			"Some files belong to a different user than the state directory. Run:" + w.Command(dir)
+			"The plan found files that belong to a different user than the state directory. Run:" + w.Command(dir)
 	case wireshare.WarnLeftovers:
-		return "Leftover files in the state directory", fmt.Sprintf("These files under %s are never "+
-			"published: %s. Check each file before deleting it: it may hold the only copy of a private "+
+		return "Leftover files in the state directory", fmt.Sprintf("The plan found files under %s "+
+			"that are never published: %s. Check each file before deleting it: it may hold the only copy of a private "+
 			"key.", dir, strings.Join(w.Names, ", "))
 	case wireshare.WarnStandingConsent:
 		return "A consent names the authority in use", fmt.Sprintf("%s still names %s. Remove the "+
 			"argument, or a later apply may replace that authority.", w.Other, w.Fingerprint)
 	case wireshare.WarnStoreExposed:
 		return "Store file is accessible to other users",
-			"The file holds private keys. Run:" + w.Command(dir)
+			"The plan found that other users can access the file, which holds private keys. Run:" + w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
 }
 
-// accountHint explains a mint warning for an AWS store whose account is not known.
+// accountHint follows the announcement of a write to an AWS store whose account is not known.
 func accountHint(at storeID) string {
 	if at.kind == inFile || at.account != "" {
 		return ""
@@ -164,8 +173,8 @@ func mountHint(m model) string {
 }
 
 // replacementDetail says what is replaced, where a copy remains, and which nodes lose access.
-func replacementDetail(dir string, w wireshare.Warning) string {
-	where, copies := "the store", "Hosts keep their copies."
+func replacementDetail(dir string, at destination, w wireshare.Warning) string {
+	where, copies := at.String(), "Hosts keep their copies."+at.inEffect()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
 	}
@@ -185,31 +194,31 @@ func replacementDetail(dir string, w wireshare.Warning) string {
 			"restarts with the new authority."
 	}
 	if w.Along != "" {
-		text += " The previous authority " + w.Along + " is dropped too. Do not apply while any node " +
-			"trusts only that authority."
+		text += " The previous authority " + w.Along + " is dropped too, which cuts off any node " +
+			"that trusts only that authority."
 	} else if w.Carried || w.Other == w.Fingerprint {
 		text += " No node is cut off."
 	}
 	return text
 }
 
-// notRefreshed warns of a failed refresh. The warning omits the cause, because the error of the
-// plan that follows gives the cause.
-func notRefreshed(m model, observed wireshare.Observation) (diags diag.Diagnostics) {
-	warn := func(summary string, side wireshare.Side) {
+// notRefreshed warns of a failed refresh. The warning omits the cause, because a plan that needs the
+// unreadable side gives the cause in its error. A plan that moves to a different store succeeds.
+func notRefreshed(dir string, at storeID, observed wireshare.Observation) (diags diag.Diagnostics) {
+	warn := func(summary, place, prefix string, side wireshare.Side) {
 		if side.State == wireshare.Unreadable {
-			diags.AddWarning(summary, fmt.Sprintf(
-				"%s. The state shows no values of that side. A plan without -refresh-only fails and gives "+
-					"the cause.", m.heading()))
+			diags.AddWarning(summary, fmt.Sprintf("The refresh could not read the authority of deployment "+
+				"%s in %s, and set the %s attributes to null. A normal plan that still needs that copy "+
+				"reports the cause.", observed.Deployment, place, prefix))
 		}
 	}
-	warn("Local authority was not refreshed", observed.Local)
-	warn("Published authority was not refreshed", observed.Published)
+	warn("Local authority was not refreshed", dir, "local_", observed.Local)
+	warn("Published authority was not refreshed", at.String(), "published_", observed.Published)
 	return diags
 }
 
 // destroyWarning says what a destroy leaves behind.
-func destroyWarning(state model) diag.Diagnostic {
+func destroyWarning(state model, at storeID) diag.Diagnostic {
 	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
 	var rest string
 	if !state.storeOnly() {
@@ -218,8 +227,8 @@ func destroyWarning(state model) diag.Diagnostic {
 	switch {
 	case state.deletesPublished() && !state.PublishedFingerprint.IsNull():
 		return diag.NewWarningDiagnostic("The published authority will be deleted", fmt.Sprintf(
-			"deletion_policy = %q deletes the published copy of deployment %s if it is still %s. New "+
-				"hosts then have no authority to adopt.%s", policyDeletePublished, deployment, accepted,
+			"deletion_policy = %q deletes the published copy of deployment %s at %s if it is still %s. "+
+				"New hosts then have no authority to adopt.%s", policyDeletePublished, deployment, at, accepted,
 			cmp.Or(rest, " The published copy may be the only copy of the authority.")))
 	case state.deletesPublished():
 		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
@@ -245,10 +254,11 @@ func consentNeedsHost() diag.Diagnostic {
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
 func onlyCopyAtStake(state model) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Plan may delete the only copy of the authority", fmt.Sprintf(
-		"The store is not known until apply, and %s may hold the only copy of authority %s. Without "+
-			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nIf this plan "+
-			"replaces the store, do not apply. Create the new store beside the old store, run "+
-			"terraform-provider-billet publish on a controller, and then change the store argument.",
+		"The plan could not know the store, and %s may hold the only copy of authority %s. Without "+
+			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nA plan that "+
+			"replaces the store therefore loses that copy. To replace a store safely, create the new store "+
+			"beside it, run terraform-provider-billet publish on a controller, and then change the store "+
+			"argument.",
 		state.store(), attrs.Fingerprint(state.Fingerprint)))
 }
 
@@ -265,7 +275,7 @@ func nothingToDelete(state model) diag.Diagnostics {
 func refreshDeferred(unknown []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Authority was not refreshed: AWS settings are unknown",
 		"Unknown until apply: "+connection.SettingNames("aws", unknown)+
-			". The state shows no live values, and checks are deferred until apply.")
+			". The refresh set the live attributes to null, and checks are deferred until apply.")
 }
 
 // decisionDeferred names the unknown arguments that the decision depends on.
@@ -283,7 +293,7 @@ func decisionDeferred(m model, undecided []string, choices []choice) diag.Diagno
 func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diagnostics) {
 	for _, warning := range result.Decision.Warnings {
 		if warning.Kind == wireshare.WarnStateDirCreated || warning.Kind == wireshare.WarnStateDirOfRoot {
-			diags.AddWarning(warningText(m, storeID{}, warning))
+			diags.AddWarning(warningText(m, destination{}, warning))
 		}
 	}
 	if result.Installed != "" {
@@ -304,8 +314,8 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 
 func storeLeftovers(names []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Interrupted publish left data in the store", fmt.Sprintf(
-		"These leftovers may hold private keys and are never adopted: %s. Applying removes temporary "+
-			"files and staging labels. Secrets Manager keeps the last 100 versions readable, even "+
+		"The plan found leftovers that may hold private keys and are never adopted: %s. Applying removes "+
+			"temporary files and staging labels. Secrets Manager keeps the last 100 versions readable, even "+
 			"without a label.", strings.Join(names, ", ")))
 }
 
@@ -321,9 +331,9 @@ func replacementPossible(m model, attribute, value string) diag.Diagnostic {
 // cannot refuse, because a destroy also begins with an ordinary plan.
 func deletionPending(state model) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(summaryOf(&secretsmanagerstore.ScheduledError{}), fmt.Sprintf(
-		"The store %s is scheduled for deletion by an interrupted destroy, so every apply stops here. "+
-			"Run the destroy again to finish. To keep the authority, restore the secret with aws "+
-			"secretsmanager restore-secret.", state.store()))
+		"An interrupted destroy scheduled %s for deletion. A repeated destroy finishes, and any other "+
+			"apply stops here. To keep the authority, restore the secret with aws secretsmanager "+
+			"restore-secret.", state.store()))
 }
 
 // checksDeferred names the unknown provider settings that keep a plan from reading the store.
@@ -331,7 +341,7 @@ func checksDeferred(unknown []string) diag.Diagnostics {
 	if len(unknown) == 0 {
 		return nil // Terraform shows which argument is unknown
 	}
-	return report.One(diag.NewWarningDiagnostic("AWS settings are not known yet", fmt.Sprintf(
+	return report.One(diag.NewWarningDiagnostic("AWS settings are unknown until apply", fmt.Sprintf(
 		"Unknown until apply: %s. Checks are deferred until apply.",
 		connection.SettingNames("aws", unknown))))
 }
@@ -349,7 +359,7 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 // instance. The fingerprint is empty if that instance has yet to mint.
 func adoptsFromResource(m model, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Authority will come from another resource", fmt.Sprintf(
-		"%s. Nothing is published yet, but another new resource provides %s, which this resource will "+
-			"adopt. Add depends_on for that resource: the apply fails if this resource runs first.",
+		"%s. The plan found nothing published, but another new resource provides %s, which this resource "+
+			"adopts. This resource needs depends_on for that resource: the apply fails if this resource runs first.",
 		m.heading(), cmp.Or(fingerprint, "an authority")))
 }

@@ -35,7 +35,7 @@ type Error struct {
 }
 
 // Error names the call, the subject, the service's last response, the attempts, and the permission
-// that may be missing.
+// that may be missing or the remedy for an unusable KMS key.
 func (e *Error) Error() string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s on %s: ", e.Call, e.Subject)
@@ -46,7 +46,9 @@ func (e *Error) Error() string {
 	if e.Attempts > 1 {
 		fmt.Fprintf(&text, " (after %d attempts)", e.Attempts)
 	}
-	switch {
+	switch remedy := e.keyRemedy(); {
+	case remedy != "":
+		text.WriteString(remedy)
 	case IsDenied(e) && IsExplicitDeny(e.Message):
 		text.WriteString(". No grant overrides an explicit deny: use credentials that the policy " +
 			"allows, or ask the policy's owner")

@@ -2,7 +2,9 @@ package parameterstore
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -16,7 +18,7 @@ type Config struct {
 	// KMSKeyID is the key of every publish. If it is empty, an existing parameter keeps its key,
 	// provided that the role may look the key up. Otherwise the service uses alias/aws/ssm.
 	KMSKeyID string
-	// Tags are used when the store creates the parameter, and by UpdateTags. They win over DefaultTags.
+	// Tags are used when the store creates the parameter, and by ApplySettings. They win over DefaultTags.
 	Tags, DefaultTags map[string]string
 	// Region is the client's region, for messages. It may be empty.
 	Region string
@@ -34,6 +36,8 @@ const (
 var (
 	prefixRule   = regexp.MustCompile(`^/?[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*/?$`)
 	reservedRule = regexp.MustCompile(`^/?(?i:aws|ssm)`)
+	// tagRule is the pattern of TagKey and TagValue in the service's API model.
+	tagRule = regexp.MustCompile(`^[\p{L}\p{Z}\p{N}_.:/=+\-@]*$`)
 )
 
 // Name is the parameter's name. Like billet, Name ignores one final slash of the prefix.
@@ -79,4 +83,18 @@ func (c Config) Validate() error {
 			fmt.Sprintf("AWS allows at most %d", levelLimit))
 	}
 	return awstags.Validate(c.AllTags())
+}
+
+// CheckTags refuses the tags that would be sent after the applied tags, if the service would reject
+// them. Validate leaves this check out, so that a tag never prevents a read.
+func (c Config) CheckTags(applied map[string]string) error {
+	tags := c.AllTags()
+	for _, key := range slices.Sorted(maps.Keys(tags)) {
+		if value, had := applied[key]; (!had || value != tags[key]) && !tagRule.MatchString(key+tags[key]) {
+			return awscall.InvalidSetting("tags",
+				fmt.Sprintf("the tag %q has a character that Parameter Store does not allow", key),
+				"Keys and values are made of letters, digits, spaces and _.:/=+-@")
+		}
+	}
+	return awstags.Validate(tags)
 }

@@ -1,6 +1,7 @@
 package parameterstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,7 +11,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // defaultKey is the key that the service uses for a write that names no key.
@@ -20,11 +23,63 @@ const defaultKey = "alias/aws/ssm"
 // service limits the rate of this call.
 const largestPage = 50
 
-var errNotListed = errors.New("the parameter is not listed yet")
+var errNotListed = errors.New("the parameter's current version is not listed yet")
 
-// KeyLookupDenied reports whether an overwrite fell back to alias/aws/ssm because the role may not
-// look up the parameter's key.
-func (s *Store) KeyLookupDenied() bool { return s.keyLookupDenied.Load() }
+// AllowKeyChange does nothing, because every publish uses the configured key.
+func (s *Store) AllowKeyChange() {}
+
+// KeyVersion implements awssettings.Store.
+func (s *Store) KeyVersion() wireshare.Version { return s.lastRead.Load().version() }
+
+// Preview implements awssettings.Store. It looks up the key only if a publish would do so.
+func (s *Store) Preview(ctx context.Context, intent awssettings.Intent) awssettings.Preview {
+	p := &publication{Store: s, keyID: s.config.KMSKeyID}
+	if !intent.Publishes() || intent == awssettings.Overwrite && p.keepKey(ctx) != nil {
+		return awssettings.Preview{}
+	}
+	return awssettings.Preview{Key: cmp.Or(p.keyID, defaultKey)}
+}
+
+// CheckKey implements awssettings.Store. It sends no request if no key is configured, or if this
+// store has just published.
+func (s *Store) CheckKey(ctx context.Context) error {
+	configured, published := s.config.KMSKeyID, s.published.Load()
+	switch {
+	case published != nil && published.keyLookupDenied:
+		return awssettings.ErrDefaultKeyUsed
+	case published != nil, configured == "":
+		return nil
+	}
+	found, err := s.describe(ctx)
+	if err != nil {
+		return err
+	}
+	if read := s.lastRead.Load(); read != nil && found.Version != 0 && found.Version < read.number {
+		return s.site.Fail("DescribeParameters", errNotListed) // the key may be that of an earlier version
+	}
+	actual := cmp.Or(aws.ToString(found.KeyId), defaultKey)
+	comparison := awssettings.CompareKeys(configured, actual, defaultKey)
+	switch {
+	case comparison == awssettings.SameKey:
+		return nil
+	case awssettings.IsCustomerAlias(configured) && awssettings.IsCustomerAlias(actual):
+		// A version keeps the key that its alias selected at the time, which may be the configured key.
+		comparison = awssettings.IncomparableKey
+	}
+	return &awssettings.KeyError{Subject: s.site.Subject, Configured: configured, Actual: actual,
+		Comparison: comparison, Command: s.rewriteCommand()}
+}
+
+// rewriteCommand writes the current value again under the configured key. The command prints no
+// value, and writes nothing if the read fails.
+func (s *Store) rewriteCommand() string {
+	get := awscall.Command(s.config.Region, "ssm", "get-parameter", "--name", s.name,
+		"--with-decryption", "--query", "Parameter.Value", "--output", "text")
+	put := awscall.Command(s.config.Region, "ssm", "put-parameter", "--name", s.name,
+		"--type", "SecureString", "--tier", "Intelligent-Tiering", "--overwrite",
+		"--key-id", s.config.KMSKeyID, "--value", "file:///dev/stdin")
+	return fmt.Sprintf(`(value=$(%s) && printf %%s "$value" | %s)`, get, put)
+}
 
 // keepKey selects the parameter's present KMS key, unless a key is configured. The service does not
 // carry a key over to the next version. A denial is no error, because the released policy lacks
@@ -34,10 +89,10 @@ func (p *publication) keepKey(ctx context.Context) error {
 	if p.keyID != "" {
 		return nil
 	}
-	key, err := p.presentKey(ctx)
-	switch {
+	found, err := p.describe(ctx)
+	switch key := aws.ToString(found.KeyId); {
 	case awscall.IsDenied(err):
-		p.keyLookupDenied.Store(true)
+		p.keyLookupDenied = true
 	case err != nil:
 		return &failure.Error{Cause: failure.CauseOf(err), Outcome: failure.NotSent, Err: fmt.Errorf(
 			"could not look up the KMS key: %w. Try again, or name the key with kms_key_id in "+
@@ -48,8 +103,8 @@ func (p *publication) keepKey(ctx context.Context) error {
 	return nil
 }
 
-// presentKey follows the pages, because the service may return empty pages before a match.
-func (s *Store) presentKey(ctx context.Context) (string, error) {
+// describe follows the pages, because the service may return empty pages before a match.
+func (s *Store) describe(ctx context.Context) (types.ParameterMetadata, error) {
 	pages := ssm.NewDescribeParametersPaginator(s.client, &ssm.DescribeParametersInput{
 		MaxResults: aws.Int32(largestPage),
 		ParameterFilters: []types.ParameterStringFilter{
@@ -59,13 +114,13 @@ func (s *Store) presentKey(ctx context.Context) (string, error) {
 	for pages.HasMorePages() {
 		page, err := pages.NextPage(ctx)
 		if err != nil {
-			return "", s.site.Fail("DescribeParameters", err)
+			return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", err)
 		}
 		for _, found := range page.Parameters {
 			if aws.ToString(found.Name) == s.name {
-				return aws.ToString(found.KeyId), nil
+				return found, nil
 			}
 		}
 	}
-	return "", s.site.Fail("DescribeParameters", errNotListed)
+	return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", errNotListed)
 }

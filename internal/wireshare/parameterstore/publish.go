@@ -28,10 +28,16 @@ func (s *Store) SwapAuthority(ctx context.Context, body []byte, read wireshare.V
 		return err
 	}
 	p := &publication{Store: s, body: string(body), keyID: s.config.KMSKeyID}
+	var err error
 	if read == "" {
-		return p.requests.Wrap(p.publishFirst(ctx))
+		err = p.publishFirst(ctx)
+	} else {
+		err = p.overwrite(ctx, read)
 	}
-	return p.requests.Wrap(p.overwrite(ctx, read))
+	if p.requests.Record().MayHaveWritten() {
+		s.published.Store(p)
+	}
+	return p.requests.Wrap(err)
 }
 
 // publication holds the state of one SwapAuthority call.
@@ -40,6 +46,8 @@ type publication struct {
 	body     string
 	keyID    string // empty for the default key
 	requests awscall.Requests
+	// keyLookupDenied means that the default key is used because the role may not look up the key.
+	keyLookupDenied bool
 }
 
 // put calls PutParameter and returns the new version number.

@@ -9,7 +9,9 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
 
@@ -19,16 +21,50 @@ var tagPermissions = map[string]string{
 	"RemoveTagsFromResource": "ssm:RemoveTagsFromResource on the parameter",
 }
 
-// HasConfiguredKey reports whether the parameter is known to use the configured KMS key.
-func (s *Store) HasConfiguredKey(ctx context.Context) bool {
-	key, err := s.presentKey(ctx)
-	return err == nil && key == s.config.KMSKeyID
+// Settings returns the configured settings, with the default tags merged in.
+func (c Config) Settings() awssettings.Settings {
+	return awssettings.Settings{KMSKeyID: c.KMSKeyID, Tags: c.AllTags()}
 }
 
-// UpdateTags changes the parameter's tags from before, the tags that were last applied, to the
+// ApplySettings implements awssettings.Store. Removing the configured key changes nothing, because
+// the parameter's readers may have no access to the default key.
+func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
+	result := awssettings.Result{Applied: s.config.Settings()}
+	switch key := s.config.KMSKeyID; {
+	case change.Done != awssettings.Keep:
+		result.KeyDoubt = s.CheckKey(ctx)
+		if key != "" && awssettings.IsFinal(result.KeyDoubt) && awssettings.Mismatch(result.KeyDoubt) == nil {
+			result.KeyVersion = s.KeyVersion()
+		}
+	case key == "", key == change.Before.KMSKeyID:
+	default:
+		if err := s.changeKey(ctx, change); err != nil {
+			result.Applied.KMSKeyID, result.Failures = change.Before.KMSKeyID, []error{err}
+		} else {
+			result.KeyVersion = s.KeyVersion()
+		}
+	}
+	var err error
+	if result.Applied.Tags, err = s.updateTags(ctx, change.Before.Tags); err != nil {
+		result.Failures = append(result.Failures, err)
+	}
+	return result
+}
+
+// changeKey writes the document again, because a parameter gets a new key only with a new version.
+// A role that may only read succeeds once another writer has changed the key.
+func (s *Store) changeKey(ctx context.Context, change awssettings.Change) error {
+	err := wireshare.Republish(ctx, s, change.Deployment, change.Fingerprint)
+	if awscall.IsDenied(err) && s.CheckKey(ctx) == nil {
+		return nil
+	}
+	return err
+}
+
+// updateTags changes the parameter's tags from before, the tags that were last applied, to the
 // configured tags. The result, applied, omits any change that failed. If there is nothing to
-// change, UpdateTags sends no request.
-func (s *Store) UpdateTags(
+// change, updateTags sends no request.
+func (s *Store) updateTags(
 	ctx context.Context, before map[string]string,
 ) (applied map[string]string, err error) {
 	wanted := s.config.AllTags()

@@ -26,6 +26,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // SizeLimit is the largest document in bytes, which is the limit of the Advanced tier.
@@ -58,12 +59,15 @@ type Store struct {
 	// sleep waits between reads. Tests replace it.
 	sleep func(context.Context, time.Duration) error
 
-	keyLookupDenied atomic.Bool
+	// lastRead is the current version as of the last read.
+	lastRead atomic.Pointer[parameter]
+	// published is the last publication that may have written a version.
+	published atomic.Pointer[publication]
 	// created records that this store has created the parameter, and so has tagged it.
 	created atomic.Bool
 }
 
-var _ wireshare.Store = (*Store)(nil)
+var _ awssettings.Store = (*Store)(nil)
 
 // New returns the store without contacting AWS. If config is invalid, every operation returns that
 // error.
@@ -132,6 +136,9 @@ func (s *Store) get(ctx context.Context, number int64) (*parameter, error) {
 	read := &parameter{body: *found.Value, number: found.Version}
 	if found.LastModifiedDate != nil {
 		read.modified = found.LastModifiedDate.UnixMicro()
+	}
+	if number == 0 {
+		s.lastRead.Store(read)
 	}
 	return read, nil
 }

@@ -14,7 +14,7 @@ type Config struct {
 	// SecretID is the secret's name or its full ARN. A secret given by ARN must already exist.
 	SecretID string
 	// KMSKeyID, Description and the tags are used when the store creates the secret, and by
-	// UpdateSettings. Tags win over DefaultTags. A publish refuses a secret whose key is known to
+	// ApplySettings. Tags win over DefaultTags. A publish refuses a secret whose key is known to
 	// differ from KMSKeyID. An empty KMSKeyID accepts any key, and creates with the default key.
 	KMSKeyID          string
 	Description       string

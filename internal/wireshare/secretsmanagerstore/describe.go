@@ -9,6 +9,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // describe calls DescribeSecret and caches the result. A missing secret is a state, not an error.
@@ -100,7 +101,7 @@ func (s *Store) CheckPublish(ctx context.Context, size int) error {
 		return &AbsentError{Subject: s.site.Subject}
 	}
 	if mismatch := s.keyMismatch(found); mismatch != nil && found.refusal() == nil &&
-		mismatch.Comparison == DifferentKey && !s.mayChangeKey {
+		mismatch.Comparison == awssettings.DifferentKey && !s.mayChangeKey {
 		return mismatch
 	}
 	return found.refusal()

@@ -4,72 +4,45 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // defaultKey encrypts a secret for which DescribeSecret names no key.
 const defaultKey = "alias/aws/secretsmanager"
 
-// KeyComparison says how two names of KMS keys relate.
-type KeyComparison int
-
-const (
-	// SameKey means that both names select one key.
-	SameKey KeyComparison = iota
-	// DifferentKey means that the names select different keys.
-	DifferentKey
-	// IncomparableKey is for an alias and a key ID or key ARN, which only KMS could compare.
-	IncomparableKey
-)
-
-// compareKeys compares key IDs, aliases and their ARNs. An empty name is the default key. Two
-// aliases count as different keys even if they share a target today, because either can be moved.
-func compareKeys(a, b string) KeyComparison {
-	first, second := keyResource(a), keyResource(b)
-	switch {
-	case first == second && (a == b || !isARN(a) || !isARN(b)):
-		return SameKey
-	case first == defaultKey, second == defaultKey,
-		strings.HasPrefix(first, "alias/") == strings.HasPrefix(second, "alias/"):
-		return DifferentKey
-	}
-	return IncomparableKey
+func compareKeys(a, b string) awssettings.KeyComparison {
+	return awssettings.CompareKeys(a, b, defaultKey)
 }
 
-// keyResource reduces the name of a key to its ID, or to alias/NAME.
-func keyResource(name string) string {
-	resource := name[strings.LastIndexByte(name, ':')+1:]
-	return cmp.Or(strings.TrimPrefix(resource, "key/"), defaultKey)
-}
-
-// KeyError says that the secret's KMS key is not, or may not be, the configured key.
-type KeyError struct {
-	Subject, SecretID, Region string
-	Configured, Actual        string
-	Comparison                KeyComparison
-}
-
-// Error names both keys and the command that makes the secret use the configured key.
-func (e *KeyError) Error() string {
-	finding := "not the configured key " + e.Configured
-	if e.Comparison == IncomparableKey {
-		finding = "which cannot be compared with the configured key " + e.Configured +
-			", because only one of them is an alias"
-	}
-	return fmt.Sprintf("%s uses KMS key %s, %s. Configure the secret's key instead, or change the "+
-		"secret:%s", e.Subject, e.Actual, finding, paste.Block(awscall.Command(e.Region,
-		"secretsmanager", "update-secret", "--secret-id", e.SecretID, "--kms-key-id", e.Configured)))
-}
-
-// AllowKeyChange lets a publish first move the secret to the configured KMS key. Call it before
-// any operation, and only if the user has asked for that change.
+// AllowKeyChange implements awssettings.Store.
 func (s *Store) AllowKeyChange() { s.mayChangeKey = true }
 
-// CheckKey returns a *KeyError unless the secret is known to use the configured KMS key. It sends
-// no request if no key is configured, or if this store has just set the key.
+// KeyVersion returns the zero Version, because the key belongs to the secret and not to a version.
+func (s *Store) KeyVersion() wireshare.Version { return "" }
+
+// Preview implements awssettings.Store. After CheckPublish, it sends no request.
+func (s *Store) Preview(ctx context.Context, intent awssettings.Intent) (preview awssettings.Preview) {
+	if intent != awssettings.Keep && !s.mayChangeKey {
+		preview.KeyDoubt = s.CheckKey(ctx)
+	}
+	if !intent.Publishes() {
+		return preview
+	}
+	switch found, err := s.cachedState(ctx); {
+	case err != nil:
+	case found.exists && (!s.mayChangeKey || s.config.KMSKeyID == ""):
+		preview.Key = cmp.Or(found.kmsKeyID, defaultKey)
+	default:
+		preview.Key = cmp.Or(s.config.KMSKeyID, defaultKey)
+	}
+	return preview
+}
+
+// CheckKey implements awssettings.Store. It sends no request if no key is configured, or if this
+// store has just set the key.
 func (s *Store) CheckKey(ctx context.Context) error {
 	if s.config.KMSKeyID == "" || s.created.Load() || s.keyChanged.Load() {
 		return nil
@@ -84,14 +57,15 @@ func (s *Store) CheckKey(ctx context.Context) error {
 	return nil
 }
 
-func (s *Store) keyMismatch(found state) *KeyError {
+func (s *Store) keyMismatch(found state) *awssettings.KeyError {
 	comparison := compareKeys(s.config.KMSKeyID, found.kmsKeyID)
-	if !found.exists || s.config.KMSKeyID == "" || comparison == SameKey {
+	if !found.exists || s.config.KMSKeyID == "" || comparison == awssettings.SameKey {
 		return nil
 	}
-	return &KeyError{
-		Subject: s.site.Subject, SecretID: s.config.SecretID, Region: s.config.Region,
-		Configured: s.config.KMSKeyID, Actual: cmp.Or(found.kmsKeyID, defaultKey), Comparison: comparison,
+	return &awssettings.KeyError{
+		Subject: s.site.Subject, Configured: s.config.KMSKeyID, Actual: cmp.Or(found.kmsKeyID, defaultKey),
+		Comparison: comparison, Command: awscall.Command(s.config.Region, "secretsmanager", "update-secret",
+			"--secret-id", s.config.SecretID, "--kms-key-id", s.config.KMSKeyID),
 	}
 }
 
@@ -116,10 +90,10 @@ func (p *publication) ensureKey(ctx context.Context) error {
 		if !awscall.IsDenied(err) {
 			return err
 		}
-		if mismatch.Comparison == DifferentKey {
+		if mismatch.Comparison == awssettings.DifferentKey {
 			return fmt.Errorf("%w. The %w", err, mismatch)
 		}
-	case mismatch.Comparison == DifferentKey:
+	case mismatch.Comparison == awssettings.DifferentKey:
 		return mismatch
 	}
 	return nil

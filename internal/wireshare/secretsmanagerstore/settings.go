@@ -9,35 +9,31 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
 
-// Settings are the properties of a secret other than its value. An empty field is not managed.
-type Settings struct {
-	KMSKeyID    string            `json:"kms_key_id,omitempty"`
-	Description string            `json:"description,omitempty"`
-	Tags        map[string]string `json:"tags,omitempty"`
-}
-
-// Equal reports whether both have the same key, description and tags.
-func (s Settings) Equal(other Settings) bool {
-	return s.KMSKeyID == other.KMSKeyID && s.Description == other.Description &&
-		maps.Equal(s.Tags, other.Tags)
-}
-
 // Settings returns the configured settings, with the default tags merged in.
-func (c Config) Settings() Settings {
-	return Settings{KMSKeyID: c.KMSKeyID, Description: c.Description, Tags: c.tags()}
+func (c Config) Settings() awssettings.Settings {
+	return awssettings.Settings{KMSKeyID: c.KMSKeyID, Description: c.Description, Tags: c.tags()}
 }
 
-// UpdateSettings changes the secret from the settings that were applied before to the configured
-// settings. A dropped setting is removed only while the secret still has the value that was applied,
-// because any other value is someone else's. The key, the description and the tags are independent,
-// so that one missing permission does not hold back the other changes. applied leaves out the
-// changes that failed.
-func (s *Store) UpdateSettings(
-	ctx context.Context, before Settings,
-) (applied Settings, failures []error) {
+// ApplySettings implements awssettings.Store.
+func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
+	result := awssettings.Result{Applied: s.config.Settings()}
+	// Default tags alone do not make an adoption write to someone else's secret.
+	if change.Done != awssettings.Adopt || s.config.Description != "" || len(s.config.Tags) > 0 {
+		result.Applied, result.Failures = s.update(ctx, change.Before)
+	}
+	if result.Applied.KMSKeyID == s.config.KMSKeyID {
+		result.KeyDoubt = s.CheckKey(ctx)
+	}
+	return result
+}
+
+func (s *Store) update(
+	ctx context.Context, before awssettings.Settings,
+) (applied awssettings.Settings, failures []error) {
 	wanted := s.config.Settings()
 	if s.created.Load() || wanted.Equal(before) {
 		return wanted, nil
@@ -89,10 +85,10 @@ func (s *Store) UpdateSettings(
 // configured key differs from the secret's key but the configuration has not changed, nothing is
 // sent, because readers of the secret may have no access to the configured key.
 func needsKey(actual, before, wanted string) bool {
-	if before == wanted || compareKeys(actual, wanted) == SameKey {
+	if before == wanted || compareKeys(actual, wanted) == awssettings.SameKey {
 		return false
 	}
-	return wanted != "" || compareKeys(actual, before) != DifferentKey
+	return wanted != "" || compareKeys(actual, before) != awssettings.DifferentKey
 }
 
 func (s *Store) setKey(ctx context.Context, key string) error {

@@ -24,6 +24,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
 // SizeLimit is the largest document in bytes, which is the service's limit for a value.
@@ -88,7 +89,7 @@ func (s *Store) Account() string {
 }
 
 var (
-	_ wireshare.Deleter          = (*Store)(nil)
+	_ awssettings.Store          = (*Store)(nil)
 	_ wireshare.LeftoverReporter = (*Store)(nil)
 )
 

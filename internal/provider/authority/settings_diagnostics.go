@@ -1,0 +1,158 @@
+package authority
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+)
+
+const keyProcedure = `"Change the KMS key" in the provider's guide "Stores and KMS keys"`
+
+// destination is a store that a plan may write to.
+type destination struct {
+	storeID
+	// encryption is a sentence that names the KMS key, or "" for a file.
+	encryption string
+}
+
+// inEffect follows the announcement of a write. Terraform silently drops a misspelt key of the store
+// argument, so the configuration does not show what is in effect.
+func (d destination) inEffect() string { return d.encryption + accountHint(d.storeID) }
+
+// describeEncryption names the key of a publish. key is "" if its lookup failed.
+func describeEncryption(s store, key string) string {
+	switch {
+	case s.keyUnknown:
+		return " The KMS key is unknown until apply."
+	case key == "":
+		return " The KMS key could not be looked up."
+	case s.kmsKeyID == "":
+		return " The KMS key is " + key + ", and kms_key_id is not set."
+	}
+	return " The KMS key is " + key + "."
+}
+
+// nounOf returns the word for an AWS store of this kind.
+func nounOf(kind string) string {
+	if kind == ssmParameter {
+		return "parameter"
+	}
+	return "secret"
+}
+
+// keyWarning explains the result of CheckKey.
+func keyWarning(s store, err error) diag.Diagnostics {
+	summary := "KMS key of the " + nounOf(s.kind) + " was not verified"
+	detail := fmt.Sprint("The ", err)
+	switch _, compared := errors.AsType[*awssettings.KeyError](err); {
+	case err == nil:
+		return nil
+	case errors.Is(err, awssettings.ErrDefaultKeyUsed):
+		summary = "Parameter may have lost its KMS key"
+		detail = "The authority was published, and is encrypted with alias/aws/ssm. The parameter's " +
+			"earlier key could not be looked up, because ssm:DescribeParameters was denied. If the " +
+			"parameter had its own key, set kms_key_id and apply again."
+	case !compared:
+		detail = fmt.Sprintf("The key of %s cannot be looked up.\n\nCause: %s", s, err)
+	case awssettings.Mismatch(err) == nil:
+	case s.kind == ssmParameter:
+		summary = "Parameter uses a different KMS key"
+		detail += "An adoption never changes the key, so the next plan shows the change."
+	default:
+		summary = "Secret uses a different KMS key"
+		detail += "Until the keys match, every publish is refused."
+	}
+	return report.One(diag.NewAttributeWarningDiagnostic(path.Root("store"), summary, detail))
+}
+
+func keyDrifted(at storeID, found *awssettings.KeyError) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Parameter was written under a different KMS key", fmt.Sprintf(
+		"The refresh found %s under KMS key %s, and the state had %s. Applying writes the parameter "+
+			"again if kms_key_id names a different key than the refresh found. Give every publisher the "+
+			"same key: --kms-key-id for the command, and authority_kms_key_id for the playbooks.",
+		at, found.Actual, found.Configured))
+}
+
+// keyChanges warns of a change away from a key that can be deleted.
+func keyChanges(t target, old string) diag.Diagnostic {
+	at := path.Root("store")
+	if t.store.kmsKeyID == "" && !t.store.keyUnknown && t.store.kind == ssmParameter {
+		return diag.NewAttributeWarningDiagnostic(at, "Parameter keeps its KMS key", fmt.Sprintf(
+			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
+				`default key, set kms_key_id = "alias/aws/ssm" and follow %s.`, t.storeID, old, keyProcedure))
+	}
+	key, unknown := cmp.Or(t.store.kmsKeyID, "alias/aws/secretsmanager"), []string(nil)
+	if t.store.keyUnknown {
+		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
+	}
+	return lifecycle.Conditional(diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change",
+		fmt.Sprintf("Applying moves %s from KMS key %s to %s.%s The authority may still need the old key, "+
+			"and Terraform's ordering does not protect that key. Keep the old key until the check in %s "+
+			"has passed.", t.storeID, old, key, accountHint(t.storeID), keyProcedure)), unknown...)
+}
+
+func tagsRejected(s store, err error) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root("store"), "The store would reject these tags",
+		fmt.Sprintf("Check the tags of %s, and the provider's default_tags: %s. %s",
+			s, withoutArgumentName(err), failure.NothingWritten))
+}
+
+func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnostic {
+	var keys []string
+	for key, value := range now {
+		if old, had := before[key]; !had || old != value {
+			keys = append(keys, key)
+		}
+	}
+	for key := range before {
+		if _, kept := now[key]; !kept {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return diag.NewWarningDiagnostic("Tags of the "+nounOf(at.kind)+" will change", fmt.Sprintf("These "+
+		"default_tags changed: %s. Applying updates the tags of %s.", strings.Join(keys, ", "), at))
+}
+
+func settingsRetried(at storeID) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Store settings will be applied again", fmt.Sprintf("The plan found "+
+		"an unapplied change of the KMS key, description or tags of %s. Applying sends that change.", at))
+}
+
+// settingsDenied names the arguments that were not applied. If there are none, the denial
+// concerned only default_tags.
+func settingsDenied(s store, arguments []string, err error) diag.Diagnostic {
+	finding := fmt.Sprintf("The change of default_tags was not made to %s, and later plans will not "+
+		"show it. The next update of this resource sends the change again.", s)
+	if len(arguments) > 0 {
+		finding = fmt.Sprintf("The change of %s was not made to %s. It stays in every plan until it is "+
+			"applied or reverted.", strings.Join(arguments, " and "), s)
+	}
+	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
+		"No permission to change the store's settings", fmt.Sprintf("%s\n\nCause: %s", finding, err))
+}
+
+func settingsFailed(s store, err error) diag.Diagnostic {
+	if change, ok := errors.AsType[*keyChangeError](err); ok {
+		return diag.NewErrorDiagnostic("KMS key of the store was not changed", fmt.Sprintf("Keep the "+
+			"old key (%s) enabled: the authority in %s may be unreadable without it. The next apply can "+
+			"destroy the old key before it updates this resource. To see whether it would, run:%sIf that "+
+			"plan destroys the key, put the key back in the configuration, or apply only this resource "+
+			"with -target. Then fix the cause and follow %s, or revert kms_key_id.\n\nCause: %s",
+			cmp.Or(change.oldKey, "not set in kms_key_id"), s, paste.Block("terraform plan"), keyProcedure, err))
+	}
+	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+
+		"key, description or tags of %s failed, possibly in part. The rest of this resource was "+
+		"applied. Fix the cause and apply again.\n\nCause: %s", s, err))
+}
