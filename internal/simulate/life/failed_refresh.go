@@ -67,12 +67,17 @@ func (env *environment) checkRefreshed(r *run) *Failure {
 	return nil
 }
 
-// checkFailedRefreshIsDrift fails if a refresh-only plan is empty although its refresh failed, or
-// if a complete apply leaves the failure in the state.
+// checkFailedRefreshIsDrift fails if a plan shows no change although its refresh failed, or if a
+// complete apply leaves the failure in the state.
 func (env *environment) checkFailedRefreshIsDrift(r *run) *Failure {
 	for _, kind := range []string{secretType, authorityType} {
-		if slices.ContainsFunc(r.refreshed(kind), stateObject.refreshFailed) && r.plan.Empty() {
-			return violation(RuleFailedRefresh, "the refresh of %s failed, and the plan is empty", kind)
+		for _, o := range r.refreshed(kind) {
+			before := r.before.Instances[o.address].Current
+			// Terraform reports drift for a changed attribute, and not for changed private state.
+			unchanged := before != nil && before.Value.Equal(r.plan.Refreshed.Instances[o.address].Current.Value)
+			if o.refreshFailed() && (r.plan.Empty() || unchanged) {
+				return violation(RuleFailedRefresh, "the refresh of %s failed, and shows no drift", o.address)
+			}
 		}
 		if r.applies && !r.diags.HasErrors() && !r.options.RefreshOnly && len(r.options.Targets) == 0 &&
 			slices.ContainsFunc(stateObjects(r.after, kind), stateObject.refreshFailed) {

@@ -93,14 +93,24 @@ func (env *environment) checkDelete(r *run, one kubesim.Write, primary string) *
 			"configuration keeps it", primary)
 	}
 	for _, o := range stateObjects(r.before, secretType) {
+		// A failed refresh hides the UID in the state.
+		sameSecret := o.text("uid") == string(one.Before.UID) || o.refreshFailed() && env.providerCreated(one.Before)
 		if o.text("namespace") == one.Namespace && o.text("deletion_policy") == "delete" &&
-			o.text("origin") == "created" && o.text("uid") == string(one.Before.UID) &&
-			(o.text("primary_key_fingerprint") == primary) {
+			o.text("origin") == "created" && sameSecret && o.text("primary_key_fingerprint") == primary {
 			return nil
 		}
 	}
 	return violation(RuleKeyDeleted, "the Secret with the primary key %s was deleted, which no state "+
 		"accepts", primary)
+}
+
+// providerCreated reports whether the provider created the Secret with this UID.
+func (env *environment) providerCreated(secret *corev1.Secret) bool {
+	return slices.ContainsFunc(clusterNames, func(name string) bool {
+		return slices.ContainsFunc(env.clusters[name].Writes(), func(one kubesim.Write) bool {
+			return one.User == providerUser && one.Before == nil && one.After != nil && one.After.UID == secret.UID
+		})
+	})
 }
 
 // checkRotation checks a write that replaced an existing primary key.

@@ -44,6 +44,15 @@ var unreadScripts = map[string]string{
 		east/kube-system rotate
 		a destroy -refresh=false
 		a settle`,
+	"failed refresh: the Secret is destroyed": `
+		a add secret
+		a set secret deletion_policy delete
+		a connect kubeconfig
+		a apply
+		a outage refused
+		a apply -refresh-only
+		a outage none
+		a destroy`,
 	"failed refresh: a published rotation is recorded, and then deleted": `
 		a add authority
 		a set authority store ssm
