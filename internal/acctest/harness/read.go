@@ -2,8 +2,6 @@ package harness
 
 import (
 	"bytes"
-	"crypto/x509"
-	"encoding/pem"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +13,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	rbacv1 "k8s.io/api/rbac/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -88,16 +87,7 @@ func KeyOf(t *testing.T, dir string) [][]byte {
 	if err != nil {
 		t.Fatal(err)
 	}
-	block, _ := pem.Decode(text)
-	key, err := x509.ParseECPrivateKey(block.Bytes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	scalar, err := key.Bytes()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return [][]byte{scalar, bytes.Split(text, []byte("\n"))[1]}
+	return [][]byte{leaktest.PrivateKey(t, text), bytes.Split(text, []byte("\n"))[1]}
 }
 
 func Exactly(texts ...string) knownvalue.Check {

@@ -93,6 +93,7 @@ func PrivateKey(t testing.TB, file []byte) []byte {
 	block, _ := pem.Decode(file)
 	if block == nil {
 		t.Fatal("the private key is not in PEM")
+		return nil
 	}
 	key, err := x509.ParseECPrivateKey(block.Bytes)
 	if err != nil {

@@ -2,13 +2,13 @@ package authority_test
 
 import (
 	"bytes"
-	"crypto/x509"
 	"encoding/pem"
 	"fmt"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -31,14 +31,7 @@ func canaries(t *testing.T, documents ...string) [][]byte {
 			if block == nil {
 				continue
 			}
-			key, err := x509.ParseECPrivateKey(block.Bytes)
-			if err != nil {
-				t.Fatal(err)
-			}
-			scalar, err := key.Bytes()
-			if err != nil {
-				t.Fatal(err)
-			}
+			scalar := leaktest.PrivateKey(t, decoded.Authority.Files()[name])
 			// Use only the first line. Later lines hold the public key, which also appears in certificates.
 			all = append(all, scalar, bytes.Split(pem.EncodeToMemory(block), []byte("\n"))[1])
 		}
