@@ -10,7 +10,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
@@ -80,13 +79,8 @@ func (s Service) deleteReportsOutcome(t *testing.T) {
 // the read.
 func (s Service) deletesOnlyWhatWasRead(t *testing.T) {
 	t.Helper()
-	store, old := s.published(t, true)
-	version := Publish(t, store, Document("B"))
-	for _, wrong := range []wireshare.Version{old, ""} {
-		if _, err := store.Delete(t.Context(), wrong); !errors.Is(err, wireshare.ErrChanged) {
-			t.Errorf("expecting %q: %v", wrong, err)
-		}
-	}
+	store := s.Open(t)
+	version := refusesOutdatedDeletion(t, store)
 	if store.Proxy.Count(s.Delete) != 0 {
 		t.Fatal("a deletion was requested")
 	}

@@ -62,6 +62,11 @@ func (s Service) Rules(t *testing.T, more map[string]FailedRead, misconfigured O
 	} {
 		t.Run(name, rule)
 	}
+	RulesWithoutFaults(t, s.Limit, func(t *testing.T) Store {
+		store := s.Open(t)
+		store.Proxy.Inject(moto.SizeLimits()...)
+		return store
+	})
 }
 
 // published opens a store. If already is true, it also publishes document A and returns that

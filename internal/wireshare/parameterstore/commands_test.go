@@ -8,6 +8,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
@@ -22,7 +23,7 @@ func TestOverwrittenError_PrintedCommandOnlyListsVersions(t *testing.T) {
 		}
 	}
 	lost := &OverwrittenError{Parameter: name, Region: storetest.Region, Ours: 2, Theirs: 1}
-	if out := storetest.RunPrinted(t, server, lost.Error(), "aws "); strings.Contains(out, "-key") {
+	if out := storetest.RunPrinted(t, moto.Shared(t), lost.Error(), "aws "); strings.Contains(out, "-key") {
 		t.Error("the command printed the value")
 	}
 	wantHistory(t, b, []byte("lost-key"), []byte("later-key"))

@@ -12,9 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
-// server is set by newBench.
-var server *moto.Server
-
 func TestMain(m *testing.M) { os.Exit(moto.Main(m)) }
 
 var (
@@ -27,7 +24,6 @@ type bench struct{ *storetest.Bench[ssm.Client] }
 
 func newBench(t testing.TB) *bench {
 	t.Helper()
-	server = moto.Shared(t)
 	b := &bench{storetest.NewBench(t, ssm.NewFromConfig)}
 	b.Place = "/" + b.Place
 	return b

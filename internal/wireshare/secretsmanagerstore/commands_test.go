@@ -7,6 +7,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
@@ -22,7 +23,7 @@ func TestScheduledError_PrintedCommandRestoresTheSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, err = b.store().ReadAuthority(ctx)
-	storetest.RunPrinted(t, server, fmt.Sprint(err), "restore-secret")
+	storetest.RunPrinted(t, moto.Shared(t), fmt.Sprint(err), "restore-secret")
 	if b.current(t) != "document" {
 		t.Error("the secret was not restored")
 	}

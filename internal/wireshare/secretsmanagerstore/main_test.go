@@ -11,9 +11,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 )
 
-// server is set by newBench.
-var server *moto.Server
-
 func TestMain(m *testing.M) { os.Exit(moto.Main(m)) }
 
 const region = storetest.Region
@@ -30,7 +27,6 @@ type bench struct {
 
 func newBench(t testing.TB) *bench {
 	t.Helper()
-	server = moto.Shared(t)
 	return &bench{storetest.NewBench(t, secretsmanager.NewFromConfig)}
 }
 
