@@ -211,8 +211,9 @@ func (s Service) validatesBeforeSending(t *testing.T) {
 		}
 	}
 	for _, body := range [][]byte{nil, {0xff, 0xfe}} {
-		if err := store.SwapAuthority(t.Context(), body, read); err == nil {
-			t.Errorf("%v was taken", body)
+		err := store.SwapAuthority(t.Context(), body, read)
+		if err == nil || !strings.Contains(err.Error(), "accepts only text") {
+			t.Errorf("%v: %v", body, err)
 		}
 	}
 	WantCalls(t, store.Proxy)
