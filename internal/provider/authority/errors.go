@@ -249,7 +249,8 @@ func remedyOf(err error) string {
 	case errors.As(err, &half):
 		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
-		return " Plan again. If the plan is refused, it says how to find the authority that the nodes trust."
+		return " Plan again. If the plan is refused, it says how to find the authority that the " +
+			"nodes trust."
 	case failure.RemedyOf(err) == failure.AwaitStore:
 		return " The store accepted the authority. In a moment, plan and apply again to update the state."
 	case errors.Is(err, wireshare.ErrChanged):

@@ -9,9 +9,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// People paste the first command of a refusal, whatever their situation. That command must therefore
-// change nothing, or check its own precondition. Neither the state nor the store's history can tell
-// an overwrite from a rotation, so the command asks the controller that serves the nodes.
+// People paste the first command of a refusal, whatever their situation. That command must
+// therefore change nothing, or check its own precondition. Neither the state nor the store's
+// history can tell an overwrite from a rotation, so the command asks the serving controller.
 
 // defaultStateDir is billet's default, for commands that run on a different host.
 const defaultStateDir = "/var/lib/billet/server"
@@ -22,7 +22,9 @@ func firstCommand(planned model, accepted string, refusal *wireshare.Refusal) st
 	const controller = "the controller that the nodes are connected to"
 	// A host that holds the accepted authority may have missed a rotation, and publish would succeed
 	// there.
-	held := []string{refusal.Local, refusal.LocalPrevious, refusal.Published, refusal.PublishedPrevious}
+	held := []string{
+		refusal.Local, refusal.LocalPrevious, refusal.Published, refusal.PublishedPrevious,
+	}
 	switch {
 	case meetsUnrelated(refusal) && accepted != "" && refusal.Published != "" &&
 		!slices.Contains(held, accepted):
@@ -56,7 +58,8 @@ func hostCommand(name string, planned model, flags ...string) string {
 	words := []string{"terraform-provider-billet", name,
 		"--deployment", planned.Deployment.ValueString(),
 		"--state-dir", cmp.Or(planned.dir(), defaultStateDir), "--store", store.kind + "=" + store.place}
-	if region := cmp.Or(store.ownRegion(), store.appliedScope.Region); region != "" && store.kind != inFile {
+	region := cmp.Or(store.ownRegion(), store.appliedScope.Region)
+	if region != "" && store.kind != inFile {
 		words = append(words, "--region", region)
 	}
 	if name == "publish" && store.kmsKeyID != "" {
@@ -66,7 +69,9 @@ func hostCommand(name string, planned model, flags ...string) string {
 }
 
 // unrelatedDetail is refusalDetail for two unrelated authorities.
-func unrelatedDetail(planned model, accepted string, refusal *wireshare.Refusal, written string) string {
+func unrelatedDetail(
+	planned model, accepted string, refusal *wireshare.Refusal, written string,
+) string {
 	text := planned.heading() + ".\n\nThe store holds " +
 		describeSide(refusal.Published, refusal.PublishedPrevious)
 	if !planned.storeOnly() {

@@ -346,3 +346,12 @@ func TestAccRefusal_RestoredSecretIsCheckedBeforeUse(t *testing.T) {
 	runPasted(t, c.Proxy.URL, firstPasted(r.Plan(harness.Refused)))
 	harness.Wants(t, r.Plan(harness.Refused), publishedForeign)
 }
+
+func TestAccRefusal_FinishedInstallationIsCheckedBeforeUse(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, situation{serving: "OLD", standby: "OTHER", store: wiped})
+	prepare(t, os.Rename(filepath.Join(s.standby, "ca"), filepath.Join(s.standby, wirecert.StagingName)))
+	defer harness.Untouched(t, s.fleet.Store)()
+	runPasted(t, noAWS, firstPasted(s.Plan(harness.Refused)))
+	harness.Wants(t, s.Apply(harness.Refused), "Accepted authority is missing", s.pairs["OTHER"].Fingerprint)
+}

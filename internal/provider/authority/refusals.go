@@ -26,8 +26,8 @@ const (
 	forgetResource = "remove the resource from the configuration, and then from the state with " +
 		"terraform state rm."
 	howToForget    = "To leave the store unchanged, " + forgetResource
-	howToStartOver = ` To start over and enroll every node again, see "Restore the authority" in the ` +
-		"provider's troubleshooting guide, which uses terraform state rm."
+	howToStartOver = ` To start over and enroll every node again, see "Restore the authority" in ` +
+		"the provider's troubleshooting guide, which uses terraform state rm."
 )
 
 const howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +
@@ -165,8 +165,8 @@ func storeInside(err error) diag.Diagnostic {
 
 const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
 
-const howToDeleteUnaccepted = "To delete what the store holds now, accept it with an apply first. " +
-	howToForget
+const howToDeleteUnaccepted = "To delete what the store holds now, accept it with an apply " +
+	"first. " + howToForget
 
 func deletesUnaccepted(state model) diag.Diagnostic {
 	found := wireshare.Refusal{Accepted: attrs.Fingerprint(state.Fingerprint),

@@ -135,7 +135,8 @@ func storeField(description string) attrs.Field {
 					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
 						Description: "Path prefix, such as `/billet`."},
 					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter, " +
-						"and a version under a different key shows in the plan. If unset, a publish keeps the parameter's key, provided that the role may " +
+						"and a version under a different key shows in the plan. If unset, a publish keeps " +
+						"the parameter's key, provided that the role may " +
 						"[look up that key](https://github.com/billetdev/terraform-provider-billet/blob/main/" +
 						"docs/guides/permissions.md#parameter-store), and otherwise uses `aws/ssm`."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),

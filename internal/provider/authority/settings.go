@@ -19,8 +19,8 @@ import (
 )
 
 // A store's settings are kms_key_id, description and tags. A refresh of an unchanged store does not
-// read them, so that it stays one request. They are sent when the configuration changes. Each store's
-// own rules are behind awssettings.Store.
+// read them, so that it stays one request. They are sent when the configuration changes. Each
+// store's own rules are behind awssettings.Store.
 
 // settingsError says that an update succeeded except for the settings, so its state must be saved.
 type settingsError struct{ error }
@@ -69,9 +69,11 @@ func (op *operation) changesKey(t target) bool {
 	return op.appliedSettings(t).KMSKeyID != t.store.kmsKeyID
 }
 
-// refreshKey looks up the KMS key of a version that this resource has not seen. A different key goes
-// into the state, so that the plan shows the change back to kms_key_id.
-func (op *operation) refreshKey(ctx context.Context, opened wireshare.Deleter, published wireshare.Side) {
+// refreshKey looks up the KMS key of a version that this resource has not seen. A different key
+// goes into the state, so that the plan shows the change back to kms_key_id.
+func (op *operation) refreshKey(
+	ctx context.Context, opened wireshare.Deleter, published wireshare.Side,
+) {
 	store, hasSettings := opened.(awssettings.Store)
 	applied := op.state.store()
 	if !hasSettings || applied.kmsKeyID == "" || published.State != wireshare.Whole ||
@@ -116,8 +118,8 @@ func (op *operation) checkTags(t target) error {
 }
 
 // planSettings warns of a change of the KMS key, and plans an update for a change that no argument
-// shows, such as default_tags. Terraform calls Update only for a visible difference, so published_at
-// is planned as unknown.
+// shows, such as default_tags. Terraform calls Update only for a visible difference, so
+// published_at is planned as unknown.
 func (op *operation) planSettings(t target) {
 	if old := op.appliedSettings(t).KMSKeyID; op.changesKey(t) && awssettings.IsCustomerKey(old) {
 		op.diags.Append(keyChanges(t, old))

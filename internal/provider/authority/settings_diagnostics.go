@@ -26,8 +26,8 @@ type destination struct {
 	encryption string
 }
 
-// inEffect follows the announcement of a write. Terraform silently drops a misspelt key of the store
-// argument, so the configuration does not show what is in effect.
+// inEffect follows the announcement of a write. Terraform silently drops a misspelt key of the
+// store argument, so the configuration does not show what is in effect.
 func (d destination) inEffect() string { return d.encryption + accountHint(d.storeID) }
 
 // describeEncryption names the key of a publish. key is "" if its lookup failed.
@@ -96,10 +96,11 @@ func keyChanges(t target, old string) diag.Diagnostic {
 	if t.store.keyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
-	return lifecycle.Conditional(diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change",
-		fmt.Sprintf("Applying moves %s from KMS key %s to %s.%s The authority may still need the old key, "+
-			"and Terraform's ordering does not protect that key. Keep the old key until the check in %s "+
-			"has passed.", t.storeID, old, key, accountHint(t.storeID), keyProcedure)), unknown...)
+	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
+		"Applying moves %s from KMS key %s to %s.%s The authority may still need the old key, and "+
+			"Terraform's ordering does not protect that key. Keep the old key until the check in %s has "+
+			"passed.", t.storeID, old, key, accountHint(t.storeID), keyProcedure))
+	return lifecycle.Conditional(warning, unknown...)
 }
 
 func tagsRejected(s store, err error) diag.Diagnostic {
@@ -121,13 +122,15 @@ func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnost
 		}
 	}
 	slices.Sort(keys)
-	return diag.NewWarningDiagnostic("Tags of the "+nounOf(at.kind)+" will change", fmt.Sprintf("These "+
-		"default_tags changed: %s. Applying updates the tags of %s.", strings.Join(keys, ", "), at))
+	return diag.NewWarningDiagnostic("Tags of the "+nounOf(at.kind)+" will change", fmt.Sprintf(
+		"These default_tags changed: %s. Applying updates the tags of %s.",
+		strings.Join(keys, ", "), at))
 }
 
 func settingsRetried(at storeID) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("Store settings will be applied again", fmt.Sprintf("The plan found "+
-		"an unapplied change of the KMS key, description or tags of %s. Applying sends that change.", at))
+	return diag.NewWarningDiagnostic("Store settings will be applied again", fmt.Sprintf(
+		"The plan found an unapplied change of the KMS key, description or tags of %s. Applying "+
+			"sends that change.", at))
 }
 
 // settingsDenied names the arguments that were not applied. If there are none, the denial
@@ -150,7 +153,8 @@ func settingsFailed(s store, err error) diag.Diagnostic {
 			"destroy the old key before it updates this resource. To see whether it would, run:%sIf that "+
 			"plan destroys the key, put the key back in the configuration, or apply only this resource "+
 			"with -target. Then fix the cause and follow %s, or revert kms_key_id.\n\nCause: %s",
-			cmp.Or(change.oldKey, "not set in kms_key_id"), s, paste.Block("terraform plan"), keyProcedure, err))
+			cmp.Or(change.oldKey, "not set in kms_key_id"), s, paste.Block("terraform plan"),
+			keyProcedure, err))
 	}
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+
 		"key, description or tags of %s failed, possibly in part. The rest of this resource was "+

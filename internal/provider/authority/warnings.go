@@ -62,9 +62,10 @@ func (op *operation) warnOfUnknown(t target, unknown []string) {
 	case op.plan.storeOnly():
 		op.diags.Append(onlyCopyAtStake(op.state))
 	case !t.newStore:
-		op.diags.AddWarning("The store is unknown until apply", fmt.Sprintf("The plan assumes %s. If apply "+
-			"finds a different store, it publishes this host's authority there. If the plan is refused "+
-			"because the old store is gone, first create the new store with -target.", op.state.store()))
+		op.diags.AddWarning("The store is unknown until apply", fmt.Sprintf("The plan assumes %s. If "+
+			"apply finds a different store, it publishes this host's authority there. If the plan is "+
+			"refused because the old store is gone, first create the new store with -target.",
+			op.state.store()))
 	}
 }
 
@@ -141,17 +142,19 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			timestamp(w.Time))
 	case wireshare.WarnMisowned:
 		return "billet cannot read its authority",
-			"The plan found files that belong to a different user than the state directory. Run:" + w.Command(dir)
+			"The plan found files that belong to a different user than the state directory. Run:" +
+				w.Command(dir)
 	case wireshare.WarnLeftovers:
 		return "Leftover files in the state directory", fmt.Sprintf("The plan found files under %s "+
-			"that are never published: %s. Check each file before deleting it: it may hold the only copy of a private "+
-			"key.", dir, strings.Join(w.Names, ", "))
+			"that are never published: %s. Check each file before deleting it: it may hold the only "+
+			"copy of a private key.", dir, strings.Join(w.Names, ", "))
 	case wireshare.WarnStandingConsent:
 		return "A consent names the authority in use", fmt.Sprintf("%s still names %s. Remove the "+
 			"argument, or a later apply may replace that authority.", w.Other, w.Fingerprint)
 	case wireshare.WarnStoreExposed:
 		return "Store file is accessible to other users",
-			"The plan found that other users can access the file, which holds private keys. Run:" + w.Command(dir)
+			"The plan found that other users can access the file, which holds private keys. Run:" +
+				w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
 }
@@ -202,8 +205,8 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	return text
 }
 
-// notRefreshed warns of a failed refresh. The warning omits the cause, because a plan that needs the
-// unreadable side gives the cause in its error. A plan that moves to a different store succeeds.
+// notRefreshed warns of a failed refresh. The warning omits the cause, because a plan that needs
+// the unreadable side gives the cause in its error. A plan that moves to a new store succeeds.
 func notRefreshed(dir string, at storeID, observed wireshare.Observation) (diags diag.Diagnostics) {
 	warn := func(summary, place, prefix string, side wireshare.Side) {
 		if side.State == wireshare.Unreadable {
@@ -314,9 +317,9 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 
 func storeLeftovers(names []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Interrupted publish left data in the store", fmt.Sprintf(
-		"The plan found leftovers that may hold private keys and are never adopted: %s. Applying removes "+
-			"temporary files and staging labels. Secrets Manager keeps the last 100 versions readable, even "+
-			"without a label.", strings.Join(names, ", ")))
+		"The plan found leftovers that may hold private keys and are never adopted: %s. Applying "+
+			"removes temporary files and staging labels. Secrets Manager keeps the last 100 versions "+
+			"readable, even without a label.", strings.Join(names, ", ")))
 }
 
 // replacementPossible warns of a consent in a plan that could not read the authority.
@@ -359,7 +362,8 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 // instance. The fingerprint is empty if that instance has yet to mint.
 func adoptsFromResource(m model, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Authority will come from another resource", fmt.Sprintf(
-		"%s. The plan found nothing published, but another new resource provides %s, which this resource "+
-			"adopts. This resource needs depends_on for that resource: the apply fails if this resource runs first.",
+		"%s. The plan found nothing published, but another new resource provides %s, which this "+
+			"resource adopts. This resource needs depends_on for that resource: the apply fails if this "+
+			"resource runs first.",
 		m.heading(), cmp.Or(fingerprint, "an authority")))
 }
