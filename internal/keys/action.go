@@ -36,3 +36,6 @@ func (a Action) String() string {
 
 // Writes reports whether the action writes keys. Any action can also write labels and annotations.
 func (a Action) Writes() bool { return a != Keep && a != Adopt && a != Accept }
+
+// rotates reports whether the action is a requested change of the primary key.
+func (a Action) rotates() bool { return a == Rotate || a == Promote }

@@ -26,18 +26,18 @@ func Arrange(action Action, current, supplied []string, in Input) []string {
 		return supplied
 	case Restore:
 		// After an undone rotation, the supplied keys may still begin with the newer key.
-		if lost := in.Prior.keyInUse(Observation{Fingerprints: current}); slices.Contains(supplied, lost) {
-			return append([]string{lost}, without(supplied, []string{lost})...)
+		if lost := in.Prior.InUse(); slices.Contains(supplied, lost) {
+			return append([]string{lost}, Without(supplied, []string{lost})...)
 		}
 		return supplied
 	case Rotate:
-		old := primary(current)
+		old := Primary(current)
 		if in.Settings.KeepPrevious && old != "" && !slices.Contains(supplied, old) {
 			return append(slices.Clone(supplied), old)
 		}
 		return supplied
 	case Append:
-		return append(slices.Clone(current), without(supplied, current)...)
+		return append(slices.Clone(current), Without(supplied, current)...)
 	case Promote:
 		rest := slices.Clone(current)
 		if at := slices.Index(rest, in.Settings.Promote); at >= 0 {
@@ -48,22 +48,22 @@ func Arrange(action Action, current, supplied []string, in Input) []string {
 		if len(current) == 0 {
 			return nil
 		}
-		droppable := without(in.Prior.Drop, current[:1]) // a second copy of the primary key stays too
-		return append([]string{current[0]}, without(current[1:], droppable)...)
+		droppable := Without(in.Prior.Drop, current[:1]) // a second copy of the primary key stays too
+		return append([]string{current[0]}, Without(current[1:], droppable)...)
 	}
 	return current
 }
 
-// primary returns the key that agents encrypt with, or "" for an empty list.
-func primary(fingerprints []string) string {
+// Primary returns the key that agents encrypt with, or "" for an empty list.
+func Primary(fingerprints []string) string {
 	if len(fingerprints) == 0 {
 		return ""
 	}
 	return fingerprints[0]
 }
 
-// without returns the fingerprints that are not in excluded.
-func without(fingerprints, excluded []string) []string {
+// Without returns the fingerprints that are not in excluded.
+func Without(fingerprints, excluded []string) []string {
 	var rest []string
 	for _, fingerprint := range fingerprints {
 		if !slices.Contains(excluded, fingerprint) {

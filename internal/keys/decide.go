@@ -34,11 +34,11 @@ func Decide(observed Observation, supplied []string, in Input) (Action, error) {
 // checkReviewed fails if the action, which leaves the keys in after, is not what the plan showed.
 func checkReviewed(observed Observation, action Action, after []string, in Input) error {
 	reviewed := in.Reviewed
-	if reviewed.Primary != "" && reviewed.Primary != primary(after) || reviewed.NewKey && action == Accept {
+	if reviewed.Primary != "" && reviewed.Primary != Primary(after) || reviewed.NewKey && action == Accept {
 		return &ChangedError{Identity: identify(observed, in.Prior), Planned: reviewed.Primary, Live: observed.Primary()}
 	}
-	removed := without(observed.Fingerprints, after)
-	if unreviewed := without(removed, reviewed.Found); len(reviewed.Found) > 0 && len(unreviewed) > 0 {
+	removed := Without(observed.Fingerprints, after)
+	if unreviewed := Without(removed, reviewed.Found); len(reviewed.Found) > 0 && len(unreviewed) > 0 {
 		return &ChangedError{Identity: identify(observed, in.Prior), Live: observed.Primary(), Added: unreviewed}
 	}
 	return nil
@@ -50,7 +50,7 @@ func decideExisting(observed Observation, supplied []string, in Input) (Action, 
 	holdsPromoted := slices.Contains(observed.Fingerprints, settings.Promote)
 	// An undo also demotes a key that was never accepted, as after a rotation whose response was lost.
 	// If a reviewed plan promised a primary key, that plan must have shown the demoted key.
-	demotionReviewed := in.Reviewed.Primary == "" || primary(in.Reviewed.Found) == found
+	demotionReviewed := in.Reviewed.Primary == "" || Primary(in.Reviewed.Found) == found
 	undoes := settings.PromoteChanged && accepted != "" && holdsPromoted && demotionReviewed
 	switch {
 	case accepted == found && settings.Rotate:
@@ -75,7 +75,7 @@ func decideExisting(observed Observation, supplied []string, in Input) (Action, 
 // the primary key afterwards: the first supplied key, or, with KeepPrevious, the current primary
 // key. The second case is the first stage of a staged rotation; see Arrange.
 func decideRotation(observed Observation, supplied []string, in Input) (Action, error) {
-	found, offered, settings := observed.Primary(), primary(supplied), in.Settings
+	found, offered, settings := observed.Primary(), Primary(supplied), in.Settings
 	var action Action
 	switch {
 	case settings.Promote == "" || settings.Promote == offered && offered != found:
@@ -88,11 +88,11 @@ func decideRotation(observed Observation, supplied []string, in Input) (Action, 
 	after := Arrange(action, observed.Fingerprints, supplied, in)
 	// Such a rotation would only remove the keys that KeepPrevious is meant to keep.
 	bringsNoKey := action == Rotate && settings.KeepPrevious && offered == found &&
-		len(without(supplied, observed.Fingerprints)) == 0
+		len(Without(supplied, observed.Fingerprints)) == 0
 	switch {
 	case slices.Equal(observed.Fingerprints, after) || bringsNoKey:
 		return Keep, &SameKeysError{Live: found}
-	case !settings.allowsPrimary(primary(after)):
+	case !settings.allowsPrimary(Primary(after)):
 		return Keep, &PinnedError{
 			Identity: identify(observed, in.Prior), Pinned: settings.Pinned, Live: found, Rotation: true,
 		}
@@ -116,8 +116,8 @@ func decidePromotion(observed Observation, in Input) (Action, error) {
 
 // decideMissing decides for a Secret that does not exist or holds no key.
 func decideMissing(observed Observation, supplied []string, in Input) (Action, error) {
-	lost, settings := in.Prior.keyInUse(observed), in.Settings
-	offered := primary(supplied)
+	lost, settings := in.Prior.InUse(), in.Settings
+	offered := Primary(supplied)
 	if slices.Contains(supplied, lost) && settings.allowsPrimary(lost) {
 		offered = lost // Arrange moves the lost key to the front.
 	}

@@ -193,7 +193,7 @@ func checkPromises(t *testing.T, seen Observation, supplied []string, input Inpu
 		return -1
 	}
 	found, list := seen.Primary(), Arrange(action, seen.Fingerprints, supplied, input)
-	after := primary(list)
+	after := Primary(list)
 	wrong := func(what string) {
 		t.Helper()
 		t.Errorf("%+v, supplied %q, %+v: action %d: %s", seen, supplied, input, action, what)
@@ -226,7 +226,7 @@ func checkPromises(t *testing.T, seen Observation, supplied []string, input Inpu
 		wrong("loses the previous key")
 	case action == Append && (after != found || !input.Settings.KeepPrevious):
 		wrong("appends and changes the primary key")
-	case action == Drop && len(without(without(seen.Fingerprints, list), input.Prior.Drop)) > 0:
+	case action == Drop && len(Without(Without(seen.Fingerprints, list), input.Prior.Drop)) > 0:
 		wrong("drops a key that was not named")
 	}
 	return action

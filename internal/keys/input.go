@@ -1,7 +1,5 @@
 package keys
 
-import "k8s.io/apimachinery/pkg/types"
-
 // Input is what Decide knows besides the Secret, grouped by its source. Keys are named by their
 // fingerprints, which are compared exactly because base64 is case-sensitive. "" means "not set".
 type Input struct {
@@ -10,30 +8,17 @@ type Input struct {
 	Reviewed Reviewed
 }
 
-// Prior is what the resource's state records. The zero value is a resource without state.
-type Prior struct {
-	// Accepted is the primary key that the last apply accepted.
-	Accepted string
-	// AcceptedUID is the UID of the Secret that held Accepted. The UID affects no decision. It lets
-	// a message tell a changed key from a recreated Secret or a different cluster.
-	AcceptedUID types.UID
-	// LastSeen is the primary key at the last read, if that key was not Accepted.
-	LastSeen string
-	// NeverRead is true if the state was moved from a different resource type, and no key has been
-	// read since. A missing key is then a lost key, although no key was accepted.
-	NeverRead bool
-	// Drop lists the keys that an earlier KeepPrevious left in the Secret, and that are now to be
-	// removed. The primary key is never removed.
-	Drop []string
-}
-
-// keyInUse returns the key that a decision protects. If the Secret has lost its keys, agents still
-// use the key that was seen last, whether or not that key was accepted.
-func (p Prior) keyInUse(observed Observation) string {
-	if observed.Primary() == "" && p.LastSeen != "" {
-		return p.LastSeen
+// RequiredKeys returns the supplied keys with which Decide can do what the Input asks. A plan
+// assumes these keys while the supplied keys are unknown. Nil means that any new key will do.
+func (in Input) RequiredKeys() []string {
+	switch {
+	case in.Settings.Pinned != "":
+		return []string{in.Settings.Pinned}
+	case in.Settings.Rotate, in.Settings.AllowReplacing == in.Prior.Accepted:
+		// The comparison also holds if no key was accepted.
+		return nil
 	}
-	return p.Accepted
+	return []string{in.Prior.Accepted}
 }
 
 // Settings is what the configuration asks for.

@@ -36,7 +36,7 @@ func (k *Keyring) Fingerprints() []string {
 }
 
 // Primary returns the fingerprint of the primary key, or "".
-func (k *Keyring) Primary() string { return primary(k.Fingerprints()) }
+func (k *Keyring) Primary() string { return Primary(k.Fingerprints()) }
 
 // all returns the key material.
 func (k *Keyring) all() [][]byte {

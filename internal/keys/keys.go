@@ -3,7 +3,7 @@
 // Agents encrypt with the first key in the Secret, the primary key, and two agents with different
 // primary keys may not hear each other. A key that agents may be using is therefore never changed
 // unless the configuration asks for a rotation, or consents to replacing that key by naming it.
-// The accepted key is the primary key that the last apply recorded.
+// The accepted key is the primary key that the last apply recorded. History says which key is in use.
 // Outside this package, keys are known only by their fingerprints.
 //
 // EnsureSecret reads the Secret, decides, writes, and reads back a write that failed. Decide is its
@@ -57,7 +57,7 @@ func ensure(ctx context.Context, w *writer, request Request) (Result, error) {
 		if action.Writes() {
 			arrangement := Arrange(action, current.Fingerprints, available.Fingerprints(), request.Input)
 			if request.BeforeWrite != nil {
-				if err := request.BeforeWrite(action, current.Primary(), primary(arrangement)); err != nil {
+				if err := request.BeforeWrite(PrimaryChange{action, current.Primary(), Primary(arrangement)}); err != nil {
 					return Result{}, err
 				}
 			}
@@ -93,13 +93,12 @@ type Request struct {
 	// replaced. Agents still use these keys, and no other copy exists.
 	Deleted *Keyring
 	// BeforeWrite, if set, is called before each attempt to write keys, and its error ends the call.
-	// before and after are the primary keys, where after is "" for a key that will be generated.
-	BeforeWrite func(action Action, before, after string) error
+	BeforeWrite func(PrimaryChange) error
 }
 
 // decide returns the action, and the keys that the action may write besides those in the Secret.
 func (r Request) decide(observed Observation) (Action, *Keyring, error) {
-	inUse := r.Prior.keyInUse(observed)
+	inUse := r.Prior.InUse()
 	if observed.Primary() == "" && !r.Deleted.Empty() && (inUse == "" || inUse == r.Deleted.Primary()) {
 		return Restore, r.Deleted, nil
 	}

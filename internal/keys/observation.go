@@ -42,7 +42,7 @@ type Observation struct {
 }
 
 // Primary returns the fingerprint of the key that agents encrypt with, or "" if there is no key.
-func (o Observation) Primary() string { return primary(o.Fingerprints) }
+func (o Observation) Primary() string { return Primary(o.Fingerprints) }
 
 // Terminating reports whether the Secret is being deleted.
 func (o Observation) Terminating() bool { return !o.Deleting.IsZero() }

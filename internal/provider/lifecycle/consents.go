@@ -47,3 +47,42 @@ func (c Consents) HowToConsent(attribute, value, fingerprint string) string {
 	}
 	return block + "The configured value was spent on " + spent.Last.Format(time.RFC3339) + ".\n\n"
 }
+
+// ConsentArgument is one consent argument as configured, with the record of what is spent.
+type ConsentArgument struct {
+	consent.Consent
+	attribute, value string
+	spent            Consents
+}
+
+// Argument returns the argument with the value, which is "" if the argument is unset or unknown.
+func (c Consents) Argument(attribute, value string) ConsentArgument {
+	given, _ := consent.Parse(value) // validation refuses malformed values
+	return ConsentArgument{given, attribute, value, c}
+}
+
+// Allows reports whether the argument names the fingerprint and is unspent.
+func (a ConsentArgument) Allows(fingerprint string) bool {
+	return a.spent.Allows(a.attribute, a.value, fingerprint)
+}
+
+// Unspent returns the fingerprint that the argument names, or "" if the argument is unset or spent.
+func (a ConsentArgument) Unspent() string {
+	if !a.Allows(a.Fingerprint) {
+		return ""
+	}
+	return a.Fingerprint
+}
+
+// Spend returns the record in which the argument is spent.
+func (a ConsentArgument) Spend() Consents { return a.spent.Spend(a.attribute, a.value) }
+
+// Assignment is Consents.Assignment for the argument.
+func (a ConsentArgument) Assignment(fingerprint string) string {
+	return a.spent.Assignment(a.attribute, fingerprint)
+}
+
+// HowToConsent is Consents.HowToConsent for the argument.
+func (a ConsentArgument) HowToConsent(fingerprint string) string {
+	return a.spent.HowToConsent(a.attribute, a.value, fingerprint)
+}

@@ -130,7 +130,7 @@ func (s Steps[S]) BeforeDelete(claim claims.Claim, isMissing func() bool) error 
 	if applied := s.Claims.Applied(claim); len(applied) > 0 {
 		return s.checkSuccessors(claim, applied)
 	}
-	creates := func(other claims.Claim) bool { // an authority may still exist on the new host
+	creates := func(other claims.Claim) bool { // count an authority's create only if it mints
 		return other.Intent == claims.Create &&
 			(other.Kind == claims.GossipKey || other.Source == claims.Generate)
 	}

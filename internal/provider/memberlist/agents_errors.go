@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/agents"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
@@ -17,37 +16,37 @@ import (
 )
 
 // agentsDiagnostic explains an error of require_healthy_agents. It returns nil for other errors.
-func (op *operation) agentsDiagnostic(err error) diag.Diagnostic {
+func (in instance) agentsDiagnostic(err error) diag.Diagnostic {
 	if unconfirmed, ok := errors.AsType[*unconfirmedError](err); ok {
-		return op.agentsUnconfirmed(unconfirmed)
+		return in.agentsUnconfirmed(unconfirmed)
 	}
 	refusal, refused := errors.AsType[*agentsRefusal](err)
 	if !refused {
 		return nil
 	}
-	a := op.subject
+	a := in.subject()
 	if silent, ok := errors.AsType[*agents.SilentError](err); ok {
 		return errorAt(agentsAttribute, "Antrea agents are silent",
 			"No heartbeat for more than %g seconds from %s. An agent that cannot reach the API server "+
 				"would keep the old key of %s, and Egress IPs could have two owners. %s The change "+
 				"stays pending.\n\n%s%s%s",
 			agents.MaxSilence.Seconds(), silentAgents(silent), a.inCluster(), outcome(err),
-			howToInspect(silent), howToPostpone(refusal.change, op.config), howToExcuse(silent))
+			howToInspect(silent), howToPostpone(refusal.change, in.config), howToExcuse(silent))
 	}
 	return errorAt(agentsAttribute, "Antrea agents cannot be checked",
 		"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
 			"heartbeats. %s%s", a, outcome(err), whyUnchecked(err))
 }
 
-func (op *operation) agentsUnconfirmed(err *unconfirmedError) diag.Diagnostic {
-	a := op.subject
+func (in instance) agentsUnconfirmed(err *unconfirmedError) diag.Diagnostic {
+	a := in.subject()
 	written := fmt.Sprintf("The primary key of %s is now %s. The state records that key, so the "+
-		"next apply neither rotates nor waits again.", a.inCluster(), err.change.after)
+		"next apply neither rotates nor waits again.", a.inCluster(), err.change.After)
 	ending := "timeouts.update ran out"
 	if err.interrupted {
 		ending = "the apply was interrupted"
 	}
-	undo := op.howToUndo(err.change.before)
+	undo := in.howToUndo(err.change.Before)
 	if silent, ok := errors.AsType[*agents.SilentError](err); ok {
 		return errorAt(agentsAttribute, "Antrea agents did not report after the key change",
 			"%s\n\nWhen %s, there was no new heartbeat from %s. While an agent keeps the old key, "+
@@ -82,12 +81,14 @@ func warnOfShortTimeout(ctx context.Context, config model) diag.Diagnostic {
 	return warningAt("timeouts", "timeouts.update is too short for a heartbeat",
 		"After a rotation, require_healthy_agents waits for a new heartbeat of every agent, and agents "+
 			"report once a minute. With a limit of %s, a rotation can write the key and then fail "+
-			"although every agent is healthy. Set timeouts.update to 2m or more, or remove that limit.", timeout)
+			"although every agent is healthy. Set timeouts.update to 2m or more, or remove that limit.",
+		timeout)
 }
 
 // silentAgents completes the sentence "no heartbeat from ...".
 func silentAgents(silent *agents.SilentError) string {
-	return fmt.Sprintf("%d of %d gossiping agents: %s", silent.Silent.Count, silent.Agents, &silent.Silent)
+	return fmt.Sprintf("%d of %d gossiping agents: %s",
+		silent.Silent.Count, silent.Agents, &silent.Silent)
 }
 
 func howToInspect(silent *agents.SilentError) string {
@@ -98,9 +99,9 @@ func howToInspect(silent *agents.SilentError) string {
 
 // howToPostpone ignores every argument that asks for the change. Terraform then keeps their applied
 // values in state, so the change is pending again once the block is removed.
-func howToPostpone(c primaryChange, config model) string {
+func howToPostpone(c keys.PrimaryChange, config model) string {
 	ignored := rotateAttribute
-	if c.action == keys.Promote {
+	if c.Action == keys.Promote {
 		ignored = promoteAttribute
 	}
 	if !config.PrimaryKeyFingerprint.IsNull() {
@@ -144,17 +145,17 @@ func (a subject) howToRestart(silent *agents.SilentError) string {
 }
 
 // howToUndo returns the way back to the old key, from the state that the apply leaves.
-func (op *operation) howToUndo(old string) string {
+func (in instance) howToUndo(old string) string {
 	var pin []string
-	if !op.config.PrimaryKeyFingerprint.IsNull() {
+	if !in.config.PrimaryKeyFingerprint.IsNull() {
 		pin = []string{fmt.Sprintf("primary_key_fingerprint = %q", old)}
 	}
-	if slices.Contains(attrs.KnownTexts(op.plan.LiveKeyFingerprints.Elements()), old) {
+	if slices.Contains(in.plan.liveKeys(), old) {
 		return "To undo the change, leave rotate_when_changed as it is, set this and apply:" +
-			paste.Block(append(pin, op.private.Consents.Assignment(promoteAttribute, old))...)
+			paste.Block(append(pin, in.promoteKey().Assignment(old))...)
 	}
 	undo := "The old key was not kept, so an undo needs a backup. To restore the old key, " +
-		op.subject.at(ktypes.UID(op.plan.UID.ValueString())).howToRestore(old)
+		in.subject().howToRestore(old, in.plan.uid())
 	if pin != nil {
 		undo += " Before that apply, set:" + paste.Block(pin...)
 	}

@@ -1,15 +1,13 @@
 package memberlist
 
 import (
-	"cmp"
-
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // PriorState is what a create inherits from the instance that it replaces.
@@ -28,11 +26,11 @@ type priorRecord = claims.Prior[PriorState]
 // stateClaim describes the instance in state.
 func (op *operation) stateClaim(intent claims.Intent) claims.Claim {
 	state := op.state
-	claim := op.claimOn(state.Kubernetes, state, state.UID.ValueString())
-	if op.private.WriteOnlyCredentials || op.connections.Target(state.Kubernetes) == "" {
+	claim := op.claimOn(state.Kubernetes, state, state.uid())
+	if op.refresh() == lifecycle.NoCredentials || op.connections.Target(state.Kubernetes) == "" {
 		claim.IDs = append(claim.IDs, op.private.IDs...)
 	}
-	claim.Intent, claim.Accepted = intent, attrs.Fingerprint(state.PrimaryKeyFingerprint)
+	claim.Intent, claim.Accepted = intent, state.accepted()
 	claim.Cluster = op.private.ClusterUID
 	claim.Missing = !state.LiveKeyFingerprints.IsNull() && state.livePrimary() == ""
 	if deletes(state) {
@@ -43,16 +41,31 @@ func (op *operation) stateClaim(intent claims.Intent) claims.Claim {
 
 // configClaim describes the Secret that the configuration selects, as far as it was read.
 func (op *operation) configClaim(intent claims.Intent, live keys.Observation) claims.Claim {
-	claim := op.claimOn(op.config.Kubernetes, op.plan, string(live.UID))
+	claim := op.claimOn(op.config.Kubernetes, op.plan, live.UID)
 	claim.Intent, claim.Planned, claim.Trigger = intent, live.Primary(), op.plan.trigger()
 	claim.Cluster = op.clusterUID
 	return claim
 }
 
-func (op *operation) claimOn(kubernetes types.Object, m model, uid string) claims.Claim {
+// configIDs identify the Secret that the configuration selects, without a read.
+func (op *operation) configIDs() claims.IDs {
+	return op.claimOn(op.config.Kubernetes, op.plan, "").IDs
+}
+
+// appliedClaim describes what an apply did.
+func (op *operation) appliedClaim(intent claims.Intent, result keys.Result) claims.Claim {
+	claim := op.configClaim(intent, result.Observation)
+	if result.Action == keys.Provide {
+		claim.Source = claims.Generate
+		claim.Succeeds = []string{op.allowReplacingKey().Fingerprint}
+	}
+	return claim
+}
+
+func (r *secret) claimOn(kubernetes types.Object, m model, uid ktypes.UID) claims.Claim {
 	name := m.id().ValueString()
 	claim := claims.Claim{Kind: claims.GossipKey, Name: name, Label: "Secret " + name}
-	if address := op.connections.Address(kubernetes); address != "" {
+	if address := r.connections.Address(kubernetes); address != "" {
 		// An apply that rewrites the kubeconfig changes the address, but not the connection.
 		claim.IDs = claims.IDs{address + " Secret " + name, connection.ID(kubernetes) + " Secret " + name}
 	}
@@ -62,20 +75,18 @@ func (op *operation) claimOn(kubernetes types.Object, m model, uid string) claim
 	return claim
 }
 
-func uidAlias(uid string) string { return "uid:" + uid }
+func uidAlias(uid ktypes.UID) string { return "uid:" + string(uid) }
 
 // asPrior returns the record that a replacement of this instance inherits.
-func (op *operation) asPrior() priorRecord {
+func (in instance) asPrior() priorRecord {
 	return priorRecord{
-		Accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint), Consents: op.private.Consents.Ledger,
-		State: PriorState{model: op.state, private: op.private, controller: op.subject.controller},
+		Accepted: in.state.accepted(), Consents: in.private.Consents.Ledger,
+		State: PriorState{model: in.state, private: in.private, controller: in.controller},
 	}
 }
 
 // prior returns the record of the instance that a create replaces, or the zero record.
-func (op *operation) prior() priorRecord {
-	return op.priorAt(op.configClaim(claims.Create, keys.Observation{}).IDs)
-}
+func (op *operation) prior() priorRecord { return op.priorAt(op.configIDs()) }
 
 // priorAt looks a record up. A record from a different cluster passes on no accepted key.
 func (op *operation) priorAt(ids claims.IDs) priorRecord {
@@ -86,38 +97,6 @@ func (op *operation) priorAt(ids claims.IDs) priorRecord {
 	return prior
 }
 
-// inherit takes over the private state that belongs to the Secret rather than to the instance.
-func (op *operation) inherit(prior priorRecord) {
-	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
-	op.subject.consents = op.private.Consents
-	op.private.ClusterUID = cmp.Or(op.private.ClusterUID, prior.State.private.ClusterUID)
-	op.private.PreviousKey = cmp.Or(op.private.PreviousKey, prior.State.private.PreviousKey)
-	op.subject.ifRebuilt = op.rebuildAdvice()
-	if kept := prior.State.private.KeptKeys; len(kept) > 0 {
-		op.private.KeptKeys = kept
-	}
-}
-
-// warnOfAdoption says what becomes of the key that the prior instance accepted, and of a requested
-// rotation. The warnings come from the create's plan or from the refresh, whichever Terraform calls
-// later. Under -replace and replace_triggered_by, only apply shows these warnings: Terraform does
-// not tell the first plan about the replacement, and drops the warnings of the create's plan.
-func (op *operation) warnOfAdoption(prior priorRecord, create claims.Claim, live keys.Observation) {
-	if prior.Accepted != "" && live.Primary() != "" && live.Primary() != prior.Accepted {
-		op.diags.Append(changedOutside(op.subject, live, keys.Input{
-			Prior: keys.Prior{
-				Accepted: prior.Accepted, AcceptedUID: ktypes.UID(prior.State.private.AcceptedUID),
-			},
-		}))
-	}
-	before := prior.State.model.trigger()
-	if before != "" && create.Trigger != "" && before != create.Trigger {
-		op.diags.Append(rotationSkippedByReplacement(op.subject, live.Primary()))
-	} else if prior.Accepted != "" && live.Primary() == prior.Accepted {
-		op.diags.Append(keyOutlivesReplacement(op.subject, prior.Accepted))
-	}
-}
-
 // skipsRotation reports whether a new instance would record a changed rotate_when_changed and keep
 // the key that the change was to replace.
 func skipsRotation(prior priorRecord, plan model, primary string) bool {
@@ -125,16 +104,21 @@ func skipsRotation(prior priorRecord, plan model, primary string) bool {
 		compareTriggers(plan, prior.State.model) == triggerChanged
 }
 
+// triggersDiffer compares rotate_when_changed with that of a create that only its claim describes.
+func triggersDiffer(state model, create claims.Claim) bool {
+	return state.trigger() != "" && create.Trigger != "" && state.trigger() != create.Trigger
+}
+
 // checkSuccessors reports what a create_before_destroy replacement did with the key. The create
 // cannot report that, because the create runs first and does not know the old instance.
 func (op *operation) checkSuccessors(old claims.Claim) error {
 	for _, next := range op.claims.Applied(old) {
-		switch before := op.state.trigger(); {
+		switch {
 		case next.Intent != claims.Create, old.Accepted == "", next.Planned != old.Accepted:
-		case before != "" && next.Trigger != "" && before != next.Trigger:
-			return errRotationLost
+		case triggersDiffer(op.state, next):
+			return refusal{rotationLost(op.subject())}
 		default:
-			op.diags.Append(keyOutlivesReplacement(op.subject, old.Accepted))
+			op.diags.Append(keyOutlivesReplacement(op.subject(), old.Accepted))
 		}
 	}
 	return nil

@@ -15,10 +15,14 @@ import (
 // setLive sets the attributes that only ever report what was read.
 func (m *model) setLive(live keys.Observation) {
 	m.UID, m.LiveKeyFingerprints = attrs.OrNull(string(live.UID)), stringList(live.Fingerprints)
-	m.PrimaryKeyBits = types.Int64Null()
-	if live.PrimaryBits > 0 {
-		m.PrimaryKeyBits = types.Int64Value(int64(live.PrimaryBits))
+	m.PrimaryKeyBits = bitsOrNull(int64(live.PrimaryBits))
+}
+
+func bitsOrNull(bits int64) types.Int64 {
+	if bits == 0 {
+		return types.Int64Null()
 	}
+	return types.Int64Value(bits)
 }
 
 func (m *model) copyLive(from model) {
@@ -31,110 +35,119 @@ func (m *model) markLiveUnknown() {
 	m.LiveKeyFingerprints, m.PrimaryKeyBits = types.ListUnknown(types.StringType), types.Int64Unknown()
 }
 
-// setPlannedPrimary sets the fingerprint of the primary key in the plan. An empty fingerprint is
-// planned as unknown. The key list and length become unknown, because other writers may append keys
-// without harm. A primary_key_fingerprint that the configuration sets keeps its value.
-func (op *operation) setPlannedPrimary(fingerprint string) {
-	op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
-	op.plan.PrimaryKeyBits = types.Int64Unknown()
+// withPrimary returns the plan with the primary key, where "" is a key unknown until apply. The key
+// list and length become unknown, because other writers may append keys without harm. A
+// primary_key_fingerprint that the configuration sets keeps its value.
+func (in instance) withPrimary(fingerprint string) model {
+	plan := in.plan
+	plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
+	plan.PrimaryKeyBits = types.Int64Unknown()
 	switch {
-	case !op.config.PrimaryKeyFingerprint.IsNull():
+	case !in.config.PrimaryKeyFingerprint.IsNull():
 	case fingerprint == "":
-		op.plan.PrimaryKeyFingerprint = types.StringUnknown()
+		plan.PrimaryKeyFingerprint = types.StringUnknown()
 	default:
-		op.plan.PrimaryKeyFingerprint = types.StringValue(fingerprint)
+		plan.PrimaryKeyFingerprint = types.StringValue(fingerprint)
 	}
+	return plan
 }
 
-// setPlannedValues sets the computed attributes of an update from a decision.
-func (op *operation) setPlannedValues(c change) {
-	plan, state, after := &op.plan, op.state, c.after()
+// planOf returns the plan of an update that makes the change.
+func (in instance) planOf(c change) model {
+	state, after := in.state, c.after()
+	plan := in.withPrimary(keys.Primary(after))
 	plan.ID, plan.UID, plan.Origin = state.ID, state.UID, state.Origin
-	if op.setPlannedPrimary(first(after)); !c.action.Writes() {
-		plan.copyLive(state)
-		return
-	}
 	if len(after) > 0 && !slices.Contains(after, "") {
 		plan.LiveKeyFingerprints = stringList(after)
 	}
 	switch {
+	case !c.action.Writes():
+		plan.copyLive(state)
 	case c.action == keys.Append, c.action == keys.Drop:
 		plan.PrimaryKeyBits = state.PrimaryKeyBits
-	case c.action != keys.Promote && slices.Index(c.supply.fingerprints, first(after)) == 0:
+	case c.action != keys.Promote && slices.Index(c.supply.fingerprints, keys.Primary(after)) == 0:
 		plan.PrimaryKeyBits = types.Int64Value(c.supply.bits)
 	}
-	if state.UID.IsNull() {
+	if c.action.Writes() && state.UID.IsNull() {
 		plan.UID = types.StringUnknown()
 	}
 	if c.live.Primary() == "" {
 		plan.Origin = types.StringUnknown()
 	}
+
+	switch in.plan = plan; {
+	case !in.mayDoMore(c):
+	case in.config.PromoteKey.IsUnknown(), compareTriggers(plan, state) == triggerUnknown:
+		plan = in.withPrimary("")
+	case plan.KeepPreviousKey.IsUnknown():
+		plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
+	}
+	if in.mayChangeCluster() && plan.PrimaryKeyFingerprint.IsUnknown() {
+		plan.markLiveUnknown() // the rotation's trigger may be a rebuild of the cluster
+	}
+	return plan
 }
 
-// markUndecidedUnknown marks what an unknown argument may still change, and warns of that change.
-func (op *operation) markUndecidedUnknown(ifRotated change) {
-	if op.config.PromoteKey.IsUnknown() {
-		op.diags.Append(op.mayPromoteKey())
-	}
-	switch mayRotate := compareTriggers(op.plan, op.state) == triggerUnknown; {
-	case mayRotate && ifRotated.action == keys.Append:
-		op.diags.Append(
-			lifecycle.Conditional(secondaryKeysWarning(op.subject, ifRotated), rotateAttribute))
-	case mayRotate:
-		op.diags.Append(op.possibleRotation(rotateAttribute))
-	case op.config.PromoteKey.IsUnknown():
-	case op.plan.KeepPreviousKey.IsUnknown():
-		op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
-		return
-	default:
-		return
-	}
-	op.setPlannedPrimary("")
+// mayDoMore reports whether an unknown argument can add to the change. An apply that accepts a
+// different writer's key neither rotates nor drops, but it can promote.
+func (in instance) mayDoMore(c change) bool {
+	return c.action != keys.Accept && c.action != keys.Adopt || in.config.PromoteKey.IsUnknown()
 }
 
 // hideLiveValues keeps what the plan itself read out of the plan. Apply reads again, and Terraform
 // would reject a harmless difference such as a new UID.
-func (op *operation) hideLiveValues(live model) {
-	inSync := op.plan.LiveKeyFingerprints.Equal(live.LiveKeyFingerprints) &&
-		op.plan.Labels.Equal(live.Labels) && op.plan.Annotations.Equal(live.Annotations)
-	if op.plan.copyLive(op.state); !inSync || !reflect.DeepEqual(op.plan, op.state) {
-		op.plan.markLiveUnknown()
+func hideLiveValues(plan, state, live model) model {
+	inSync := plan.LiveKeyFingerprints.Equal(live.LiveKeyFingerprints) &&
+		plan.Labels.Equal(live.Labels) && plan.Annotations.Equal(live.Annotations)
+	if plan.copyLive(state); !inSync || !reflect.DeepEqual(plan, state) {
+		plan.markLiveUnknown()
 	}
+	return plan
 }
 
-// setUnreadValues plans an update for a cluster that is unknown until apply. Without an update,
-// apply would never read, and a replaced cluster would lack the Secret. The accepted key stays
-// known, so that apply stops at any other key, unless the configuration allows a change.
-func (op *operation) setUnreadValues() {
-	accepted := attrs.Fingerprint(op.state.PrimaryKeyFingerprint)
-	trigger := compareTriggers(op.plan, op.state)
-	rotates, mayRotate := trigger == triggerChanged, trigger == triggerUnknown
-	promoted, asks := promotion(op.config, op.private)
-	promotes := op.config.PromoteKey.IsUnknown() || asks && promoted != accepted
-	consented := allowsReplacing(op.config, accepted, op.private)
-	// Without Unread, the second plan reads the Secret and shows the key that it finds.
-	if rotates || mayRotate || promotes || consented || op.config.AllowReplacingKey.IsUnknown() ||
-		!op.private.Unread || op.mayChangeCluster() && op.clusterUID == "" {
-		accepted = ""
+// planUnread plans an update for a Secret that only apply can read. unknown names the settings
+// that are the reason. Without an update, apply would never read, and a replaced cluster would lack
+// the Secret.
+func (in instance) planUnread(unknown []string) (p proposal) {
+	a, warn := in.subject(), p.warnings.Append
+	switch {
+	case len(unknown) == 0, in.refresh() == lifecycle.ConnectionUnknown: // the refresh has warned
+	case in.config.Kubernetes.IsNull() && in.state.Kubernetes.IsNull():
+		warn(checksMayBeSkipped(unknown))
+	default:
+		warn(clusterUnknown(unknown))
 	}
-	op.plan.ID = op.state.id()
-	op.setPlannedPrimary(accepted)
-	op.plan.markLiveUnknown()
-	if op.subject.accepted != "" && len(op.connections.UnknownCluster(op.config.Kubernetes)) > 0 {
-		op.diags.Append(op.rebuildWarning())
+	if a.accepted != "" && len(unknown) > 0 {
+		warn(in.rebuildWarning())
 	}
-	if rotates || mayRotate {
-		op.diags.Append(op.possibleRotation("the cluster's current key"))
+	mayRotate := compareTriggers(in.plan, in.state) != triggerUnchanged
+	mayPromote := in.config.PromoteKey.IsUnknown() ||
+		a.promote.Unspent() != "" && !a.promote.Allows(a.accepted)
+	mayReplace := in.config.AllowReplacingKey.IsUnknown() || a.allow.Allows(a.accepted)
+	if mayRotate {
+		warn(possibleRotation(a, "the cluster's current key"))
 	}
-	if promotes {
-		op.diags.Append(op.mayPromoteKey())
+	if mayPromote {
+		warn(mayPromoteKey(a))
 	}
-	if consented || op.config.AllowReplacingKey.IsUnknown() && op.subject.accepted != "" {
-		op.diags.Append(mayReplaceKey(op.subject))
+	if mayReplace && a.accepted != "" {
+		warn(mayReplaceKey(a))
 	}
-	if len(op.private.KeptKeys) > 0 && !op.plan.KeepPreviousKey.ValueBool() {
-		op.diags.Append(mayDrop(op.subject, op.private.KeptKeys))
+	if kept := a.history.Kept; len(kept) > 0 && !a.keep.ValueBool() {
+		warn(mayDrop(a, kept))
 	}
+
+	// A known primary key makes apply stop at any other key. The key can be known only after
+	// ConnectionUnknown, because otherwise the second plan reads and shows the key that it finds.
+	primary := a.accepted
+	if mayRotate || mayPromote || mayReplace || in.refresh() != lifecycle.ConnectionUnknown ||
+		in.mayChangeCluster() && in.clusterUID == "" {
+		primary = ""
+	}
+	p.plan = in.withPrimary(primary)
+	p.plan.ID = in.state.id()
+	p.plan.markLiveUnknown()
+	return p
 }
 
 // setAppliedValues sets the attributes that the plan left unknown. before is the prior state.
@@ -165,8 +178,4 @@ func stringList(texts []string) types.List {
 		values[i] = types.StringValue(text)
 	}
 	return types.ListValueMust(types.StringType, values)
-}
-
-func first(fingerprints []string) string {
-	return keys.Observation{Fingerprints: fingerprints}.Primary()
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/datasource/schema"
-	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
@@ -102,7 +101,7 @@ func (d *dataSource) Read(
 	if live.Terminating() {
 		resp.Diagnostics.Append(beingDeleted(subject, live))
 	}
-	resp.Diagnostics.Append(model.show(ctx, live, err)...)
+	model.show(live, err)
 	if live.Primary() == "" && model.wait() > 0 {
 		resp.Diagnostics.Append(waitExpired(
 			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString()))
@@ -111,9 +110,7 @@ func (d *dataSource) Read(
 }
 
 // show fills the model from the read, and removes what must not reach the state.
-func (m *dataModel) show(
-	ctx context.Context, live keys.Observation, invalid error,
-) diag.Diagnostics {
+func (m *dataModel) show(live keys.Observation, invalid error) {
 	namespace, name := m.where()
 	m.ID = types.StringValue(namespace + "/" + name)
 	m.Exists = types.BoolValue(live.Exists)
@@ -122,13 +119,7 @@ func (m *dataModel) show(
 	m.UID = attrs.OrNull(string(live.UID))
 	m.PrimaryKeyFingerprint = attrs.OrNull(live.Primary())
 	m.KeyCount = types.Int64Value(int64(len(live.Fingerprints)))
-	m.PrimaryKeyBits = types.Int64Null()
-	if live.PrimaryBits > 0 {
-		m.PrimaryKeyBits = types.Int64Value(int64(live.PrimaryBits))
-	}
+	m.PrimaryKeyBits = bitsOrNull(int64(live.PrimaryBits))
 	m.Kubernetes = attrs.WithoutSecrets(connection.KubernetesField(""), m.Kubernetes).(types.Object)
-	var diags diag.Diagnostics
-	m.Fingerprints, diags = types.ListValueFrom(ctx, types.StringType,
-		append([]string{}, live.Fingerprints...))
-	return diags
+	m.Fingerprints = stringList(live.Fingerprints)
 }

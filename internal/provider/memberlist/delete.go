@@ -2,13 +2,8 @@ package memberlist
 
 import (
 	"context"
-	"errors"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/types"
-	ktypes "k8s.io/apimachinery/pkg/types"
-
-	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -30,8 +25,8 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	switch err := op.steps().BeforeDelete(claim, func() bool { return op.isMissing(ctx) }); {
 	case err != nil, !deletes(op.state), op.steps().SkipsDeletion(claim):
 		return err
-	case op.private.WriteOnlyCredentials:
-		return errNoCredentialsToDelete
+	case op.refresh() == lifecycle.NoCredentials:
+		return refusal{noCredentialsToDelete(op.state)}
 	}
 
 	cluster, err := op.connections.Cluster(op.state.Kubernetes)
@@ -42,20 +37,14 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	defer cancel()
 	namespace, name := op.state.where()
 	deleted, err := keys.DeleteAccepted(ctx, cluster.Secrets(namespace), namespace, name,
-		keys.Deletion{UID: ktypes.UID(op.state.UID.ValueString()), Accepted: claim.Accepted})
+		keys.Deletion{UID: op.state.uid(), Accepted: claim.Accepted})
 	prior.State.deletedKeys = deleted.Keys
 	op.claims.RecordPrior(claim.IDs, prior)
 	if err == nil {
-		op.diags.Append(deletionWarnings(op.subject, deleted)...)
+		op.diags.Append(deletionWarnings(op.subject(), deleted)...)
 		return nil
 	}
-	if failure.WritesOf(err).MayHaveWritten() {
-		op.private.DeletedUID = op.state.UID.ValueString()
-	}
-	if other, ok := errors.AsType[*keys.NotAcceptedError](err); ok && other.Recreated() {
-		// Terraform may plan the next destroy before the refresh, and would then fail here again.
-		op.state.Origin = types.StringValue(originAdopted)
-	}
+	op.instance = op.afterFailedDelete(err)
 	op.diags.Append(report.TimedOut(ctx, timeout)...)
 	return err
 }
@@ -64,7 +53,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 // write-only credentials nothing is read: the environment's credentials are for a different
 // cluster.
 func (op *operation) isMissing(ctx context.Context) bool {
-	if op.private.WriteOnlyCredentials {
+	if op.refresh() == lifecycle.NoCredentials {
 		return false
 	}
 	live, err := op.observe(ctx)
@@ -77,7 +66,7 @@ func (op *operation) isMissing(ctx context.Context) bool {
 func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) error {
 	next := op.private.Replacement
 	switch {
-	case next.IsZero(), claim.Accepted == "", op.private.WriteOnlyCredentials,
+	case next.IsZero(), claim.Accepted == "", op.refresh() == lifecycle.NoCredentials,
 		op.connections.HasUnusableSettings(op.state.Kubernetes):
 		return nil
 	case !next.MayManage(claim.IDs): // two connections can still lead to one cluster

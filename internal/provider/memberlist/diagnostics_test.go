@@ -33,20 +33,15 @@ var (
 	finalizers = []string{"example.com/backup"}
 )
 
-func sampleOperation(t *testing.T) *operation {
+func sampleInstance() instance {
 	text := types.StringValue
-	op := &operation{state: model{
+	state := model{
 		Namespace: text(keys.DefaultNamespace), Name: text(keys.DefaultName), UID: text("UID-1"),
 		PrimaryKeyFingerprint: text(oldKey), Origin: text(originCreated),
-	}}
-	op.state.ID = op.state.id()
-	op.state.LiveKeyFingerprints, _ = types.ListValueFrom(t.Context(), types.StringType, []string{oldKey})
-	op.subject = subject{
-		namespace: keys.DefaultNamespace, name: keys.DefaultName, target: `context "prod"`,
-		accepted: oldKey, needs: []string{"get", "create", "update"}, ifRebuilt: op.rebuildAdvice(),
-		inUse: oldKey, uid: "UID-1",
+		LiveKeyFingerprints: stringList([]string{oldKey}),
 	}
-	return op
+	state.ID = state.id()
+	return instance{state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, target: `context "prod"`}
 }
 
 // cannedServer responds without a network.
@@ -145,10 +140,10 @@ func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
 // unconfirmedDiagnostics are the errors after a rotation that kept the old key, and after a pinned
 // rotation that discarded the old key.
 func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
-	kept, discarded := sampleOperation(t), sampleOperation(t)
+	kept, discarded := sampleInstance(), sampleInstance()
 	kept.plan.LiveKeyFingerprints = stringList([]string{newKey, oldKey})
 	discarded.config.PrimaryKeyFingerprint, discarded.plan.UID = types.StringValue(newKey), discarded.state.UID
-	rotation := primaryChange{keys.Rotate, oldKey, newKey}
+	rotation := keys.PrimaryChange{Action: keys.Rotate, Before: oldKey, After: newKey}
 	silent := &agents.SilentError{Agents: 40, Silent: agents.Nodes{Count: 1, Names: []string{"node-1"}}}
 	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
 	return slices.Concat(kept.explain(&unconfirmedError{error: silent, change: rotation}),
@@ -157,8 +152,8 @@ func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
 }
 
 func TestErrors_MatchGoldenFile(t *testing.T) {
-	op := sampleOperation(t)
-	a, recreated := op.subject, keys.Identity{AcceptedUID: "UID-1", LiveUID: "UID-2"}
+	in := sampleInstance()
+	a, recreated := in.subject(), keys.Identity{AcceptedUID: "UID-1", LiveUID: "UID-2"}
 	updateInDoubt, deletionInDoubt := writesInDoubt(t)
 	var diags []diag.Diagnostic
 	for _, err := range []error{
@@ -177,41 +172,42 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), errWaiting,
 		&agentsRefusal{error: &agents.SilentError{Agents: 40, Silent: sampleNodes}},
 		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
-		errImportedKeyMissing, errNothingToImport, errNoCredentialsToDelete, errNoConnectionToDelete,
-		errRotationInReplacement, errRotationPending, errRotationLost,
+		refusal{importedKeyMissing(a)}, refusal{nothingToImport(a)},
+		refusal{noCredentialsToDelete(in.state)}, refusal{noConnectionToDelete(in.state)},
+		refusal{rotationInReplacement(a)}, refusal{rotationPending(a)}, refusal{rotationLost(a)},
 	} {
-		diags = append(diags, op.explain(err)...)
+		diags = append(diags, in.explain(err)...)
 	}
 	diags = append(diags, unconfirmedDiagnostics(t)...)
 	_, err := sampleCluster(t, deny("get", "namespaces")).UID(t.Context())
 	namespace, _ := errors.AsType[*kube.RequestError](err)
 	key, problems := "0123456789abcdef", []string{"must not contain dots"}
-	op.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
+	in.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
 		identityDenied(a, namespace), noKeys(a, keys.Observation{}), badKeys(&keys.KeyError{Length: -2}),
 		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
-		notManaged("annotations"), unseenDiagnostic(subject{namespace: a.namespace, name: a.name}, nil),
-	}, op.plan.rejectStoredKeys([][]byte{[]byte(key)}),
-		listDiagnostics(op.state, failedList(t, deny("list", "secrets"))),
-		listDiagnostics(op.state, failedList(t, proxyDenial))))
+		notManaged("annotations"), unseenDiagnostic(subject{namespace: a.namespace, name: a.name}, nil, nil),
+	}, in.plan.rejectStoredKeys([][]byte{[]byte(key)}),
+		listDiagnostics(in.state, failedList(t, deny("list", "secrets"))),
+		listDiagnostics(in.state, failedList(t, proxyDenial))))
 }
 
 func TestWarnings_MatchGoldenFile(t *testing.T) {
-	op := sampleOperation(t)
-	a, state, unknown := op.subject, op.state, []string{"host"}
+	in := sampleInstance()
+	a, state, unknown := in.subject(), in.state, []string{"host"}
 	both := keys.Observation{UID: "UID-1", Fingerprints: []string{oldKey, newKey}}
 	rotated := keys.Observation{UID: "UID-1", Fingerprints: []string{newKey}}
-	deleting, renamed, promotes := state, state, model{PromoteKey: types.StringValue(newKey)}
+	deleting, renamed, promotes := state, state, in
+	promotes.config.PromoteKey = types.StringValue(newKey)
 	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(policyDelete), types.StringValue("antrea")
-	op.private.Consents.Ledger = op.private.Consents.Ledger.Spend(consent.Use{
+	spent := promotes
+	spent.private.Consents.Ledger = spent.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
-	a.consents = op.private.Consents
-	supplied := *op
+	rotates := in
+	rotates.state.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "1"})
+	rotates.plan.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "2"})
+	supplied := rotates
 	supplied.config.KeysWO = types.ListUnknown(types.StringType)
-	supplied.state.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "1"})
-	supplied.plan.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "2"})
-	supplied.subject.triggerChange = compareEntries(supplied.plan, supplied.state)
-	op.subject.triggerChange = supplied.subject.triggerChange
 	expired, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	golden.Check(t, "memberlist_warnings", slices.Concat(diag.Diagnostics{
@@ -219,24 +215,24 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
-		standingConsent(state), mayReplaceKey(a), newKeyWarning(a, oldKey),
-		op.rotationWarning(supply{}), op.possibleRotation(rotateAttribute), supplied.possibleRotation("keys_wo"),
-		op.rotationWarning(supply{fingerprints: both.Fingerprints}), targetWarning(a.String(), a.target, nil),
-		targetWarning(a.String(), a.target, &change{live: both}),
-		targetWarning(a.String(), a.target, &change{supply: supply{known: true}}),
+		standingConsent(a), mayReplaceKey(a), newKeyWarning(a, oldKey),
+		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
+		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}), in.targetWarning(nil),
+		in.targetWarning(&change{live: both}),
+		in.targetWarning(&change{supply: supply{known: true}}),
 		controllerWarning(a, "SealedSecret/gossip"), keyOutlivesReplacement(a, oldKey),
 		lifecycle.Conditional(newKeyWarning(a, oldKey), consentAttribute),
 		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
-		op.promotionWarning(change{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), op.mayPromoteKey(),
-		op.promotionWarning(change{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
-		spentPromotion(a, promotes, newKey, both.Fingerprints), rotationNotStaged(a, promotes, op.private, newKey),
+		promotionWarning(a, change{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), mayPromoteKey(a),
+		promotionWarning(a, change{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
+		spentPromotion(spent.subject(), both), rotationNotStaged(spent.subject(), newKey),
 		secondaryKeysWarning(a, change{action: keys.Append, live: both}), mayDrop(a, []string{newKey}),
 		secondaryKeysWarning(a, change{action: keys.Drop, live: both, input: keys.Input{Prior: keys.Prior{Drop: []string{newKey}}}}),
-		keysNotUsed(a, []string{oldKey}, []string{newKey}), keysNotUsed(a, []string{oldKey}, both.Fingerprints),
+		keysNotUsed(a, []string{oldKey}, supply{fingerprints: []string{newKey}}), keysNotUsed(a, []string{oldKey}, supply{fingerprints: both.Fingerprints}),
 		clusterUnknown(unknown), checksMayBeSkipped(unknown), refreshDeferred(unknown),
 		refreshFailed(a, failedRead(t, unauthorized)),
 		refreshSkipped(errors.New("open /home/ci/kubeconfig: no such file or directory")), ignoredCredentials(),
-		op.rebuildWarning(), newClusterWarning(a, "UID-1", "UID-2", ""), metadataOverridden(a),
+		in.rebuildWarning(), newClusterWarning(a, "UID-1", "UID-2", ""), metadataOverridden(a),
 		importedFromOwnCluster(a, both), notToImport(a),
 		heldWarning(a, &keys.RestoredError{Namespace: a.namespace, Name: a.name, Fingerprint: oldKey, Deleted: true}),
 		heldWarning(subject{namespace: a.namespace, name: a.name, needs: []string{"get", "list", "watch"}},
@@ -250,7 +246,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	},
 		deletionWarnings(a, keys.Deleted{Successor: "UID-2"}), deletionWarnings(a, keys.Deleted{Outcome: keys.WasGone}),
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
-		notPromoted(a, promotes, privateState{}, both),
-		nothingToPromote(a, promotes, privateState{}, supply{known: true}), report.TimedOut(expired, time.Minute),
+		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
+		report.TimedOut(expired, time.Minute),
 	))
 }

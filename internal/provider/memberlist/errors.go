@@ -9,71 +9,41 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
-	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
-// errNotFound tells Read to remove the instance from state.
-var errNotFound = errors.New("the Secret does not exist")
-
-// Refusals that this package decides itself. Package keys decides the other refusals.
 var (
-	errImportedKeyMissing    = errors.New("the resource's cluster lacks the imported key")
-	errNothingToImport       = errors.New("the resource's cluster has no key to import")
-	errNoCredentialsToDelete = errors.New("a destroy does not receive write-only credentials")
-	errNoConnectionToDelete  = errors.New("the connection in state is unusable")
-	errKeyNotAccepted        = errors.New("the live key is not the accepted key")
-	errClusterUnidentified   = errors.New("allow_new_cluster cannot identify the cluster")
+	// errNotFound tells Read to remove the instance from state.
+	errNotFound            = errors.New("the Secret does not exist")
+	errClusterUnidentified = errors.New("allow_new_cluster cannot identify the cluster")
 )
 
-// A replacement adopts the key, so it cannot carry out a change of rotate_when_changed. Each error
-// belongs to the first step that can tell.
-var (
-	errRotationInReplacement = errors.New("the plan replaces the resource and requests a rotation")
-	errRotationPending       = errors.New("the replacement kept the key and the old trigger")
-	errRotationLost          = errors.New("the replacement kept the key and recorded the new trigger")
-)
+// refusal is an error that this package decides itself, and so words where it arises. Package keys
+// decides the other refusals.
+type refusal struct{ diag.Diagnostic }
+
+func (r refusal) Error() string { return r.Summary() }
 
 // explain turns the error of an operation into diagnostics.
-func (op *operation) explain(err error) diag.Diagnostics {
-	switch shared := lifecycle.Diagnostic(err); {
-	case err == nil:
+func (in instance) explain(err error) diag.Diagnostics {
+	if err == nil {
 		return nil
-	case shared != nil:
-		return report.One(shared)
-	case op.agentsDiagnostic(err) != nil:
-		return report.One(op.agentsDiagnostic(err))
-	case errors.Is(err, errImportedKeyMissing):
-		return report.One(importedKeyMissing(op.subject))
-	case errors.Is(err, errNothingToImport):
-		return report.One(nothingToImport(op.subject))
-	case errors.Is(err, errNoCredentialsToDelete):
-		return report.One(noCredentialsToDelete(op.state))
-	case errors.Is(err, errNoConnectionToDelete):
-		return report.One(noConnectionToDelete(op.state))
-	case errors.Is(err, errRotationInReplacement):
-		return report.One(rotationInReplacement(op.subject))
-	case errors.Is(err, errRotationPending):
-		return report.One(rotationPending(op.subject))
-	case errors.Is(err, errRotationLost):
-		return report.One(rotationLost(op.subject))
-	case errors.Is(err, errKeyNotAccepted):
-		return report.One(changedBeforeDestroy(op.state, op.state.livePrimary(), keys.Identity{}))
 	}
-	diags := diagnostics(op.subject, err)
-	switch last := len(diags) - 1; {
-	case diags[last].Summary() == invalidKeysSummary && !op.state.Name.IsNull():
-		diags[last] = withParagraph(diags[last], howToForget)
-	case op.subject.accepted != "" && isUnreadable(err):
-		diags[last] = withParagraph(diags[last], howToTearDown(op.state))
+	own, _ := errors.AsType[refusal](err)
+	known := cmp.Or(own.Diagnostic, lifecycle.Diagnostic(err), in.agentsDiagnostic(err))
+	if known != nil {
+		return report.One(known)
+	}
+	diags := diagnostics(in.subject(), err)
+	if last := len(diags) - 1; in.state.accepted() != "" && isUnreadable(err) {
+		diags[last] = withParagraph(diags[last], howToTearDown(in.state))
 	}
 	return diags
 }
@@ -95,121 +65,52 @@ func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, request)
 }
 
-// subject is the context that diagnostics about one Secret need.
-type subject struct {
-	namespace, name string
-	// own is the resource's own connection, or null if the provider's connection is used.
-	own types.Object
-	// target says how the cluster is reached; "" when that is not known.
-	target string
-	// needs lists the RBAC verbs on Secrets that the configuration requires.
-	needs []string
-	// consents are the spent consents, and consent is the configured allow_replacing_key.
-	consents lifecycle.Consents
-	consent  string
-	// keeps is keep_previous_key.
-	keeps bool
-	// accepted is the primary key that the state has accepted; "" without one.
-	accepted string
-	// inUse is the key that agents use as far as the state knows, or else the pinned key, or "".
-	inUse string
-	// uid identifies the Secret as last read; "" if the Secret was missing.
-	uid ktypes.UID
-	// ifRebuilt explains why allow_new_cluster does not cover a missing key.
-	ifRebuilt string
-	// triggerChange says that rotate_when_changed changed, and in which entries.
-	triggerChange triggerChange
-	// controller is keys.Observation.Controller as of this run's last read.
-	controller string
-}
-
-func (op *operation) newSubject() subject {
-	plan, _ := op.plan.withKnownName(op.state)
-	prior, pinned := op.priorInput(), attrs.Fingerprint(op.config.PrimaryKeyFingerprint)
-	a := subject{
-		namespace: plan.Namespace.ValueString(), name: plan.Name.ValueString(),
-		own: op.config.Kubernetes, target: op.connections.Target(op.config.Kubernetes),
-		needs: []string{"get", "create", "update"}, keeps: plan.KeepPreviousKey.ValueBool(),
-		consents: op.private.Consents, consent: plan.AllowReplacingKey.ValueString(),
-		accepted: attrs.Fingerprint(op.state.PrimaryKeyFingerprint), ifRebuilt: op.rebuildAdvice(),
-		triggerChange: compareEntries(plan, op.state), uid: ktypes.UID(op.state.UID.ValueString()),
-		inUse: cmp.Or(prior.LastSeen, prior.Accepted, pinned),
-	}
-	op.connections.Show(a.namespace, a.name, a.accepted) // a data entry may quote the fingerprint
-	if plan.DeletionPolicy.ValueString() == policyDelete {
-		a.needs = append(a.needs, "delete")
-	}
-	if holdDuration(plan.HoldFor) > 0 {
-		a.needs = append(a.needs, "list", "watch")
-	}
-	return a
-}
-
-func (a subject) String() string { return "Secret " + a.where() }
-
-// inCluster names the Secret and the connection in effect, for messages that announce a write or
-// that a wrong cluster could cause. Terraform drops a misspelt key of the kubernetes argument.
-func (a subject) inCluster() string {
-	if a.target == "" {
-		return a.String()
-	}
-	return fmt.Sprintf("%s (reached through %s)", a, a.target)
-}
-
-func (a subject) where() string { return a.namespace + "/" + a.name }
-
-// role grants every verb that the configuration needs. If the denied request was for the cluster
-// UID, role also covers the Secret, which is requested next.
-func (a subject) role(denied *kube.RequestError) string {
-	text := denied.Role(a.needs...)
-	if denied.Namespace == "" {
-		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
-			Name: a.name}
-		text += next.Role(a.needs...)
-	}
-	return text
-}
-
 // diagnostics explains an error about the Secret.
 func diagnostics(a subject, err error) diag.Diagnostics {
-	var deleting *keys.DeletingError
-	var immutable *keys.ImmutableError
-	var doubt *keys.InDoubtError
-	var request *kube.RequestError
 	if diags := connection.Diagnostics(a.own, err); diags != nil {
 		return diags
 	}
-	if refusal := refusalDiagnostic(a, err); refusal != nil {
-		return report.One(refusal)
+	return report.One(cmp.Or(
+		ifType(a, err, unseenDiagnostic), ifType(a, err, pinnedDiagnostic),
+		ifType(a, err, goneDiagnostic), ifType(a, err, changedDiagnostic),
+		ifType(a, err, sameKeysDiagnostic), ifType(a, err, promoteDiagnostic),
+		ifType(a, err, notAcceptedDiagnostic), ifType(a, err, doubtDiagnostic),
+		ifType(a, err, deletingDiagnostic), ifType(a, err, immutableDiagnostic),
+		otherDiagnostic(a, err)))
+}
+
+// ifType calls explain if err holds the type of error that explain takes, or returns nil.
+func ifType[E error](
+	a subject, err error, explain func(subject, error, E) diag.Diagnostic,
+) diag.Diagnostic {
+	if typed, ok := errors.AsType[E](err); ok {
+		return explain(a, err, typed)
 	}
-	switch {
-	case errors.As(err, &doubt):
-		return report.One(doubtDiagnostic(a, err, doubt))
-	case errors.As(err, &deleting):
-		return report.One(deletingDiagnostic(a, err, deleting))
-	case errors.As(err, &immutable) && immutable.Live != "":
-		return report.One(immutableDiagnostic(a, err, immutable))
+	return nil
+}
+
+func otherDiagnostic(a subject, err error) diag.Diagnostic {
+	switch request, requested := errors.AsType[*kube.RequestError](err); {
 	case errors.Is(err, keys.ErrInvalidSecret):
-		return report.One(invalidDiagnostic(a, err))
+		return invalidDiagnostic(a, err)
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
-		return report.One(namespaceDiagnostic(a, err))
-	case errors.As(err, &request) && failure.CauseOf(err) == failure.Unauthorised:
+		return namespaceDiagnostic(a, err)
+	case requested && failure.CauseOf(err) == failure.Unauthorised:
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
-			return report.One(identityDenied(a, request))
+			return identityDenied(a, request)
 		}
-		return report.One(connection.Denied(request, outcome(err), a.role(request)))
-	case errors.As(err, &request):
-		return report.One(requestFailed(a, err, request))
+		return connection.Denied(request, outcome(err), a.role(request))
+	case requested:
+		return requestFailed(a, err, request)
 	case errors.Is(err, errWaiting):
-		return report.One(errorf("Wait for the Secret was interrupted",
-			"%s: %s. Run Terraform again.", a, err))
+		return errorf("Wait for the Secret was interrupted", "%s: %s. Run Terraform again.", a, err)
 	case errors.Is(err, keys.ErrRace):
-		return report.One(errorf("Secret keeps changing",
+		return errorf("Secret keeps changing",
 			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
-				"again.\n\nCause: %s", a, outcome(err), err))
+				"again.\n\nCause: %s", a, outcome(err), err)
 	}
-	return report.One(errorf("Secret operation failed",
-		"The operation on %s did not complete. %s Plan again.\n\nCause: %s", a, outcome(err), err))
+	return errorf("Secret operation failed",
+		"The operation on %s did not complete. %s Plan again.\n\nCause: %s", a, outcome(err), err)
 }
 
 func errorf(summary, format string, values ...any) diag.Diagnostic {
@@ -220,40 +121,12 @@ func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
 	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
 }
 
-func withParagraph(refusal diag.Diagnostic, paragraph string) diag.Diagnostic {
-	detail := refusal.Detail() + "\n\n" + paragraph
-	if at, ok := refusal.(diag.DiagnosticWithPath); ok {
-		return diag.NewAttributeErrorDiagnostic(at.Path(), refusal.Summary(), detail)
+func withParagraph(d diag.Diagnostic, paragraph string) diag.Diagnostic {
+	longer := errorf(d.Summary(), "%s\n\n%s", d.Detail(), paragraph)
+	if at, ok := d.(diag.DiagnosticWithPath); ok {
+		return diag.WithPath(at.Path(), longer)
 	}
-	return diag.NewErrorDiagnostic(refusal.Summary(), detail)
-}
-
-// refusalDiagnostic explains a refusal of the decision table. It returns nil for other errors.
-func refusalDiagnostic(a subject, err error) diag.Diagnostic {
-	var pinned *keys.PinnedError
-	var gone *keys.GoneError
-	var changed *keys.ChangedError
-	var same *keys.SameKeysError
-	var promote *keys.PromoteError
-	var notAccepted *keys.NotAcceptedError
-	var unseen *keys.NeverReadError
-	switch {
-	case errors.As(err, &unseen):
-		return unseenDiagnostic(a, err)
-	case errors.As(err, &pinned):
-		return pinnedDiagnostic(a, err, pinned)
-	case errors.As(err, &gone):
-		return goneDiagnostic(a, err, gone)
-	case errors.As(err, &changed):
-		return changedDiagnostic(a, err, changed)
-	case errors.As(err, &same):
-		return sameKeysDiagnostic(a, err, same)
-	case errors.As(err, &promote):
-		return promoteDiagnostic(a, err, promote)
-	case errors.As(err, &notAccepted):
-		return notAcceptedDiagnostic(a, err, notAccepted)
-	}
-	return nil
+	return longer
 }
 
 // requestRemedy returns the remedy for a failed request, after a space. grant is the remedy only
@@ -304,6 +177,9 @@ func pendingDeletion(since time.Time, finalizers []string) string {
 }
 
 func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) diag.Diagnostic {
+	if immutable.Live == "" {
+		return invalidDiagnostic(a, err)
+	}
 	return errorf("Secret is immutable",
 		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change, or point kubectl "+
 			"at this cluster and recreate the Secret as mutable with the same keys:%sOn success, "+
@@ -311,19 +187,21 @@ func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) d
 		a.inCluster(), immutable.Live, outcome(err), a.howToMakeMutable(immutable.UID), backupFile)
 }
 
-const invalidKeysSummary = "Secret has invalid keys"
-
 func invalidDiagnostic(a subject, err error) diag.Diagnostic {
 	var uid ktypes.UID // stays empty for an immutable Secret without keys
 	if invalid, ok := errors.AsType[*keys.InvalidError](err); ok {
 		uid = invalid.UID
 	}
+	forget := ""
+	if a.inState {
+		forget = "\n\n" + howToForget
+	}
 	// A garbled Secret may hold the only copy of a key, so the command checks the backup first.
-	return errorf(invalidKeysSummary,
+	return errorf("Secret has invalid keys",
 		"Cannot use %s: %s. %s\n\n%s\n\nIf the Secret is immutable, delete it only after the command "+
-			`has failed with "field is immutable", and run the command again.`,
+			`has failed with "field is immutable", and run the command again.%s`,
 		a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		outcome(err), a.at(uid).howToRestoreKnown())
+		outcome(err), a.howToRestoreKnown(uid), forget)
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
@@ -341,8 +219,8 @@ var aboutThePlan = strings.NewReplacer(
 	failure.NothingWritten, "The plan wrote nothing.", " "+stateUnchanged, "")
 
 func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
-	for _, refusal := range refusals {
-		diags.AddWarning(refusal.Summary(), aboutThePlan.Replace(refusal.Detail()))
+	for _, one := range refusals {
+		diags.AddWarning(one.Summary(), aboutThePlan.Replace(one.Detail()))
 	}
 	return diags
 }

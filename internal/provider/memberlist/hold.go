@@ -3,70 +3,45 @@ package memberlist
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/types"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// holdReports collects what Run reports during hold_for, without repetitions.
-type holdReports struct {
-	mu   sync.Mutex
-	errs []error
-	seen map[string]bool
-	// uid identifies the last Secret that Run recreated, or is "".
-	uid string
-}
-
-func (r *holdReports) add(err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.seen == nil {
-		r.seen = map[string]bool{}
-	}
-	var restored *keys.RestoredError
-	if errors.As(err, &restored) && restored.Deleted {
-		r.uid = string(restored.UID) // even if the text repeats an earlier report
-	}
-	if text := err.Error(); !r.seen[text] {
-		r.seen[text] = true
-		r.errs = append(r.errs, err)
-	}
-}
-
-// hold watches the Secret for the duration, and restores the keys if they are pruned. The apply has
-// already succeeded, so nothing here is an error, not even an interrupt.
+// hold watches the Secret for hold_for, and restores the keys if they are pruned. It returns the
+// UID of the last Secret that it recreated, or "". The apply has already succeeded, so nothing here
+// is an error, not even an interrupt.
 func hold(
-	ctx context.Context, provisioner *keys.Provisioner, ensured keys.Result, duration types.String,
-) *holdReports {
-	reports := new(holdReports)
-	if length := holdDuration(duration); length > 0 {
-		ctx, cancel := context.WithTimeout(ctx, length)
-		defer cancel()
-		provisioner.Run(ctx, ensured, keys.RunOptions{Report: reports.add, FieldManager: setting.Product})
+	ctx context.Context, provisioner *keys.Provisioner, ensured keys.Result, in instance,
+) (ktypes.UID, diag.Diagnostics) {
+	length := holdDuration(in.plan.HoldFor)
+	if length == 0 {
+		return "", nil
 	}
-	return reports
-}
-
-func (r *holdReports) recreatedUID() string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.uid
-}
-
-func (r *holdReports) warnings(a subject) diag.Diagnostics {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	var diags diag.Diagnostics
-	for _, err := range r.errs {
-		diags.Append(heldWarning(a, err))
+	var mu sync.Mutex // the watch reports from its own goroutine, even after Run has returned
+	var recreated ktypes.UID
+	var warnings diag.Diagnostics
+	ctx, cancel := context.WithTimeout(ctx, length)
+	defer cancel()
+	report := func(err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if restored, ok := errors.AsType[*keys.RestoredError](err); ok && restored.Deleted {
+			recreated = restored.UID
+		}
+		warnings.Append(heldWarning(in.subject(), err)) // Append drops repetitions
 	}
-	return diags
+	provisioner.Run(ctx, ensured, keys.RunOptions{Report: report, FieldManager: setting.Product})
+	mu.Lock()
+	defer mu.Unlock()
+	return recreated, slices.Clone(warnings)
 }
 
 // heldWarning reports an event during hold_for. Apply has succeeded by then, so it never fails.

@@ -62,7 +62,7 @@ func (r *secret) ImportState(
 func importedSecret(
 	ctx context.Context, req resource.ImportStateRequest,
 ) (namespace, name string, diags diag.Diagnostics) {
-	refusal := badImportID
+	invalid := badImportID
 	if req.ID == "" && req.Identity != nil && !req.Identity.Raw.IsFullyNull() {
 		var identity identity
 		diags = req.Identity.Get(ctx, &identity)
@@ -70,7 +70,7 @@ func importedSecret(
 		if identity.Name.IsNull() {
 			name = keys.DefaultName
 		}
-		refusal = badImportIdentity
+		invalid = badImportIdentity
 	} else {
 		var named bool
 		if namespace, name, named = strings.Cut(req.ID, "/"); !named {
@@ -78,7 +78,7 @@ func importedSecret(
 		}
 	}
 	if problems := secretProblems(namespace, name); len(problems) > 0 {
-		diags.Append(refusal(problems))
+		diags.Append(invalid(problems))
 	}
 	return namespace, name, diags
 }

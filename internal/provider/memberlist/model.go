@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 type model struct {
@@ -69,18 +70,15 @@ func (m model) withKnownName(state model) (model, []string) {
 	return m, unknown
 }
 
-// livePrimary is the primary key as last read, "" when there was none.
-func (m *model) livePrimary() string {
-	if elements := attrs.KnownTexts(m.LiveKeyFingerprints.Elements()); len(elements) > 0 {
-		return elements[0]
-	}
-	return ""
-}
+// accepted is primary_key_fingerprint, which in a configuration is the pin.
+func (m *model) accepted() string { return attrs.Fingerprint(m.PrimaryKeyFingerprint) }
 
-// isSameSecret reports whether the live Secret has the UID in state and holds a key.
-func (m *model) isSameSecret(live keys.Observation) bool {
-	return live.Primary() != "" && string(live.UID) == m.UID.ValueString()
-}
+func (m *model) uid() ktypes.UID { return ktypes.UID(m.UID.ValueString()) }
+
+// liveKeys are the keys as last read, the primary key first.
+func (m *model) liveKeys() []string { return attrs.KnownTexts(m.LiveKeyFingerprints.Elements()) }
+
+func (m *model) livePrimary() string { return keys.Primary(m.liveKeys()) }
 
 // moved reports whether the state comes from a moved block and has not been refreshed.
 func (m *model) moved() bool {
@@ -116,9 +114,8 @@ const noHold = "0s"
 func (m *model) observation(o obstacles) keys.Observation {
 	namespace, name := m.where()
 	return keys.Observation{
-		Namespace: namespace, Name: name, UID: ktypes.UID(m.UID.ValueString()),
-		Fingerprints: attrs.KnownTexts(m.LiveKeyFingerprints.Elements()),
-		Immutable:    o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
+		Namespace: namespace, Name: name, UID: m.uid(), Fingerprints: m.liveKeys(),
+		Immutable: o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
 	}
 }
 
@@ -134,6 +131,14 @@ func holdDuration(duration types.String) time.Duration {
 func (m *model) hasWriteOnlyCredentials() bool {
 	return !m.Kubernetes.IsNull() &&
 		attrs.SecretsIn(connection.KubernetesField("").Fields, m.Kubernetes)
+}
+
+// refreshOnceApplied says how the state is read after this configuration has been applied.
+func (m *model) refreshOnceApplied() lifecycle.Refresh {
+	if m.hasWriteOnlyCredentials() {
+		return lifecycle.NoCredentials
+	}
+	return lifecycle.Refreshed
 }
 
 // location is the text of the arguments that select the Secret. A plan holds no credentials.

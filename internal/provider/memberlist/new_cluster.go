@@ -11,9 +11,9 @@ import (
 )
 
 // mayChangeCluster reports whether a different cluster would be recognised and allowed.
-func (op *operation) mayChangeCluster() bool {
-	allow := op.plan.AllowNewCluster
-	return op.private.ClusterUID != "" && (allow.ValueBool() || allow.IsUnknown())
+func (in instance) mayChangeCluster() bool {
+	allow := in.plan.AllowNewCluster
+	return in.private.ClusterUID != "" && (allow.ValueBool() || allow.IsUnknown())
 }
 
 // identifyCluster sets op.clusterUID if allow_new_cluster needs the UID and the connection is
@@ -36,49 +36,40 @@ func (op *operation) identifyCluster(ctx context.Context) error {
 }
 
 // inNewCluster reports whether identifyCluster found a different cluster than the last apply.
-func (op *operation) inNewCluster() bool {
-	return claims.DifferentClusters(op.private.ClusterUID, op.clusterUID)
-}
-
-// asFirstApply returns a copy that has accepted no key. The original keeps guarding the old
-// cluster's key if the copy fails.
-func (op *operation) asFirstApply() *operation {
-	fresh := *op
-	fresh.state, fresh.subject.accepted = model{}, ""
-	fresh.private.AcceptedUID, fresh.private.UsedKey = "", ""
-	return &fresh
+func (in instance) inNewCluster() bool {
+	return claims.DifferentClusters(in.private.ClusterUID, in.clusterUID)
 }
 
 // planNewCluster plans an update even if the new cluster already holds the accepted key. Only an
 // apply records the new UID, and with the old UID a lost key would be regenerated.
-func (op *operation) planNewCluster(ctx context.Context) error {
+func (op *operation) planNewCluster(ctx context.Context) (proposal, error) {
 	live, err := op.observe(ctx)
 	if err != nil {
-		return err
+		return proposal{}, err
 	}
-	fresh, claim := op.asFirstApply(), op.configClaim(claims.Keep, live)
+	claim := op.configClaim(claims.Keep, live)
 	if err := op.claims.Register(claim); err != nil {
-		return err
+		return proposal{}, err
 	}
-	if _, err := fresh.decideCreate(ctx, claim, priorRecord{}, live); err != nil {
-		return err
+	p, err := op.planFirstApply(ctx, op.asFirstApply(), claim, priorRecord{}, live)
+	if err != nil {
+		return p, err
 	}
-	op.plan = fresh.plan
-	op.plan.ID = op.state.id()
-	op.plan.markLiveUnknown()
-	warning := newClusterWarning(op.subject, op.private.ClusterUID, op.clusterUID, live.Primary())
+	p.plan.ID = op.state.id()
+	p.plan.markLiveUnknown()
+	warning := newClusterWarning(op.subject(), op.private.ClusterUID, op.clusterUID, live.Primary())
 	if op.plan.AllowNewCluster.IsUnknown() {
 		warning = lifecycle.Conditional(warning, "allow_new_cluster")
 	}
-	op.diags.Append(warning)
-	return nil
+	return proposal{plan: p.plan, warnings: append(p.warnings, warning)}, nil
 }
 
 func (op *operation) applyNewCluster(ctx context.Context, timeout time.Duration) error {
-	fresh := op.asFirstApply()
-	if err := fresh.create(ctx, timeout); err != nil {
-		return err
+	before := op.instance
+	op.instance = before.asFirstApply()
+	err := op.create(ctx, timeout)
+	if err != nil {
+		op.instance = before // the state keeps guarding the old cluster's key
 	}
-	op.plan, op.private = fresh.plan, fresh.private
-	return nil
+	return err
 }

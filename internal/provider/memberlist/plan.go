@@ -3,7 +3,9 @@ package memberlist
 import (
 	"cmp"
 	"context"
+	"errors"
 	"reflect"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -14,25 +16,32 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
+// proposal is a plan with the decision behind it. After an error, only the warnings count.
+type proposal struct {
+	plan     model
+	change   change
+	warnings diag.Diagnostics
+}
+
 // planCreate plans a new instance from the live Secret.
 func (op *operation) planCreate(ctx context.Context) error {
-	// The delete of a replaced instance receives this private state in place of its own.
-	inherited := op.private.PlannedLocation != ""
-	op.private.AcceptedUID, op.private.DeletedUID, op.private.UsedKey = "", "", ""
-	if !inherited {
-		op.private.WriteOnlyCredentials = op.config.hasWriteOnlyCredentials()
+	// Terraform plans the replacement of an instance that is not tainted twice, and passes the
+	// private state of the first plan to this plan.
+	replaces := op.private.PlannedLocation != ""
+	if op.instance = op.asFirstApply(); !replaces {
+		op.instance = op.forDeleteOfTainted(priorRecord{})
 	}
 	register := func(claim claims.Claim) error {
 		return op.steps().PlanCreate(claim, op.plan.location(), op.plan.DeletionPolicy)
 	}
 	var decided *change // stays nil if the plan cannot read the Secret, or refuses
-	defer func() { op.warnOfTarget(decided) }()
+	defer func() { op.diags.Append(op.targetWarning(decided)) }()
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
 		return register(claim)
 	}
-	op.plan.ID, claim.Name = op.plan.id(), op.subject.where()
+	op.plan.ID, claim.Name = op.plan.id(), op.plan.id().ValueString()
 	if unknown := op.connections.UnknownCluster(op.config.Kubernetes); len(unknown) > 0 {
 		op.diags.Append(clusterUnknown(unknown))
 		return register(claim)
@@ -47,78 +56,97 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return conflict
 	}
 	prior := op.priorAt(claim.IDs)
-	if op.inherit(prior); prior.Accepted != "" {
-		if op.prior().Accepted == "" { // only the UID matched, and Create does not know the UID
-			op.claims.RecordPrior(claim.IDs, prior)
-		}
-		if !inherited {
-			op.private.WriteOnlyCredentials = prior.State.private.WriteOnlyCredentials
-		}
+	if op.instance = op.inheriting(prior); !replaces {
+		op.instance = op.forDeleteOfTainted(prior)
 	}
-	if err == nil && inherited && !op.mayChangeCluster() &&
-		skipsRotation(prior, op.plan, live.Primary()) {
-		err = errRotationInReplacement
+	if prior.Accepted != "" && op.prior().Accepted == "" {
+		op.claims.RecordPrior(claim.IDs, prior) // only the UID matched, and Create does not know the UID
+	}
+	mayRebuild := replaces && op.mayChangeCluster() // behind the same connection, during this apply
+	if err == nil && replaces && !mayRebuild && skipsRotation(prior, op.plan, live.Primary()) {
+		err = refusal{rotationInReplacement(op.subject())}
 	}
 	if err == nil {
-		decided, err = op.decideCreate(ctx, claim, prior, live)
+		var p proposal
+		if p, err = op.planFirstApply(ctx, op.instance, claim, prior, live); err == nil {
+			op.plan, decided = p.plan, &p.change
+		}
+		op.diags.Append(p.warnings...)
 	}
-	if inherited && op.mayChangeCluster() {
-		op.setPlannedPrimary("") // this apply may rebuild the cluster behind the same connection
+	if mayRebuild {
+		op.plan = op.withPrimary("")
 	}
 	if prior = op.prior(); err != nil && prior.Destroyed {
 		// Only Create can keep the accepted key in state, so the refusal is left to Create.
-		op.setPlannedPrimary(prior.Accepted)
+		op.plan = op.withPrimary(prior.Accepted)
 		return nil
 	}
 	return err
 }
 
-// decideCreate plans the decided change and returns it. The change is nil after an error.
-func (op *operation) decideCreate(
-	ctx context.Context, claim claims.Claim, prior priorRecord, live keys.Observation,
-) (*change, error) {
-	c, err := op.decide(ctx, live, op.input())
-	if err != nil {
-		return nil, err
+// planFirstApply plans to adopt the live keys, or to write the first keys.
+func (r *secret) planFirstApply(
+	ctx context.Context, in instance, claim claims.Claim, prior priorRecord, live keys.Observation,
+) (p proposal, err error) {
+	if p.change, err = r.decide(ctx, in, live, in.input()); err != nil {
+		return p, err
 	}
-	op.diags.Append(controllerWarning(op.subject, live.Controller))
-	if !c.action.Writes() {
-		op.warnOfAdoption(prior, claim, live)
-		op.diags.Append(ignoredByAdoption(op.subject, op.config, op.private, live, c.supply)...)
-		op.setPlannedPrimary(live.Primary())
-		return &c, nil
+	a, offered := in.subject(), p.change.supply
+	p.warnings.Append(controllerWarning(a, live.Controller))
+	if p.plan = in.withPrimary(keys.Primary(p.change.after())); !p.change.action.Writes() {
+		p.warnings.Append(adoptionWarnings(a, prior, claim, live)...)
+		p.warnings.Append(notPromoted(a, live), keysNotUsed(a, live.Fingerprints, offered))
+		return p, nil
 	}
+	p.warnings.Append(nothingToPromote(a, offered))
 	claim.Source = claims.Generate
-	if key := c.supply.primary(); key != "" {
+	if key := offered.primary(); key != "" {
 		claim.Contents = []claims.Content{{Location: "the key of " + claim.IDs[0], Value: key}}
 	}
-	op.diags.Append(nothingToPromote(op.subject, op.config, op.private, c.supply)...)
-	op.setPlannedPrimary(first(c.supply.fingerprints))
-	if err := op.claims.Register(claim); err != nil {
-		return nil, err
-	}
-	return &c, nil
+	return p, r.claims.Register(claim)
 }
 
 // decide consults the decision table and logs the result.
-func (op *operation) decide(
-	ctx context.Context, live keys.Observation, input keys.Input,
+func (r *secret) decide(
+	ctx context.Context, in instance, live keys.Observation, input keys.Input,
 ) (change, error) {
-	offered := supplyOf(op.config)
-	action, err := keys.Decide(live, offered.orAssumed(input), input)
-	op.logDecision(ctx, connection.InPlan, live, input, action, err)
-	return change{action, live, input, offered}, err
+	offered := supplyOf(in.config)
+	supplied := offered.fingerprints
+	if !offered.known {
+		supplied = input.RequiredKeys() // apply checks that keys_wo holds these keys
+	}
+	action, err := keys.Decide(live, supplied, input)
+	c := change{action, live, input, offered}
+	r.logDecision(ctx, connection.InPlan, in, c, err)
+	return c, err
+}
+
+func (r *secret) logDecision(ctx context.Context, step string, in instance, c change, err error) {
+	namespace, name := in.where()
+	r.connections.Decided(ctx, step, "Secret "+namespace+"/"+name, c.action.String(), err,
+		map[string]string{
+			"accepted": c.input.Prior.Accepted, "found": strings.Join(c.live.Fingerprints, " "),
+			"planned": c.input.Reviewed.Primary, "uid": string(c.live.UID), "cluster": in.target,
+		})
+}
+
+// uncorrectedFailure returns the error of this run's refresh, unless the configuration has a
+// connection to try instead. Write-only credentials count as such a connection: the refresh would
+// not have run if the last apply had had any.
+func (op *operation) uncorrectedFailure() error {
+	if op.refresh() != lifecycle.ConnectionFailed || op.connections == nil ||
+		!op.plan.Kubernetes.Equal(op.state.Kubernetes) || op.config.hasWriteOnlyCredentials() {
+		return nil
+	}
+	return op.connections.FailedRefreshes.Lookup(op.private.FailureID)
 }
 
 // planUpdate plans an instance that stays, normally from the refreshed state alone, so that a
 // saved plan applies as it was reviewed.
-func (op *operation) planUpdate(ctx context.Context) error {
-	op.private.PlannedLocation = op.plan.location()
-	op.private.FailedRefresh = "" // the update stores a connection that works
-	op.private.PlannedKeys = !op.config.KeysWO.IsNull()
-	op.private.PlannedCredentials = op.config.hasWriteOnlyCredentials()
+func (op *operation) planUpdate(ctx context.Context) (err error) {
+	op.instance = op.beforeUpdate()
+	op.controller = op.claims.Prior(uidAlias(op.state.uid())).State.controller
 	claim := op.stateClaim(claims.Keep)
-	op.subject.controller = op.claims.Prior(uidAlias(op.state.UID.ValueString())).State.controller
 	op.claims.RecordPrior(claim.IDs, op.asPrior())
 	if err := op.claims.Register(claim); err != nil {
 		return err
@@ -135,184 +163,184 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		holdDuration(op.plan.HoldFor) == holdDuration(op.state.HoldFor) {
 		op.plan.HoldFor = op.state.HoldFor
 	}
-
 	if err := op.identifyCluster(ctx); err != nil {
 		return err
 	}
+
+	var p proposal
 	switch unknown := op.connections.UnknownCluster(op.config.Kubernetes); {
 	case op.inNewCluster():
-		return op.planNewCluster(ctx)
-	case op.private.Unread:
-	case len(unknown) > 0 && op.config.Kubernetes.IsNull() && op.state.Kubernetes.IsNull():
-		op.diags.Append(checksMayBeSkipped(unknown))
-	case len(unknown) > 0:
-		op.diags.Append(clusterUnknown(unknown))
-	case !op.stateIsLive() || op.private.PlannedCredentials:
-		return op.planFromRead(ctx)
+		p, err = op.planNewCluster(ctx)
+	case op.refresh() == lifecycle.ConnectionUnknown, len(unknown) > 0:
+		p = op.planUnread(unknown)
+	case op.refresh() != lifecycle.Refreshed, op.private.PlannedCredentials:
+		p, err = op.planFromRead(ctx)
 	case !op.config.Kubernetes.IsNull() && !op.claims.Refreshed():
-		return op.planWithoutRefresh(ctx)
+		p, err = op.planWithoutRefresh(ctx)
 	default:
-		return op.planFromState(ctx)
+		p, err = op.planFromState(ctx, op.instance)
 	}
-	op.setUnreadValues()
+	if op.diags.Append(p.warnings...); err != nil {
+		return err
+	}
+	if op.plan = p.plan; p.change.action == keys.Provide {
+		claim.Source = claims.Generate // an import of an empty Secret may rename another instance
+		return op.claims.Register(claim)
+	}
 	return nil
 }
 
 // planFromRead reads the Secret because the refresh could not use the configured connection.
-func (op *operation) planFromRead(ctx context.Context) error {
+func (op *operation) planFromRead(ctx context.Context) (p proposal, err error) {
 	live, err := op.observe(ctx)
 	if err != nil {
-		if op.private.WriteOnlyCredentials && !op.private.PlannedCredentials {
-			op.diags.Append(ignoredCredentials())
+		if op.refresh() == lifecycle.NoCredentials && !op.private.PlannedCredentials {
+			p.warnings.Append(ignoredCredentials())
 		}
-		return err
+		return p, err
 	}
 	// When count indexes shift, the new connection leads to a Secret that another instance deletes.
 	if err := op.claims.Register(op.configClaim(claims.Keep, live)); err != nil {
-		return err
+		return p, err
 	}
-	return op.planFromLive(ctx, live)
+	return op.planFromLive(ctx, op.instance, live)
 }
 
 // planWithoutRefresh handles a resource's own connection during apply. The connection may have
 // been unknown in the first plan and now lead to a new cluster at the old address. Terraform skips
 // Update after an empty second plan, so an empty or refused plan is confirmed by a read.
-func (op *operation) planWithoutRefresh(ctx context.Context) error {
-	trial := *op
-	trial.diags = new(diag.Diagnostics)
-	refusal := trial.planFromState(ctx)
-	if refusal != nil || reflect.DeepEqual(trial.plan, op.state) {
-		switch live, err := op.observe(ctx); {
-		case err != nil && refusal == nil:
-			op.diags.Append(asWarnings(op.explain(err))...) // Update reports the error
-			op.setUnreadValues()
-			return nil
-		case err == nil && (refusal != nil || !op.state.isSameSecret(live)):
-			return op.planFromLive(ctx, live)
-		}
+func (op *operation) planWithoutRefresh(ctx context.Context) (proposal, error) {
+	p, refused := op.planFromState(ctx, op.instance)
+	if refused == nil && !reflect.DeepEqual(p.plan, op.state) {
+		return p, nil
 	}
-	op.plan = trial.plan
-	op.diags.Append(*trial.diags...)
-	return refusal
+	switch live, err := op.observe(ctx); {
+	case err != nil && refused == nil:
+		p = op.planUnread(nil)
+		p.warnings = append(asWarnings(op.explain(err)), p.warnings...) // Update reports the error
+	case err == nil && (refused != nil || live.Primary() == "" || live.UID != op.state.uid()):
+		return op.planFromLive(ctx, op.instance, live)
+	}
+	return p, refused
 }
 
-// planFromLive refreshes a copy of the state, which a plan cannot change, and plans from the copy.
-func (op *operation) planFromLive(ctx context.Context, live keys.Observation) error {
-	refreshed := *op
-	if op.private.Imported && (op.state.PrimaryKeyFingerprint.IsNull() ||
-		op.state.UID.ValueString() != string(live.UID)) {
+// planFromLive plans from the state that a refresh would have left, without storing that state.
+func (r *secret) planFromLive(
+	ctx context.Context, in instance, live keys.Observation,
+) (proposal, error) {
+	var warnings diag.Diagnostics
+	refreshed, accepted := in, in.state.accepted() != ""
+	if in.private.Imported && (!accepted || in.state.uid() != live.UID) {
 		// The import read the provider's cluster, but the resource's own cluster was meant.
-		switch accepted := !op.state.PrimaryKeyFingerprint.IsNull(); {
+		switch {
 		case live.Primary() == "" && accepted:
-			return errImportedKeyMissing
-		case live.Primary() == "" && op.state.Origin.ValueString() == originImported:
-			return errNothingToImport
-		case live.Primary() != "" && !op.state.UID.IsNull():
-			op.diags.Append(importedFromOwnCluster(op.subject, live))
+			return proposal{}, refusal{importedKeyMissing(in.subject())}
+		case live.Primary() == "" && in.state.Origin.ValueString() == originImported:
+			return proposal{}, refusal{nothingToImport(in.subject())}
+		case live.Primary() != "" && !in.state.UID.IsNull():
+			warnings.Append(importedFromOwnCluster(in.subject(), live))
 		}
 		refreshed.state.PrimaryKeyFingerprint = types.StringNull()
 	}
-	if refreshed.record(live); op.refreshReadOtherConnection() {
-		refreshed.private.UsedKey = op.private.UsedKey
+	if live.Terminating() {
+		warnings.Append(beingDeleted(in.subject(), live))
 	}
-	if err := refreshed.planFromState(ctx); err != nil {
-		return err
-	}
-	op.plan = refreshed.plan
-	op.hideLiveValues(refreshed.state)
-	if op.private.PlannedCredentials != op.private.WriteOnlyCredentials ||
-		op.private.UsedKey != "" && live.Primary() != "" {
+	refreshed = refreshed.afterRead(live, r.connections.HoldsSecret)
+	p, err := r.planFromState(ctx, refreshed)
+	p.plan = hideLiveValues(p.plan, in.state, refreshed.state)
+	p.warnings = append(warnings, p.warnings...)
+	if in.private.PlannedCredentials != (in.refresh() == lifecycle.NoCredentials) ||
+		in.private.History.Sighted != "" && live.Primary() != "" {
 		// Only private state is out of date, and Terraform saves private state only with an update.
-		op.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
+		p.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 	}
-	return nil
+	return p, err
 }
 
 // planFromState decides from the state, and marks unknown exactly what the write can change.
-func (op *operation) planFromState(ctx context.Context) error {
-	input := op.input()
-	if op.config.AllowReplacingKey.IsUnknown() {
+func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, err error) {
+	input := in.input()
+	if in.config.AllowReplacingKey.IsUnknown() {
 		input.Settings.AllowReplacing = input.Prior.Accepted // apply checks the consent
 	}
-	c, err := op.decide(ctx, op.state.observation(op.private.Obstacles), input)
+	c, err := r.decide(ctx, in, in.state.observation(in.private.Obstacles), input)
 	ifRotated := c
-	if compareTriggers(op.plan, op.state) == triggerUnknown {
+	if compareTriggers(in.plan, in.state) == triggerUnknown {
 		// With an unknown trigger, the plan refuses only what apply would refuse either way.
-		if input.Settings.Rotate = true; op.plan.stagesRotation(op.state, input.Prior.Accepted) {
+		if input.Settings.Rotate = true; in.stagesRotation(input.Prior.Accepted) {
 			input.Settings.Promote = input.Prior.Accepted
 		}
-		var refusal error
-		if ifRotated, refusal = op.decide(ctx, c.live, input); err == nil || refusal == nil {
-			op.warnOfPossibleRefusal(cmp.Or(err, refusal))
-			err = nil
+		var refused error
+		if ifRotated, refused = r.decide(ctx, in, c.live, input); err == nil || refused == nil {
+			p.warnings, err = in.possibleRefusal(cmp.Or(err, refused)), nil
 		}
 	}
-	if err == nil && len(op.unknownInputs(c)) == 0 { // otherwise apply may find an undo, or no change
-		err = op.checkAgents(ctx, primaryChange{c.action, c.live.Primary(), first(c.after())})
+	if err == nil && len(in.unknownInputs(c)) == 0 { // otherwise apply may find an undo, or no change
+		err = r.checkAgents(ctx, in, &p.warnings,
+			keys.PrimaryChange{Action: c.action, Before: c.live.Primary(), After: keys.Primary(c.after())})
 	}
 	if err != nil {
-		return err
+		return p, err
 	}
-	op.setPlannedValues(c)
-	if op.createsOrAdopts(c) {
-		op.warnOfTarget(&c)
+	// An update takes on a Secret in the plan of an import, when an import's own connection is first
+	// used, and by restoring a lost Secret.
+	takesOn := in.private.FirstRefresh && r.claims.Refreshed() ||
+		in.private.Imported && !in.plan.Kubernetes.Equal(in.state.Kubernetes) ||
+		c.action == keys.Provide || c.action == keys.Restore
+	if takesOn {
+		p.warnings.Append(in.targetWarning(&c))
 	}
-	op.warnOfChange(c)
-	if c.action != keys.Accept && c.action != keys.Adopt || op.config.PromoteKey.IsUnknown() {
-		op.markUndecidedUnknown(ifRotated)
+	if takesOn || c.action != keys.Keep || compareTriggers(in.plan, in.state) == triggerUnknown {
+		p.warnings.Append(controllerWarning(in.subject(), in.controller))
 	}
-	if op.mayChangeCluster() && op.plan.PrimaryKeyFingerprint.IsUnknown() {
-		op.plan.markLiveUnknown() // the rotation's trigger may be a rebuild of the cluster
-	}
-	if c.action != keys.Provide {
-		return nil
-	}
-	claim := op.stateClaim(claims.Keep) // an import of an empty Secret may rename another instance
-	claim.Source = claims.Generate
-	return op.claims.Register(claim)
+	p.warnings.Append(in.changeWarnings(c, ifRotated)...)
+	p.plan, p.change = in.planOf(c), c
+	return p, nil
 }
 
-// identityChange returns the known change of namespace or name, or nil.
-func (op *operation) identityChange() *lifecycle.ChangedError {
-	switch namespace, name := op.state.where(); {
-	case op.subject.namespace != namespace:
-		return &lifecycle.ChangedError{Argument: "namespace", From: namespace, To: op.subject.namespace}
-	case op.subject.name != name:
-		return &lifecycle.ChangedError{Argument: "name", From: name, To: op.subject.name}
+// possibleRefusal warns of a refusal that holds for only one value of an unknown trigger.
+func (in instance) possibleRefusal(err error) (warnings diag.Diagnostics) {
+	// A copy of another Secret reads the old keys during plan, and the new keys during apply.
+	if _, same := errors.AsType[*keys.SameKeysError](err); same && !in.config.KeysWO.IsNull() {
+		return nil
 	}
-	return nil
+	for _, warning := range asWarnings(in.explain(err)) {
+		warnings.Append(lifecycle.Conditional(warning, rotateAttribute))
+	}
+	return warnings
 }
 
 // planReplacement plans the destroy half. Terraform then plans the create with a null state.
 func (op *operation) planReplacement() error {
-	op.private.PlannedLocation = op.plan.location()
+	op.instance = op.beforeReplacement()
 	err := op.steps().PlanReplacement(op.stateClaim(claims.Forget), op.identityChange(),
 		op.plan.DeletionPolicy)
 	if err == nil {
 		err = op.planDestroy()
-		op.diags.Append(keyNotCopied(op.plan, op.state))
-		op.warnOfTarget(nil) // Terraform drops the warnings of the create's plan
+		// Terraform drops the warnings of the create's plan.
+		op.diags.Append(keyNotCopied(op.plan, op.state), op.targetWarning(nil))
 	}
 	return err
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
 func (op *operation) planDestroy() error {
-	claim := op.stateClaim(claims.Forget)
+	claim, state := op.stateClaim(claims.Forget), op.state
 	op.claims.RecordPrior(claim.IDs, op.asPrior())
 	switch err := op.steps().PlanDestroy(claim); {
 	case err != nil:
 		return err
 	case len(op.claims.Applied(claim)) > 0:
 		return op.checkSuccessors(claim)
-	case !deletes(op.state):
-	case op.private.WriteOnlyCredentials:
-		return errNoCredentialsToDelete
-	case op.connections.HasUnusableSettings(op.state.Kubernetes), op.private.FailedRefresh != "":
-		return errNoConnectionToDelete
-	case op.state.livePrimary() != claim.Accepted:
-		return errKeyNotAccepted
+	case !deletes(state):
+	case op.refresh() == lifecycle.NoCredentials:
+		return refusal{noCredentialsToDelete(state)}
+	case op.refresh() == lifecycle.ConnectionFailed,
+		op.connections.HasUnusableSettings(state.Kubernetes):
+		return refusal{noConnectionToDelete(state)}
+	case state.livePrimary() != claim.Accepted:
+		return refusal{changedBeforeDestroy(state, state.livePrimary(), keys.Identity{})}
 	}
-	op.diags.Append(destroyWarning(op.state, op.connections.Target(op.state.Kubernetes)))
+	op.diags.Append(destroyWarning(state, op.connections.Target(state.Kubernetes)))
 	return nil
 }

@@ -5,60 +5,55 @@ import (
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
 // privateState is what one call must pass to the next call and the state does not show.
+// transitions.go has every change of it.
 type privateState struct {
 	lifecycle.Private
-	// AcceptedUID is the UID of the Secret that held the accepted key. The uid attribute is live.
-	AcceptedUID string
+	// History is stored without the fields that attributes hold. instance.history adds those fields.
+	History keys.History
+	Refresh lifecycle.Refresh
+	// FailureID identifies the error behind lifecycle.ConnectionFailed, within one run.
+	FailureID string
+	// LastRead holds the live attributes while the state hides them.
+	LastRead *liveValues
+	// Imported means that nothing was applied since an import or a move. Neither receives the
+	// configuration, so neither knows the resource's own connection. Imported outlasts any Refresh.
+	Imported bool
 	// ClusterUID identifies the cluster of the last apply, if allow_new_cluster was set.
 	ClusterUID string
-	// UsedKey is the last primary key seen, if that key was never accepted. Agents use that key.
-	UsedKey string
-	// PreviousKey is the key that was accepted before the accepted key, unless an undo came since.
-	PreviousKey string
-	// KeptKeys are the keys that keep_previous_key left as secondary keys.
-	KeptKeys  []string
+	// IDs identify the Secret as of the last apply, for calls that cannot resolve its connection.
+	IDs       claims.IDs
 	Obstacles obstacles
 	// DeletedUID is the Secret that a destroy asked to delete without learning the outcome.
 	DeletedUID string
-	// IDs identify the Secret as of the last apply, for calls that cannot resolve its connection.
-	IDs claims.IDs
-	// WriteOnlyCredentials means that only calls with a configuration can reach the cluster.
-	WriteOnlyCredentials bool
-	// ReadDeferred means that the refresh could not read the Secret, so the plan must read it.
-	ReadDeferred bool
-	// FailedRefresh identifies the error with which the connection in state failed the last refresh.
-	FailedRefresh string
-	// LastRead holds the live attributes while the state hides them. See unread.go.
-	LastRead *liveValues
-	// Imported means that nothing was applied since an import or a move. Neither receives the
-	// configuration, so neither knows the resource's own connection.
-	Imported bool
 	// PlannedKeys and PlannedCredentials record which write-only arguments the plan received.
 	PlannedKeys, PlannedCredentials bool
 }
 
 func (p *privateState) entries() lifecycle.Entries {
 	return append(p.Entries(),
-		lifecycle.Bind("accepted_uid", &p.AcceptedUID),
-		lifecycle.Bind("cluster_uid", &p.ClusterUID),
-		lifecycle.Bind("used_key", &p.UsedKey),
-		lifecycle.Bind("previous_key", &p.PreviousKey),
-		lifecycle.Bind("kept_keys", &p.KeptKeys),
-		lifecycle.Bind("obstacles", &p.Obstacles),
-		lifecycle.Bind("deleted_uid", &p.DeletedUID),
-		lifecycle.Bind("place", &p.IDs),
-		lifecycle.Bind("credentials_write_only", &p.WriteOnlyCredentials),
-		lifecycle.Bind("unasked", &p.ReadDeferred),
-		lifecycle.Bind("failed_refresh", &p.FailedRefresh),
+		lifecycle.Bind("accepted_uid", &p.History.AcceptedUID),
+		lifecycle.Bind("used_key", &p.History.Sighted),
+		lifecycle.Bind("previous_key", &p.History.Previous),
+		lifecycle.Bind("kept_keys", &p.History.Kept),
+		p.Refresh.Bind("unread", lifecycle.ConnectionUnknown),
+		p.Refresh.Bind("unasked", lifecycle.ConnectionUnusable, lifecycle.ConnectionFailed),
+		p.Refresh.Bind("credentials_write_only", lifecycle.NoCredentials),
+		lifecycle.Bind("failed_refresh", &p.FailureID),
 		lifecycle.Bind("last_read", &p.LastRead),
 		lifecycle.Bind("imported", &p.Imported),
+		lifecycle.Bind("cluster_uid", &p.ClusterUID),
+		lifecycle.Bind("place", &p.IDs),
+		lifecycle.Bind("obstacles", &p.Obstacles),
+		lifecycle.Bind("deleted_uid", &p.DeletedUID),
 		lifecycle.Bind("planned_keys", &p.PlannedKeys),
 		lifecycle.Bind("planned_credentials", &p.PlannedCredentials),
 	)
@@ -66,7 +61,11 @@ func (p *privateState) entries() lifecycle.Entries {
 
 // Load reads private state written by any release.
 func (p *privateState) Load(ctx context.Context, from lifecycle.PrivateData) diag.Diagnostics {
-	return p.entries().Load(ctx, from)
+	diags := p.entries().Load(ctx, from)
+	if p.FailureID != "" {
+		p.Refresh = max(p.Refresh, lifecycle.ConnectionFailed)
+	}
+	return diags
 }
 
 // Save writes the entries that changed.
@@ -87,4 +86,35 @@ func obstaclesOf(live keys.Observation) obstacles {
 		o.Finalizers = live.Finalizers
 	}
 	return o
+}
+
+// liveValues are the attributes that report a read. A zero field stands for null.
+//
+// After a failed refresh the state shows no live values, because a check block could pass on
+// outdated values. The guards still need the last values read, so private state keeps them.
+type liveValues struct {
+	UID string `json:"uid,omitempty"`
+	// Fingerprints is empty, and not nil, if the read found no key.
+	Fingerprints []string `json:"fingerprints"`
+	PrimaryBits  int64    `json:"primary_bits,omitempty"`
+}
+
+// withLastRead returns the model with the values that a failed refresh has hidden.
+func (m model) withLastRead(last *liveValues) model {
+	if !m.RefreshFailedAt.IsNull() && last != nil {
+		m.UID, m.PrimaryKeyBits = attrs.OrNull(last.UID), bitsOrNull(last.PrimaryBits)
+		if last.Fingerprints != nil {
+			m.LiveKeyFingerprints = stringList(last.Fingerprints)
+		}
+	}
+	return m
+}
+
+// withoutLastRead returns the model as Terraform stores and shows it.
+func (m model) withoutLastRead() model {
+	if !m.RefreshFailedAt.IsNull() {
+		m.UID, m.PrimaryKeyBits = types.StringNull(), types.Int64Null()
+		m.LiveKeyFingerprints = types.ListNull(types.StringType)
+	}
+	return m
 }

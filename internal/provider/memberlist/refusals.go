@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
@@ -33,7 +32,7 @@ func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagn
 		pinBlock(pinned.Live) + "Only if the change was an accident, and the pinned key has not " +
 		"leaked, return to the pinned key. As in a rotation, every agent must receive that change. " +
 		"To discard the live key and restore the pinned key, " +
-		a.at(pinned.LiveUID).howToRestore(pinned.Pinned)
+		a.howToRestore(pinned.Pinned, pinned.LiveUID)
 	switch {
 	case pinned.Rotation:
 		found = a.triggerChange.String() + ", which requests a different key"
@@ -71,7 +70,7 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 			"%s %s\n\n%s\n\nOnly if the cluster was rebuilt, or no agent uses the key, %sset:%s%s%s",
 		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity), noAddressMeanwhile,
 		outcome(err), a.howToRecoverLost(gone.Accepted), unpin,
-		a.consents.HowToConsent(consentAttribute, a.consent, gone.Accepted), hints, destroy)
+		a.allow.HowToConsent(gone.Accepted), hints, destroy)
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
@@ -130,7 +129,7 @@ func changedBeforeDestroy(state model, primary string, uids keys.Identity) diag.
 	namespace, name := state.where()
 	return notAcceptedDiagnostic(subject{namespace: namespace, name: name}, nil,
 		&keys.NotAcceptedError{
-			Identity: uids, Accepted: attrs.Fingerprint(state.PrimaryKeyFingerprint), Live: primary})
+			Identity: uids, Accepted: state.accepted(), Live: primary})
 }
 
 func noConnectionToDelete(state model) diag.Diagnostic {
@@ -178,13 +177,13 @@ func nothingToImport(a subject) diag.Diagnostic {
 		a.inCluster(), failure.NothingWritten)
 }
 
-func unseenDiagnostic(a subject, err error) diag.Diagnostic {
+func unseenDiagnostic(a subject, err error, _ *keys.NeverReadError) diag.Diagnostic {
 	return errorf("Moved or imported Secret has no key",
 		"%s is missing or empty, and the state has no fingerprint for it. A new key could "+
 			"partition running agents. %s %s\n\nA running antrea-controller restores the Secret. "+
 			"%s\n\nIf no agent uses the old key, run terraform state rm, or replace the moved block "+
 			"with a removed block.",
-		a.inCluster(), noAddressMeanwhile, outcome(err), a.at("").howToRestoreKnown())
+		a.inCluster(), noAddressMeanwhile, outcome(err), a.howToRestoreKnown(""))
 }
 
 const (

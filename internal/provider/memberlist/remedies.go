@@ -53,13 +53,13 @@ func (a subject) saveCommand(uid ktypes.UID, next string) string {
 
 // howToRestore offers the only command that writes a backup. The command checks both ends. The
 // backup must begin with the key, because an older backup would bring back a retired key. The
-// command overwrites keys only in the Secret with the UID a.uid, because kubectl may point at a
+// command overwrites keys only in the Secret with the UID, because kubectl may point at a
 // different cluster, and a restarted antrea-controller may have written a new key since.
-func (a subject) howToRestore(fingerprint string) string {
+func (a subject) howToRestore(fingerprint string, uid ktypes.UID) string {
 	field, expected := ".data.keys", `[ -z "$found" ]`
-	if a.uid != "" {
+	if uid != "" {
 		field = ".metadata.uid"
-		expected = fmt.Sprintf(`{ %s || [ "$found" = %s ]; }`, expected, paste.Quote(string(a.uid)))
+		expected = fmt.Sprintf(`{ %s || [ "$found" = %s ]; }`, expected, paste.Quote(string(uid)))
 	}
 	return "decrypt its backup to " + backupFile + ", one key per line, point kubectl at this " +
 		"cluster, and run:" + paste.Block(
@@ -78,20 +78,14 @@ func (a subject) howToRestore(fingerprint string) string {
 	) + "Then delete " + backupFile + " and apply."
 }
 
-// at returns the subject with the UID of the Secret whose keys a restore may overwrite.
-func (a subject) at(uid ktypes.UID) subject {
-	a.uid = uid
-	return a
-}
-
 // howToRestoreKnown restores the key that the state or the configuration names. Without such a key,
 // no command could tell the right backup from a wrong backup.
-func (a subject) howToRestoreKnown() string {
+func (a subject) howToRestoreKnown(uid ktypes.UID) string {
 	if a.inUse == "" {
 		return "To restore a backup, set primary_key_fingerprint of the billet_memberlist_secret " +
 			"resource to the key that agents use. Its plan then prints the command."
 	}
-	return "To restore the last known key, " + a.inUse + ", " + a.howToRestore(a.inUse)
+	return "To restore the last known key, " + a.inUse + ", " + a.howToRestore(a.inUse, uid)
 }
 
 // howToMakeMutable saves the keys first, because replace --force deletes before it creates.
@@ -109,7 +103,7 @@ const noAddressMeanwhile = "Until the key is back, an agent that starts claims n
 func (a subject) howToRecoverLost(fingerprint string) string {
 	return "A running antrea-controller restores the Secret: do not restart it, wait, then plan " +
 		"again. Otherwise a backup restores the key.\n\nTo restore it, " +
-		a.at("").howToRestore(fingerprint)
+		a.howToRestore(fingerprint, "")
 }
 
 // howToFindWriter changes nothing. Only the writer knows whether a key change was a rotation, an
@@ -126,12 +120,12 @@ func (a subject) howToSurviveDeletion(uid ktypes.UID, primary string) string {
 	}
 	return "If agents use the key, point kubectl at this cluster and save it now:" +
 		a.saveCommand(uid, "") + "To restore it after the deletion, keep that file or " +
-		a.at("").howToRestore(primary)
+		a.howToRestore(primary, "")
 }
 
 // howToStage offers the arguments with which a rotation leaves the primary key in place.
 func (a subject) howToStage(primary string) string {
-	return paste.Block("keep_previous_key = true", a.consents.Assignment(promoteAttribute, primary))
+	return paste.Block("keep_previous_key = true", a.promote.Assignment(primary))
 }
 
 func howToTearDown(state model) string {
@@ -143,11 +137,11 @@ func howToTearDown(state model) string {
 	return removal + paste.Block("terraform apply -refresh=false") + howToDestroy
 }
 
-func (op *operation) rebuildAdvice() string {
+func (in instance) rebuildAdvice() string {
 	switch {
-	case op.mayChangeCluster():
+	case in.mayChangeCluster():
 		return "allow_new_cluster does not apply, because this is the same cluster."
-	case op.plan.AllowNewCluster.ValueBool():
+	case in.plan.AllowNewCluster.ValueBool():
 		return "allow_new_cluster has recorded no cluster identity yet: apply it before a rebuild."
 	}
 	return "Before future rebuilds, set allow_new_cluster and apply."

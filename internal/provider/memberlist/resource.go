@@ -40,16 +40,13 @@ type secret struct {
 	claims      *claims.Registry[PriorState]
 }
 
-// operation is one framework call on one resource instance. Its methods return errors, which
-// finish turns into diagnostics, and add warnings to diags.
+// operation is one framework call on one resource instance. Its methods send the requests and
+// register the claims, and replace the instance as they go. They return errors, which finish turns
+// into diagnostics, and add warnings to diags.
 type operation struct {
 	*secret
-	config, plan, state model
-	private             privateState
-	subject             subject
-	diags               *diag.Diagnostics
-	// clusterUID identifies the live cluster. It is empty without allow_new_cluster.
-	clusterUID string
+	instance
+	diags *diag.Diagnostics
 }
 
 func (r *secret) Metadata(
@@ -106,7 +103,7 @@ func (r *secret) ModifyPlan(
 		// the result.
 		op.plan.RefreshFailedAt = types.StringNull()
 	}
-	err := op.uncorrectedFailure(!req.Plan.Raw.IsNull())
+	err := op.uncorrectedFailure()
 	switch {
 	case err != nil:
 	case req.Plan.Raw.IsNull():
@@ -135,14 +132,14 @@ func (r *secret) Create(
 	err := op.create(ctx, timeout)
 	if prior := op.prior(); err == nil || prior.Destroyed {
 		if err != nil {
-			op.keepAccepted(prior)
+			op.instance = op.afterFailedCreate(prior, op.configIDs())
 		}
 		// Terraform lets the state differ from the plan only after an error. The old value in state
 		// makes the next update rotate.
 		if prior.Destroyed && !prior.State.private.Replacement.IsZero() &&
-			skipsRotation(prior, op.plan, attrs.Fingerprint(op.plan.PrimaryKeyFingerprint)) {
+			skipsRotation(prior, op.plan, op.plan.accepted()) {
 			op.plan.RotateWhenChanged = prior.State.model.RotateWhenChanged
-			err = cmp.Or(err, errRotationPending)
+			err = cmp.Or[error](err, refusal{rotationPending(op.subject())})
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
@@ -160,15 +157,14 @@ func (r *secret) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
 	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
-	stored := op.state.withoutUnreadValues()
-	op.private.FirstRefresh = stored.ID.IsNull() && stored.Origin.ValueString() == originImported
+	stored := op.state.withoutLastRead()
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
 		return
 	}
 	op.finish(ctx, err, resp.Private)
-	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutUnreadValues())...)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutLastRead())...)
 }
 
 // Update does what the plan showed, or stops if the Secret has changed since.
@@ -199,9 +195,9 @@ func (r *secret) Delete(
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
-	stored := op.state.withoutUnreadValues()
+	stored := op.state.withoutLastRead()
 	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
-	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutUnreadValues())...)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutLastRead())...)
 }
 
 func (r *secret) load(
@@ -210,14 +206,16 @@ func (r *secret) load(
 	op := &operation{secret: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.restoreLastRead()
+	op.state = op.state.withLastRead(op.private.LastRead)
 	offered, _, err := parseSupplied(op.config.KeysWO)
 	if err != nil {
 		diags.Append(badKeys(err))
 	}
 	r.connections.RegisterKeys(offered) // before any request whose response could quote the keys
 	diags.Append(op.plan.rejectStoredKeys(offered)...)
-	op.subject = op.newSubject()
+	op.target = r.connections.Target(op.config.Kubernetes)
+	namespace, name := op.where()
+	r.connections.Show(namespace, name, op.state.accepted()) // a data entry may quote the fingerprint
 	return op
 }
 

@@ -8,8 +8,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 const (
@@ -26,12 +24,11 @@ const (
 )
 
 // keyChangeRisk is the risk of rotating to a key or promoting it. key is "" if it is not known yet.
-func (op *operation) keyChangeRisk(key string) string {
-	required := op.plan.RequireHealthyAgents
+func keyChangeRisk(a subject, key string) string {
 	switch {
-	case op.isUndo(key):
+	case a.history.IsUndo(key):
 		return undoRisk
-	case required.ValueBool() || required.IsUnknown():
+	case a.checksAgents:
 		return partitionRisk
 	}
 	return partitionRisk + howToCheckAgents
@@ -39,68 +36,67 @@ func (op *operation) keyChangeRisk(key string) string {
 
 // rotationWarning announces a rotation when the resulting primary key does not depend on any
 // unknown argument.
-func (op *operation) rotationWarning(offered supply) diag.Diagnostic {
-	a, primary := op.subject, op.state.livePrimary()
-	if first(offered.fingerprints) == primary {
+func rotationWarning(a subject, offered supply) diag.Diagnostic {
+	primary := keys.Primary(a.live)
+	if keys.Primary(offered.fingerprints) == primary {
 		return warningAt(rotateAttribute, "Secondary keys will change",
 			"%s, so apply writes keys_wo (key count: %d) to %s. The primary key stays %s, so agents "+
 				"are not disrupted.%s",
 			a.triggerChange, len(offered.fingerprints), a.inCluster(), primary,
-			op.secondaryRemoval(offered))
+			secondaryRemoval(a, offered))
 	}
 	return warningAt(rotateAttribute, "Key will be rotated",
-		"%s, so apply replaces %s", a.triggerChange, op.rotationEffect(offered))
+		"%s, so apply replaces %s", a.triggerChange, rotationEffect(a, offered))
 }
 
 // possibleRotation announces a rotation that depends on unknown inputs. The warning assumes the
 // most disruptive value of keys_wo, because Terraform does not require a write-only value to be the
 // same at apply as in the plan.
-func (op *operation) possibleRotation(unknown ...string) diag.Diagnostic {
+func possibleRotation(a subject, unknown ...string) diag.Diagnostic {
 	reason := "rotate_when_changed is not known before apply. If it changes, apply replaces"
-	if compareTriggers(op.plan, op.state) == triggerChanged {
+	if len(a.triggerChange.entries) > 0 {
 		reason = fmt.Sprintf("%s. Not known before apply: %s. Apply may replace",
-			op.subject.triggerChange, strings.Join(unknown, ", "))
+			a.triggerChange, strings.Join(unknown, ", "))
 	}
 	supplied := ""
-	if !op.config.KeysWO.IsNull() {
+	if a.suppliesKeys {
 		supplied = "\n\nA rotation uses the value that keys_wo has during apply, which may differ from " +
 			"its value now. If that value has no new key, apply stops."
 	}
 	return warningAt(rotateAttribute, "Key may be rotated", "%s %s%s",
-		reason, op.rotationEffect(supply{}), supplied)
+		reason, rotationEffect(a, supply{}), supplied)
 }
 
 // rotationEffect completes the sentence "apply replaces ...".
-func (op *operation) rotationEffect(offered supply) string {
-	primary, effect := op.state.livePrimary(), "The old key stays as a secondary key, for promote_key."
-	if slices.Contains(op.removedByRotation(offered), primary) {
+func rotationEffect(a subject, offered supply) string {
+	primary, effect := keys.Primary(a.live), "The old key stays as a secondary key, for promote_key."
+	if slices.Contains(removedByRotation(a, offered), primary) {
 		effect = "The old key is discarded, unless keep_previous_key is true in the same apply."
 	}
-	if removal := op.secondaryRemoval(offered); removal != "" {
+	if removal := secondaryRemoval(a, offered); removal != "" {
 		effect += removal + " Only promote_key, instead of rotating, returns to a kept key."
 	}
-	if op.subject.triggerChange.renamed {
+	if a.triggerChange.renamed {
 		effect += " To rename an entry without rotating, remove rotate_when_changed, apply, and set " +
 			"it again."
 	}
 	return fmt.Sprintf("the primary key %s of %s. Reverting the value does not undo a rotation: it "+
-		"rotates again. %s\n\n%s", primary, op.subject.inCluster(), effect,
-		op.keyChangeRisk(first(offered.fingerprints)))
+		"rotates again. %s\n\n%s", primary, a.inCluster(), effect,
+		keyChangeRisk(a, keys.Primary(offered.fingerprints)))
 }
 
-func (op *operation) removedByRotation(offered supply) []string {
-	live := attrs.KnownTexts(op.state.LiveKeyFingerprints.Elements())
-	return missing(live, keys.Arrange(keys.Rotate, live, offered.fingerprints,
-		keys.Input{Settings: keys.Settings{KeepPrevious: op.subject.keeps}}))
+func removedByRotation(a subject, offered supply) []string {
+	return keys.Without(a.live, keys.Arrange(keys.Rotate, a.live, offered.fingerprints,
+		keys.Input{Settings: keys.Settings{KeepPrevious: a.keep.ValueBool()}}))
 }
 
 // secondaryRemoval is a sentence on the secondary keys that a rotation removes, or "".
-func (op *operation) secondaryRemoval(offered supply) string {
-	removed := missing(op.removedByRotation(offered), []string{op.state.livePrimary()})
+func secondaryRemoval(a subject, offered supply) string {
+	removed := keys.Without(removedByRotation(a, offered), []string{keys.Primary(a.live)})
 	if len(removed) == 0 {
 		return ""
 	}
-	if op.plan.KeepPreviousKey.IsUnknown() {
+	if a.keep.IsUnknown() {
 		return " Secondary keys that may be removed permanently: " + strings.Join(removed, ", ") + "."
 	}
 	return " Secondary keys removed permanently: " + strings.Join(removed, ", ") + "."
@@ -135,59 +131,58 @@ func firstTrigger(primary string) diag.Diagnostic {
 		primary, howToRotateLater)
 }
 
-func (op *operation) promotionWarning(c change) diag.Diagnostic {
-	a, promoted, removal := op.subject, c.input.Settings.Promote, ""
-	if !a.keeps {
+func promotionWarning(a subject, c change) diag.Diagnostic {
+	promoted, removal := c.input.Settings.Promote, ""
+	if !a.keep.ValueBool() {
 		removal = " Terraform can remove it later only if keep_previous_key is true in this apply."
 	}
 	return warningAt(promoteAttribute, "Key will be promoted",
 		"promote_key makes %s the primary key of %s. %s stays as a secondary key.%s\n\n%s",
-		promoted, a.inCluster(), c.live.Primary(), removal, op.keyChangeRisk(promoted))
+		promoted, a.inCluster(), c.live.Primary(), removal, keyChangeRisk(a, promoted))
 }
 
-func (op *operation) mayPromoteKey() diag.Diagnostic {
+func mayPromoteKey(a subject) diag.Diagnostic {
 	return warningAt(promoteAttribute, "Key may be promoted",
 		"promote_key is not known before apply. If it names a secondary key of %s, that key "+
 			"becomes primary and %s stays as a secondary key.\n\n%s",
-		op.subject.inCluster(), op.subject.accepted, op.keyChangeRisk(""))
+		a.inCluster(), a.accepted, keyChangeRisk(a, ""))
 }
 
 // notPromoted reports a promote_key that apply spends without effect, because apply accepts the
 // live keys. The next consent value is not offered yet, because this apply would spend it too.
-func notPromoted(
-	a subject, config model, private privateState, live keys.Observation,
-) diag.Diagnostics {
-	promoted, unspent := promotion(config, private)
-	if !unspent || promoted == live.Primary() {
+func notPromoted(a subject, live keys.Observation) diag.Diagnostic {
+	promoted := a.promote.Unspent()
+	if promoted == "" || promoted == live.Primary() {
 		return nil
 	}
 	next := "The Secret does not hold that key."
 	if slices.Contains(live.Fingerprints, promoted) {
 		next = "The first plan after this apply prints the value that promotes that key."
 	}
-	return report.One(warningAt(promoteAttribute, "promote_key has no effect in this apply",
+	return warningAt(promoteAttribute, "promote_key has no effect in this apply",
 		"Apply accepts the live keys of %s. The primary key stays %s, although promote_key names %s. %s",
-		a, live.Primary(), promoted, next))
+		a, live.Primary(), promoted, next)
 }
 
-func nothingToPromote(
-	a subject, config model, private privateState, offered supply,
-) diag.Diagnostics {
-	promoted, unspent := promotion(config, private)
-	if !unspent || !offered.known || slices.Index(offered.fingerprints, promoted) == 0 {
+func nothingToPromote(a subject, offered supply) diag.Diagnostic {
+	promoted := a.promote.Unspent()
+	if promoted == "" || !offered.known || slices.Index(offered.fingerprints, promoted) == 0 {
 		return nil
 	}
-	return report.One(warningAt(promoteAttribute, "No key to promote",
+	return warningAt(promoteAttribute, "No key to promote",
 		"promote_key names %s, but the plan found no keys in %s, and apply writes a different "+
 			"primary key. Only keys_wo can supply the named key. If no agent uses that key, remove "+
-			"promote_key.", promoted, a.inCluster()))
+			"promote_key.", promoted, a.inCluster())
 }
 
-func spentPromotion(a subject, config model, promoted string, live []string) diag.Diagnostic {
+func spentPromotion(a subject, live keys.Observation) diag.Diagnostic {
+	promoted := a.promote.Fingerprint
+	if a.promote.Allows(promoted) || promoted == "" || promoted == live.Primary() {
+		return nil
+	}
 	remedy := "The Secret does not hold the key that it names."
-	if slices.Contains(live, promoted) {
-		remedy = "To promote the same key again, set:" +
-			a.consents.HowToConsent(promoteAttribute, config.PromoteKey.ValueString(), promoted)
+	if slices.Contains(live.Fingerprints, promoted) {
+		remedy = "To promote the same key again, set:" + a.promote.HowToConsent(promoted)
 	}
 	return warningAt(promoteAttribute, "promote_key is already spent",
 		"promote_key has no effect on %s. Remove it. %s", a, remedy)
@@ -202,7 +197,7 @@ func secondaryKeysWarning(a subject, c change) diag.Diagnostic {
 	return warningAt("keep_previous_key", "Secondary keys will be removed",
 		"keep_previous_key is false, so apply removes %s from %s. promote_key cannot bring a "+
 			"removed key back. The primary key stays %s, so agents are not disrupted.",
-		strings.Join(missing(c.live.Fingerprints, c.after()), ", "), a.inCluster(), c.live.Primary())
+		strings.Join(keys.Without(c.live.Fingerprints, c.after()), ", "), a.inCluster(), c.live.Primary())
 }
 
 func mayDrop(a subject, kept []string) diag.Diagnostic {
@@ -212,23 +207,28 @@ func mayDrop(a subject, kept []string) diag.Diagnostic {
 }
 
 // rotationNotStaged warns that a spent promote_key does not keep the accepted key primary.
-func rotationNotStaged(
-	a subject, config model, private privateState, accepted string,
-) diag.Diagnostic {
-	if key, unspent := promotion(config, private); unspent || key == "" || key != accepted {
+func rotationNotStaged(a subject, accepted string) diag.Diagnostic {
+	if !a.promote.Names(accepted) || a.promote.Allows(accepted) {
 		return nil
 	}
 	return warningAt(promoteAttribute, "Spent promote_key does not stage this rotation",
 		"This rotation replaces the primary key. The following value stages the new key as a "+
 			"secondary key if it is set in the same apply. Set afterwards, it undoes the rotation:%s",
-		a.consents.HowToConsent(promoteAttribute, config.PromoteKey.ValueString(), accepted))
+		a.promote.HowToConsent(accepted))
 }
 
-func keysNotUsed(a subject, live, offered []string) diag.Diagnostic {
+// keysNotUsed warns if the Secret's primary key is not that of keys_wo, or a key is lacking.
+// Extra live keys do not count, because keep_previous_key leaves them.
+func keysNotUsed(a subject, live []string, keysWO supply) diag.Diagnostic {
+	offered := keysWO.fingerprints
+	if len(offered) == 0 || offered[0] == live[0] && len(keys.Without(offered, live)) == 0 {
+		return nil
+	}
 	found := fmt.Sprintf("has primary key %s, but keys_wo begins with %s", live[0], offered[0])
 	remedy := "To rotate to keys_wo, change rotate_when_changed. "
 	if offered[0] == live[0] {
-		found = "has the supplied primary key, but lacks " + strings.Join(missing(offered, live), ", ")
+		found = "has the supplied primary key, but lacks " +
+			strings.Join(keys.Without(offered, live), ", ")
 		remedy = "To add the missing keys, change rotate_when_changed and set:" + a.howToStage(live[0])
 	}
 	return warningAt("keys_wo_version", "keys_wo does not match the Secret",

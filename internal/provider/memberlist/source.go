@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -115,17 +116,10 @@ func problemOf(live keys.Observation, invalid error) string {
 	case live.Primary() == "":
 		return "the Secret holds no key"
 	case live.Terminating():
-		return "the Secret is being deleted, and waits for: " + waitsFor(live)
+		return "the Secret is being deleted, and waits for: " +
+			cmp.Or(strings.Join(live.Finalizers, ", "), "no finalizers")
 	}
 	return ""
-}
-
-// waitsFor lists the finalizers of a terminating Secret.
-func waitsFor(live keys.Observation) string {
-	if len(live.Finalizers) == 0 {
-		return "no finalizers"
-	}
-	return strings.Join(live.Finalizers, ", ")
 }
 
 func waitExpired(id, waited, problem string) diag.Diagnostic {

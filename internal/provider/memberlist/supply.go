@@ -2,7 +2,6 @@ package memberlist
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -72,35 +71,6 @@ func (s supply) primary() string {
 		return generated
 	}
 	return s.fingerprints[0]
-}
-
-// orAssumed returns the fingerprints for a plan. Unknown keys are assumed to be the required keys,
-// and apply checks that assumption.
-func (s supply) orAssumed(input keys.Input) []string {
-	switch {
-	case s.known:
-		return s.fingerprints
-	case input.Settings.Pinned != "":
-		return []string{input.Settings.Pinned}
-	case input.Settings.Rotate, input.Settings.AllowReplacing == input.Prior.Accepted:
-		// The comparison also holds if no key was accepted.
-		return nil
-	}
-	return []string{input.Prior.Accepted}
-}
-
-// differsFrom reports whether the Secret has a different primary key or lacks a supplied key.
-// Extra live keys do not count, because keep_previous_key leaves them.
-func (s supply) differsFrom(live []string) bool {
-	return len(s.fingerprints) > 0 && len(live) > 0 &&
-		(s.fingerprints[0] != live[0] || len(missing(s.fingerprints, live)) > 0)
-}
-
-// missing returns the wanted fingerprints that are not in others.
-func missing(wanted, others []string) []string {
-	return slices.DeleteFunc(slices.Clone(wanted), func(one string) bool {
-		return slices.Contains(others, one)
-	})
 }
 
 // badKeys has no attribute path, because Terraform would print the source line and its key.

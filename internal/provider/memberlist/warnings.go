@@ -7,89 +7,111 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
-// warnOfChange says what an update does to the keys, and which arguments have no effect.
-func (op *operation) warnOfChange(c change) {
-	a, config, state, warn := op.subject, op.config, op.state, op.diags.Append
-	unknown := op.unknownInputs(c)
+// changeWarnings say what an update does to the keys, what unknown arguments may add to that, and
+// which arguments have no effect. ifRotated is the change if an unknown trigger has changed.
+func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostics) {
+	a, accepted, unknown := in.subject(), c.input.Prior.Accepted, in.unknownInputs(c)
+	warn := warnings.Append
 	predict := func(outcome diag.Diagnostic) { warn(lifecycle.Conditional(outcome, unknown...)) }
-	if c.action != keys.Keep || op.createsOrAdopts(c) ||
-		compareTriggers(op.plan, state) == triggerUnknown {
-		warn(controllerWarning(a, a.controller))
-	}
 	switch c.action {
 	case keys.Replace:
-		predict(newKeyWarning(a, c.input.Prior.Accepted))
+		predict(newKeyWarning(a, accepted))
 	case keys.Rotate:
-		if c.input.Settings.KeepPrevious && c.supply.primary() != c.input.Prior.Accepted {
-			predict(rotationNotStaged(a, config, op.private, c.input.Prior.Accepted))
+		if c.input.Settings.KeepPrevious && c.supply.primary() != accepted {
+			predict(rotationNotStaged(a, accepted))
 		}
 		if len(unknown) > 0 {
-			warn(op.possibleRotation(unknown...))
+			warn(possibleRotation(a, unknown...))
 		} else {
-			warn(op.rotationWarning(c.supply))
+			warn(rotationWarning(a, c.supply))
 		}
 	case keys.Promote:
-		predict(op.promotionWarning(c))
+		predict(promotionWarning(a, c))
 	case keys.Append, keys.Drop:
 		if c.action == keys.Drop && len(unknown) > 0 { // the primary key may change as well
-			warn(mayDrop(a, missing(c.live.Fingerprints, c.after())))
+			warn(mayDrop(a, keys.Without(c.live.Fingerprints, c.after())))
 		} else {
 			warn(secondaryKeysWarning(a, c))
 		}
 	case keys.Provide, keys.Restore:
 		if c.input.Settings.Rotate {
-			predict(rotationSkippedByRestore(a, c.input.Prior.Accepted))
+			predict(rotationSkippedByRestore(a, accepted))
 		}
 	case keys.Accept:
 		predict(changedOutside(a, c.live, c.input))
-		warn(notPromoted(a, config, op.private, c.live)...)
+		warn(notPromoted(a, c.live))
 	case keys.Keep:
-		if allowsReplacing(config, c.input.Prior.Accepted, op.private) {
-			warn(standingConsent(state))
+		if a.allow.Allows(accepted) {
+			warn(standingConsent(a))
 		}
-		if key, asks := promotion(config, op.private); !asks && key != "" && key != c.live.Primary() {
-			warn(spentPromotion(a, config, key, c.live.Fingerprints))
-		}
-		if op.plan.KeepPreviousKey.IsUnknown() && len(op.private.KeptKeys) > 0 {
-			warn(mayDrop(a, op.private.KeptKeys))
+		warn(spentPromotion(a, c.live))
+		if kept := a.history.Kept; a.keep.IsUnknown() && len(kept) > 0 {
+			warn(mayDrop(a, kept))
 		}
 	}
-	if c.action.Writes() {
-		return
-	}
-	if state.trigger() == "" && len(nonNull(op.plan.RotateWhenChanged)) > 0 {
+	if !c.action.Writes() && in.state.trigger() == "" && len(nonNull(in.plan.RotateWhenChanged)) > 0 {
 		warn(firstTrigger(c.live.Primary()))
 	}
-	if !op.plan.KeysWOVersion.Equal(state.KeysWOVersion) && c.supply.differsFrom(c.live.Fingerprints) {
-		warn(keysNotUsed(a, c.live.Fingerprints, c.supply.fingerprints))
+	if !c.action.Writes() && !in.plan.KeysWOVersion.Equal(in.state.KeysWOVersion) {
+		warn(keysNotUsed(a, c.live.Fingerprints, c.supply))
 	}
+	if in.config.PromoteKey.IsUnknown() {
+		warn(mayPromoteKey(a))
+	}
+	switch {
+	case !in.mayDoMore(c), compareTriggers(in.plan, in.state) != triggerUnknown:
+	case ifRotated.action == keys.Append:
+		warn(lifecycle.Conditional(secondaryKeysWarning(a, ifRotated), rotateAttribute))
+	default:
+		warn(possibleRotation(a, rotateAttribute))
+	}
+	return warnings
 }
 
-// warnOfResult reports what an apply did that the plan may not have shown.
-func (op *operation) warnOfResult(
-	claim claims.Claim, prior priorRecord, input keys.Input, result keys.Result,
-) {
+// resultWarnings report what an apply did that the plan may not have shown.
+func resultWarnings(
+	a subject, claim claims.Claim, prior priorRecord, request keys.Request, result keys.Result,
+) (warnings diag.Diagnostics) {
 	switch {
-	case !prior.State.deletedKeys.Empty() && result.Change == keys.CreatedSecret:
-		op.diags.Append(restoredAfterDelete(op.subject, result))
+	case !request.Deleted.Empty() && result.Change == keys.CreatedSecret:
+		warnings.Append(restoredAfterDelete(a, result))
 	case claim.Intent == claims.Create && !result.Action.Writes():
-		op.warnOfAdoption(prior, claim, result.Observation)
-	case result.Action == keys.Accept && input.Reviewed.Primary == "":
-		op.diags.Append(changedOutside(op.subject, result.Observation, input))
+		warnings = adoptionWarnings(a, prior, claim, result.Observation)
+	case result.Action == keys.Accept && request.Reviewed.Primary == "":
+		warnings.Append(changedOutside(a, result.Observation, request.Input))
 	}
 	if result.Action.Writes() { // a plan without a refresh has not seen the owner
-		op.diags.Append(controllerWarning(op.subject, result.Observation.Controller))
+		warnings.Append(controllerWarning(a, result.Observation.Controller))
 	}
 	if result.MetadataAltered {
-		op.diags.Append(metadataOverridden(op.subject))
+		warnings.Append(metadataOverridden(a))
 	}
+	return warnings
+}
+
+// adoptionWarnings say what becomes of the key that the prior instance accepted, and of a requested
+// rotation. They come from the create's plan or from the refresh, whichever Terraform calls later.
+// Under -replace and replace_triggered_by only apply shows them, because Terraform drops the
+// warnings of the create's plan.
+func adoptionWarnings(
+	a subject, prior priorRecord, create claims.Claim, live keys.Observation,
+) (warnings diag.Diagnostics) {
+	if prior.Accepted != "" && live.Primary() != prior.Accepted {
+		warnings.Append(changedOutside(a, live, keys.Input{Prior: keys.Prior{
+			Accepted: prior.Accepted, AcceptedUID: prior.State.private.History.AcceptedUID}}))
+	}
+	if triggersDiffer(prior.State.model, create) {
+		warnings.Append(rotationSkippedByReplacement(a, live.Primary()))
+	} else if live.Primary() == prior.Accepted {
+		warnings.Append(keyOutlivesReplacement(a, prior.Accepted))
+	}
+	return warnings
 }
 
 func warningf(summary, format string, values ...any) diag.Diagnostic {
@@ -144,11 +166,10 @@ func controllerWarning(a subject, owner string) diag.Diagnostic {
 			"its control of the Secret.", a, owner)
 }
 
-func standingConsent(state model) diag.Diagnostic {
+func standingConsent(a subject) diag.Diagnostic {
 	return warningAt(consentAttribute, "allow_replacing_key names the key in use",
-		"%s is the accepted key of Secret %s. Remove allow_replacing_key, or apply will write a "+
-			"new key the next time the Secret is lost.",
-		attrs.Fingerprint(state.PrimaryKeyFingerprint), state.ID.ValueString())
+		"%s is the accepted key of %s. Remove allow_replacing_key, or apply will write a "+
+			"new key the next time the Secret is lost.", a.accepted, a)
 }
 
 func mayReplaceKey(a subject) diag.Diagnostic {
@@ -205,14 +226,14 @@ func clusterUnknown(unknown []string) diag.Diagnostic {
 }
 
 // rebuildWarning says what apply does if an unknown connection leads to a rebuilt cluster.
-func (op *operation) rebuildWarning() diag.Diagnostic {
-	effect := "a new key needs allow_replacing_key. " + op.subject.ifRebuilt
-	if op.mayChangeCluster() {
+func (in instance) rebuildWarning() diag.Diagnostic {
+	effect := "a new key needs allow_replacing_key. " + in.subject().ifRebuilt
+	if in.mayChangeCluster() {
 		effect = "allow_new_cluster creates or adopts the Secret there."
 	}
 	return warningf("Cluster may be rebuilt",
 		"The connection for %s is unknown until apply. If it leads to a new cluster, %s",
-		op.subject, effect)
+		in.subject(), effect)
 }
 
 func newClusterWarning(a subject, oldUID, newUID, primary string) diag.Diagnostic {
@@ -241,22 +262,18 @@ func refreshDeferred(unknown []string) diag.Diagnostic {
 		connection.SettingNames("kubernetes", unknown))
 }
 
+func refreshFailed(a subject, err error) diag.Diagnostic {
+	return warningf("Secret was not refreshed: last applied connection failed",
+		"%s could not be read, so the refresh did not check it for drift. If the kubernetes argument "+
+			"has changed, the plan reads through the new connection. Otherwise the plan fails. "+
+			"With -refresh-only, neither happens.\n\nCause: %s", a, err)
+}
+
 func refreshSkipped(err error) diag.Diagnostic {
 	return warningf("Secret was not refreshed: unusable connection",
 		"The refresh could not use the connection that it found in state. The live attributes are "+
 			"null until the next read. If the resource is still configured, the plan uses its "+
 			"configured connection.\n\nCause: %s", err)
-}
-
-// ignoredByAdoption reports the arguments that have no effect when a create adopts the live keys.
-func ignoredByAdoption(
-	a subject, config model, private privateState, live keys.Observation, offered supply,
-) diag.Diagnostics {
-	diags := notPromoted(a, config, private, live)
-	if offered.differsFrom(live.Fingerprints) {
-		diags.Append(keysNotUsed(a, live.Fingerprints, offered.fingerprints))
-	}
-	return diags
 }
 
 func metadataOverridden(a subject) diag.Diagnostic {

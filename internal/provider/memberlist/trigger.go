@@ -5,7 +5,51 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
+
+// triggerState says whether rotate_when_changed requests a rotation.
+type triggerState int
+
+const (
+	triggerUnchanged triggerState = iota
+	triggerChanged
+	triggerUnknown
+)
+
+// compareTriggers ignores null elements. A first value, as after an import, is not a change, and
+// neither is removing all values.
+func compareTriggers(plan, state model) triggerState {
+	before, after := nonNull(state.RotateWhenChanged), nonNull(plan.RotateWhenChanged)
+	switch {
+	case len(before) == 0, plan.RotateWhenChanged.IsNull():
+	case !attrs.Known(plan.RotateWhenChanged):
+		return triggerUnknown
+	case len(after) > 0 && !maps.EqualFunc(before, after, attr.Value.Equal):
+		return triggerChanged
+	}
+	return triggerUnchanged
+}
+
+// nonNull returns the elements that are not null.
+func nonNull(value types.Map) map[string]attr.Value {
+	all := value.Elements() // a copy
+	maps.DeleteFunc(all, func(_ string, element attr.Value) bool { return element.IsNull() })
+	return all
+}
+
+// trigger is rotate_when_changed as comparable text, or "" if no value is set.
+func (m *model) trigger() string {
+	if values := nonNull(m.RotateWhenChanged); len(values) > 0 || m.RotateWhenChanged.IsUnknown() {
+		return fmt.Sprint(values)
+	}
+	return ""
+}
 
 // maxNamedEntries keeps a warning readable when a whole map changes.
 const maxNamedEntries = 8
@@ -24,7 +68,7 @@ func compareEntries(plan, state model) (result triggerChange) {
 	}
 	before, after := nonNull(state.RotateWhenChanged), nonNull(plan.RotateWhenChanged)
 	names := slices.Sorted(maps.Keys(before))
-	added := missing(slices.Sorted(maps.Keys(after)), names)
+	added := keys.Without(slices.Sorted(maps.Keys(after)), names)
 	for _, name := range names {
 		value, kept := after[name]
 		successor := slices.IndexFunc(added,

@@ -1,0 +1,44 @@
+package lifecycle
+
+import "slices"
+
+// Refresh says how the live attributes in state were read. It tells the plan whether to decide from
+// the state, to read for itself, or to leave the checks to apply.
+type Refresh int
+
+// If an earlier release stored several of these values at once, the latest in this list counts.
+const (
+	// Refreshed means that the last refresh or apply read through the connection in state.
+	Refreshed Refresh = iota
+	// OtherConnection is Refreshed as a plan sees it whose configuration has a different connection.
+	// The state may then describe a different object. This value is never stored.
+	OtherConnection
+	// ConnectionUnusable means that the connection in state is missing or invalid on this machine.
+	ConnectionUnusable
+	// ConnectionFailed means that the read failed, and only a changed connection can pass the plan.
+	ConnectionFailed
+	// ConnectionUnknown means that provider settings were unknown. The second plan, during apply,
+	// must then leave the same values unknown as the first plan.
+	ConnectionUnknown
+	// NoCredentials means that the last apply used write-only credentials. Terraform passes those
+	// neither to a refresh nor to a destroy, so only a plan or an apply can read.
+	NoCredentials
+)
+
+// Bind stores true under the key while the Refresh has one of the values. A stored true loads as
+// the first of the values.
+func (r *Refresh) Bind(key string, values ...Refresh) Entry {
+	var set bool
+	flag := Bind(key, &set)
+	decode := func(stored []byte) error {
+		err := flag.decode(stored)
+		if set {
+			*r = max(*r, values[0])
+		}
+		return err
+	}
+	return Entry{key, decode, func(stored []byte) ([]byte, error) {
+		set = slices.Contains(values, *r)
+		return flag.encode(stored)
+	}}
+}

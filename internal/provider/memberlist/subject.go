@@ -1,0 +1,87 @@
+package memberlist
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+)
+
+// subject is the context that diagnostics about one Secret need.
+type subject struct {
+	namespace, name string
+	// own is the resource's own connection, or null if the provider's connection is used.
+	own types.Object
+	// target says how the cluster is reached; "" when that is not known.
+	target string
+	// needs lists the RBAC verbs on Secrets that the configuration requires.
+	needs []string
+
+	// The remaining fields are zero for a data source or an ephemeral resource.
+	inState bool
+	history keys.History
+	// live are the keys as last read, and accepted is the primary key in state.
+	live     []string
+	accepted string
+	// inUse is the key in use, or else the pinned key.
+	inUse string
+	// allow, promote and keep are allow_replacing_key, promote_key and keep_previous_key.
+	allow, promote lifecycle.ConsentArgument
+	keep           types.Bool
+	// suppliesKeys and checksAgents say that keys_wo and require_healthy_agents may take effect.
+	suppliesKeys, checksAgents bool
+	// ifRebuilt explains why allow_new_cluster does not cover a missing key.
+	ifRebuilt string
+	// triggerChange says that rotate_when_changed changed, and in which entries.
+	triggerChange triggerChange
+}
+
+func (in instance) subject() subject {
+	plan, history := in.plan, in.history()
+	a := subject{
+		own: in.config.Kubernetes, target: in.target, needs: []string{"get", "create", "update"},
+		inState: !in.state.Name.IsNull(), history: history, live: in.state.liveKeys(),
+		accepted: history.Accepted, inUse: cmp.Or(history.InUse(), in.config.accepted()),
+		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
+		suppliesKeys: !in.config.KeysWO.IsNull(),
+		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
+		ifRebuilt:    in.rebuildAdvice(), triggerChange: compareEntries(plan, in.state),
+	}
+	a.namespace, a.name = in.where()
+	if plan.DeletionPolicy.ValueString() == policyDelete {
+		a.needs = append(a.needs, "delete")
+	}
+	if holdDuration(plan.HoldFor) > 0 {
+		a.needs = append(a.needs, "list", "watch")
+	}
+	return a
+}
+
+func (a subject) String() string { return "Secret " + a.where() }
+
+// inCluster names the Secret and the connection in effect, for messages that announce a write or
+// that a wrong cluster could cause. Terraform drops a misspelt key of the kubernetes argument.
+func (a subject) inCluster() string {
+	if a.target == "" {
+		return a.String()
+	}
+	return fmt.Sprintf("%s (reached through %s)", a, a.target)
+}
+
+func (a subject) where() string { return a.namespace + "/" + a.name }
+
+// role grants every verb that the configuration needs. If the denied request was for the cluster
+// UID, role also covers the Secret, which is requested next.
+func (a subject) role(denied *kube.RequestError) string {
+	text := denied.Role(a.needs...)
+	if denied.Namespace == "" {
+		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
+			Name: a.name}
+		text += next.Role(a.needs...)
+	}
+	return text
+}
