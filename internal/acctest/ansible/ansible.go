@@ -40,15 +40,29 @@ type Result struct {
 	Status int
 }
 
-// New installs the checkout's collection with ansible-galaxy.
+// New links the checkout's collection into place, which is faster than an installation. If Ansible
+// is unavailable the test skips, or fails when CI is set.
 func New(t *testing.T) *Runner {
 	t.Helper()
-	return NewFrom(t, filepath.Join(programs.Root(), "ansible"))
+	r := newRunner(t)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(r.Collection()), 0o755),
+		os.Symlink(filepath.Join(programs.Root(), "ansible"), r.Collection())); err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
-// NewFrom installs the collection from a directory or a git URL. If Ansible is unavailable the
-// test skips, or fails when CI is set.
+// NewFrom is New for a collection that ansible-galaxy installs from a directory or a git URL.
 func NewFrom(t *testing.T, source string) *Runner {
+	t.Helper()
+	r := newRunner(t)
+	if result := r.run("ansible-galaxy", "collection", "install", "--offline", source); result.Status != 0 {
+		t.Fatalf("ansible-galaxy:\n%s", result.Output)
+	}
+	return r
+}
+
+func newRunner(t *testing.T) *Runner {
 	t.Helper()
 	programs.SkipIfShort(t)
 	playbook, err := programs.Provide(t.Context(), "ansible-core", t.Output())
@@ -62,10 +76,12 @@ func NewFrom(t *testing.T, source string) *Runner {
 	if err := os.WriteFile(filepath.Join(r.Home, ".ansible.cfg"), []byte(configuration), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if result := r.run("ansible-galaxy", "collection", "install", "--offline", source); result.Status != 0 {
-		t.Fatalf("ansible-galaxy:\n%s", result.Output)
-	}
 	return r
+}
+
+// Collection returns the directory in which Ansible finds the collection.
+func (r *Runner) Collection() string {
+	return filepath.Join(r.Home, ".ansible", "collections", "ansible_collections", "billetdev", "authority")
 }
 
 // Play runs ansible-playbook.

@@ -144,7 +144,7 @@ func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {
 		t.Fatalf("%v: %s", err, output)
 	}
 	runner := ansible.NewFrom(t, "git+file://"+repository+"#/ansible/")
-	entries, err := os.ReadDir(filepath.Join(runner.Home, ".ansible/collections/ansible_collections/billetdev/authority"))
+	entries, err := os.ReadDir(runner.Collection())
 	must(t, err)
 	shipped := []string{"FILES.json", "MANIFEST.json", "README.md", "meta", "playbooks", "plugins"}
 	for _, entry := range entries {
