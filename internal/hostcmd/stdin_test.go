@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
 
 func document(t *testing.T, f *harness.Fleet) []byte {
@@ -41,7 +42,7 @@ func TestStdin_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {
 	for _, path := range []string{"-", "file=/dev/stdin", "file=/dev/fd/63", "file=" + strings.Join(strings.Fields(whole), "")} {
 		harness.Wants(t, h.run(failed, "adopt", dir, "--store", path), "--store file=-")
 	}
-	harness.WantsNot(t, h.printed.String(), key)
+	leaktest.WantNone(t, h.printed.String(), key)
 	harness.WantsNot(t, h.printed.String(), whole[len(whole)/2:][:40])
 
 	silent, writer, err := os.Pipe()

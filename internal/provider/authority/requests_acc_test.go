@@ -16,11 +16,11 @@ var (
 	documentedCall = regexp.MustCompile("`([A-Za-z]+)`( twice)?")
 )
 
-// documentedRequests parses the permissions guide's table, and returns each step's calls for one
+// documentedRequests parses the table in DESIGN.md, and returns each step's calls for one
 // kind of store, in order.
 func documentedRequests(t *testing.T, kind string) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("../../../templates/guides/permissions.md.tmpl")
+	text, err := os.ReadFile("../../../DESIGN.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func documentedRequests(t *testing.T, kind string) map[string][]string {
 	return steps
 }
 
-// Each step must send exactly the requests that the permissions guide lists.
+// Each step must send exactly the requests that DESIGN.md lists.
 func TestAccWireAuthority_SendsDocumentedAWSRequests(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
