@@ -14,8 +14,8 @@ import (
 const (
 	// HowToRetire follows any advice to retire a previous authority. billet ca retire deletes the key
 	// without checking the nodes.
-	HowToRetire = `To check the nodes and then retire, follow "Rotate" or "Rotate by hand" in the ` +
-		"provider's CA rotation guide."
+	HowToRetire = `To check the nodes and then retire, follow "Rotate" in the provider's guide ` +
+		`"Rotate billet's CA".`
 	// HowToRestoreVersion is the advice for a store that holds no valid document. The last valid
 	// version may hold a retired authority.
 	HowToRestoreVersion = `follow "Restore a damaged store" in the provider's guide "Stores and KMS ` +

@@ -75,7 +75,7 @@ func authorityStays(deployment, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Replacing the resource does not change the authority",
 		fmt.Sprintf("Deployment %s keeps authority %s and its private key. To rotate, run the playbook "+
 			"billetdev.authority.rotate. If the key has leaked, follow \"Rotate quickly after a leak\" in "+
-			"the provider's CA rotation guide.", deployment, fingerprint))
+			`the provider's guide "Rotate billet's CA".`, deployment, fingerprint))
 }
 
 // assumedArguments names the unknown arguments for which the plan assumes the value in state.

@@ -27,7 +27,7 @@ const (
 		"terraform state rm."
 	howToForget    = "To leave the store unchanged, " + forgetResource
 	howToStartOver = ` To start over and enroll every node again, see "Restore the authority" in ` +
-		"the provider's troubleshooting guide, which uses terraform state rm."
+		`the provider's guide "Troubleshooting", which uses terraform state rm.`
 )
 
 const howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +

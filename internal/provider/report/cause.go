@@ -12,7 +12,7 @@ import (
 // SameApplyGrant is the remedy for a denial that depends_on does not prevent, because a plan reads
 // before anything is applied.
 const SameApplyGrant = "If the same apply grants this access, apply the grant first " +
-	"with -target, or see the provider's Recipes guide."
+	`with -target, or see the provider's guide "Recipes".`
 
 // causes maps each cause to a finding and a remedy. A finding continues a sentence that begins with
 // the service's name.
