@@ -14,6 +14,7 @@ import (
 //
 // Agents load whatever primary key the Secret holds, and keep that key if the Secret is lost. The
 // key in use is therefore the primary key that was seen last, whether or not an apply accepted it.
+// A read outlasts its run only if Terraform saves the state, which a plan does not.
 //
 // Only AfterRead and AfterApply advance a History. A read that fails has seen nothing, so it has no
 // transition. Starting with the accepted key A:
@@ -31,10 +32,10 @@ type History struct {
 	Accepted string
 	// AcceptedUID is the UID of the last Secret that held Accepted.
 	AcceptedUID types.UID
-	// Found is the primary key at the last successful read or apply.
+	// Found is the primary key at the last successful read or apply, or "" if the Secret held none.
 	Found string
-	// Sighted is the key in use where Found does not show that key: the Secret has lost the key
-	// since, or an apply stopped at the key and so could not record a read.
+	// Sighted is the key in use if that key is neither Found nor Accepted: either a later read found
+	// the Secret without keys, or an apply met the key and refused, which records no read.
 	Sighted string
 	// Previous is the key that was accepted before Accepted, and to which an undo returns.
 	Previous string
@@ -89,7 +90,7 @@ func (h History) previousAfter(accepted, primary string) string {
 	case accepted:
 		return h.Previous
 	case h.Previous:
-		return "" // this was the undo, and going to the newer key again is a rotation
+		return "" // an undo has no undo: a return to the newer key counts as a rotation
 	}
 	return accepted
 }

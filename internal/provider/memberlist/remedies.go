@@ -102,8 +102,9 @@ const noAddressMeanwhile = "Until the key is back, an agent that starts claims n
 // howToRecoverLost gives the remedies for a lost key that keep the key, the safest first.
 func (a subject) howToRecoverLost(fingerprint string) string {
 	return "A running antrea-controller restores the Secret: do not restart it, wait, then plan " +
-		"again. Otherwise a backup restores the key.\n\nTo restore it, " +
-		a.howToRestore(fingerprint, "")
+		"again. Otherwise a backup restores the key.\n\nA plan records no key. If someone has rotated " +
+		"since the last apply, agents use the newer key, so put that key's fingerprint in the line " +
+		"want= below.\n\nTo restore the key, " + a.howToRestore(fingerprint, "")
 }
 
 // howToFindWriter changes nothing. Only the writer knows whether a key change was a rotation, an
