@@ -123,7 +123,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		op.plan.ID = op.assumed.id()
 	}
 	switch {
-	case t.unknown, op.private.Unread && !t.newStore:
+	case t.unknown, op.private.Refresh == lifecycle.ConnectionUnknown && !t.newStore:
 		op.deferDecision(t)
 	case op.private.Observation == nil && !op.state.moved():
 		return errNeverRefreshed
@@ -155,10 +155,11 @@ func (op *operation) normalize(ctx context.Context) (unknown []string) {
 func (op *operation) checkStore(ctx context.Context, t target) error {
 	applied := op.state.store()
 	switch was := resolveStoreID(ctx, op.connections, applied); {
-	case !op.private.Unread && !op.state.moved() && len(unknownSettings(op.connections, applied)) > 0:
+	case op.private.Refresh == lifecycle.Refreshed && !op.state.moved() &&
+		len(unknownSettings(op.connections, applied)) > 0:
 		return errStoreUnguarded
 	case !t.newStore:
-	case op.private.Unread && op.plan.store().sameSpelling(applied):
+	case op.private.Refresh == lifecycle.ConnectionUnknown && op.plan.store().sameSpelling(applied):
 		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.storeID.String()}
 	case t.isInOtherAccount(was, applied):
 		return &accountChangedError{was, t.storeID}
@@ -187,7 +188,7 @@ func (op *operation) plansNoChange() bool {
 // deferDecision leaves every check to apply.
 func (op *operation) deferDecision(t target) {
 	op.plan.markUnknown()
-	if t.creates || !op.private.Unread {
+	if t.creates || op.private.Refresh == lifecycle.Refreshed {
 		op.diags.Append(checksDeferred(unknownSettings(op.connections, t.store))...)
 	}
 	op.warnOfStandingConsents(t)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -19,7 +20,7 @@ func (op *operation) read(ctx context.Context) error {
 	case op.state.moved(): // only the configuration names the host, so the plan reads
 	case len(unknown) > 0:
 		op.diags.Append(refreshDeferred(unknown))
-		op.private.Unread = true
+		op.private.Refresh = lifecycle.ConnectionUnknown
 	default:
 		if err := op.refresh(ctx); err != nil {
 			return err
@@ -72,7 +73,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	case observed.Local.Err() != nil, observed.Published.Err() != nil:
 		_, err := wireshare.Decide(observed, "", wireshare.Settings{}, time.Now())
 		return err
-	case observed.Empty() && !private.Unread:
+	case observed.Empty() && private.Refresh == lifecycle.Refreshed:
 		return errNotFound
 	default:
 		state.fillImportDefaults(ctx, op.connections)
@@ -102,7 +103,7 @@ func (op *operation) refresh(ctx context.Context) error {
 		observed = observed.Since(*private.Observation, false)
 	}
 	private.Observation, private.ReadFailure = &observed, readFailureOf(observed)
-	private.Unread = false
+	private.Refresh = lifecycle.Refreshed
 	private.DeletionScheduled = state.deletesPublished() &&
 		wireshare.IsOwnDeletion(observed.Published.Err())
 	state.observe(observed)

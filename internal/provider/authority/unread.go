@@ -6,6 +6,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -38,7 +39,7 @@ func (op *operation) hideUnreadSides() {
 		return
 	}
 	var hidden lastRead
-	deferred := op.private.Unread || observed == nil
+	deferred := op.private.Refresh == lifecycle.ConnectionUnknown || observed == nil
 	if !state.storeOnly() && (deferred || observed.Local.State == wireshare.Unreadable) {
 		hidden.Local = &sideValues{Fingerprint: state.LocalFingerprint.ValueString(),
 			Previous: state.LocalPreviousFingerprint.ValueString()}

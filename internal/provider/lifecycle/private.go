@@ -22,9 +22,9 @@ type PrivateData interface {
 // Private is the part of private state that both resources have.
 type Private struct {
 	Consents Consents
-	// Unread means that the refresh was skipped because provider settings were unknown. The second
-	// plan, during apply, then leaves the same values unknown as the first plan.
-	Unread bool
+	// An authority uses only Refreshed and ConnectionUnknown, because its observation records which
+	// side could not be read.
+	Refresh Refresh
 	// FirstRefresh means that the last refresh directly followed an import, so the next plan is the
 	// import's plan.
 	FirstRefresh bool
@@ -36,7 +36,7 @@ type Private struct {
 // Entries binds the fields to their keys. The keys are a stored format and never change.
 func (p *Private) Entries() Entries {
 	return Entries{
-		Bind("consents", &p.Consents.Ledger), Bind("unread", &p.Unread),
+		Bind("consents", &p.Consents.Ledger), p.Refresh.Bind("unread", ConnectionUnknown),
 		Bind("planned_place", &p.PlannedLocation), Bind("replacement", &p.Replacement),
 		Bind("first_refresh", &p.FirstRefresh),
 	}

@@ -117,7 +117,7 @@ func (s Steps[S]) PlanDestroy(claim claims.Claim) error {
 // AfterApply records a successful create or update, and clears what only the plan needed.
 func (s Steps[S]) AfterApply(claim claims.Claim) {
 	s.Claims.RecordApplied(claim)
-	s.Private.Unread, s.Private.Replacement = false, Replacement{}
+	s.Private.Refresh, s.Private.Replacement = Refreshed, Replacement{}
 }
 
 // BeforeDelete refuses to drop the state's last record of an accepted key. A delete records its

@@ -19,7 +19,6 @@ type privateState struct {
 	lifecycle.Private
 	// History is stored without the fields that attributes hold. instance.history adds those fields.
 	History keys.History
-	Refresh lifecycle.Refresh
 	// FailureID identifies the error behind lifecycle.ConnectionFailed, within one run.
 	FailureID string
 	// LastRead holds the live attributes while the state hides them.
@@ -44,7 +43,6 @@ func (p *privateState) entries() lifecycle.Entries {
 		lifecycle.Bind("used_key", &p.History.Sighted),
 		lifecycle.Bind("previous_key", &p.History.Previous),
 		lifecycle.Bind("kept_keys", &p.History.Kept),
-		p.Refresh.Bind("unread", lifecycle.ConnectionUnknown),
 		p.Refresh.Bind("unasked", lifecycle.ConnectionUnusable, lifecycle.ConnectionFailed),
 		p.Refresh.Bind("credentials_write_only", lifecycle.NoCredentials),
 		lifecycle.Bind("failed_refresh", &p.FailureID),

@@ -146,9 +146,9 @@ func (in instance) afterApply(
 	}
 	in.private = privateState{
 		Private: in.private.Private, History: in.history().AfterApply(request, result, nil),
-		Refresh: in.config.refreshOnceApplied(), ClusterUID: in.clusterUID, IDs: ids,
-		Obstacles: obstaclesOf(result.Observation),
+		ClusterUID: in.clusterUID, IDs: ids, Obstacles: obstaclesOf(result.Observation),
 	}
+	in.private.Refresh = in.config.refreshOnceApplied()
 	in.plan.setAppliedValues(result, before)
 	return in
 }
