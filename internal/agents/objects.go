@@ -3,12 +3,15 @@ package agents
 import (
 	"slices"
 	"time"
-
-	corev1 "k8s.io/api/core/v1"
 )
 
-// shutdownTaint is set by the cloud controller while the cloud reports that the machine is off.
-const shutdownTaint = "node.cloudprovider.kubernetes.io/shutdown"
+// offTaints mark a machine that is off. The cloud controller sets the first taint, and an operator
+// sets the second.
+var offTaints = []string{"node.cloudprovider.kubernetes.io/shutdown", "node.kubernetes.io/out-of-service"}
+
+type taint struct {
+	Key string `json:"key"`
+}
 
 // node is the decoded part of a Node.
 type node struct {
@@ -16,7 +19,7 @@ type node struct {
 		Name string `json:"name"`
 	} `json:"metadata"`
 	Spec struct {
-		Taints []corev1.Taint `json:"taints"`
+		Taints []taint `json:"taints"`
 	} `json:"spec"`
 }
 
@@ -24,9 +27,7 @@ type node struct {
 // current key when the machine starts. A Node that is only not ready, unreachable or being deleted
 // may still run an agent that keeps the old key.
 func (n node) isOff() bool {
-	return slices.ContainsFunc(n.Spec.Taints, func(taint corev1.Taint) bool {
-		return taint.Key == shutdownTaint || taint.Key == corev1.TaintNodeOutOfService
-	})
+	return slices.ContainsFunc(n.Spec.Taints, func(t taint) bool { return slices.Contains(offTaints, t.Key) })
 }
 
 // agentInfo is the decoded part of an AntreaAgentInfo, which has the name of its node.
