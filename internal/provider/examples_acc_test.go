@@ -131,13 +131,13 @@ func TestAccBackupExample_SavesAllFilesAndRepeatsAfterRotation(t *testing.T) {
 func TestAccBackupExample_TakesTheStoreFromItsComment(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
-	c.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority"
 	dir, restored := c.Host(), t.TempDir()
 	fingerprint := c.Mint(dir, wirecerttest.Options{})
 	c.PublishTo(c.Secret(), dir)
 	s := harness.Example(t, "backup", "",
 		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment, "TF_VAR_encrypt=cat >backup"),
-		"  store = { file", "  # { file", "#   { secrets_manager", "store = { secrets_manager")
+		"  store = { file", "  # { file", "#   { secrets_manager", "store = { secrets_manager",
+		"billet/${var.deployment}/node-wire-authority", c.Name)
 	s.Apply(0)
 	if adoptFromFile(t, restored, s.Path("backup")); c.Local(restored) != fingerprint {
 		t.Errorf("the backup holds %s, want %s", c.Local(restored), fingerprint)
