@@ -96,6 +96,15 @@ func (r *run) readsInPlan(address string) bool {
 	})
 }
 
+// matchesTooLate reports whether every diagnostic concerns a Secret that is replaced through a
+// changed connection without a refresh. That is a documented limit: only the apply can match the
+// old instance with the new instance, and Terraform then rejects the accepted key before any write.
+func (r *run) matchesTooLate(found terraform.Diagnostics) bool {
+	return r.applies && r.options.SkipRefresh && !slices.ContainsFunc(found, func(d terraform.Diagnostic) bool {
+		return !r.replaces(d.Address) || !r.readsInPlan(d.Address)
+	})
+}
+
 // usesToken reports whether the object's own connection has write-only credentials.
 func (o stateObject) usesToken() bool {
 	return textOf(attributesOf(o.values["kubernetes"])["host"]) != ""

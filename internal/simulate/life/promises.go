@@ -192,8 +192,9 @@ func (env *environment) checkState(r *run) *Failure {
 	}
 	for _, o := range stateObjects(r.after, secretType) {
 		live, is := r.end.secrets[r.location(o)]
+		// With write-only credentials no refresh reads, so the UID is that of the last update.
 		if accepted := o.text("primary_key_fingerprint"); !is || live.primary() != accepted ||
-			live.uid != o.text("uid") {
+			!o.usesToken() && live.uid != o.text("uid") {
 			return violation(RuleState, "the state of %s has the key %s, and the Secret %q", o.address,
 				accepted, live.primary())
 		}

@@ -77,7 +77,7 @@ func (env *environment) checkPlan(r *run) *Failure {
 }
 
 func (env *environment) checkProviderBugs(r *run) *Failure {
-	if found := r.diags.ProviderBugs(); len(found) > 0 && !r.isStalePlan(found) {
+	if found := r.diags.ProviderBugs(); len(found) > 0 && !r.isStalePlan(found) && !r.matchesTooLate(found) {
 		return violation(RuleProviderBug, "%s", found)
 	}
 	return nil

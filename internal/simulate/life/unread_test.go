@@ -3,6 +3,22 @@ package life_test
 // unreadScripts are hand-written scenarios in which the provider cannot read: a refresh fails and
 // is saved to the state, or aws.metadata_only is set.
 var unreadScripts = map[string]string{
+	"write-only credentials: the Secret is recreated with the same key": `
+		a add secret
+		a connect token
+		a apply
+		east/kube-system remake
+		a apply`,
+	"a tainted resource with a lost key changes its connection without a refresh": `
+		a add secret
+		a apply
+		b add secret
+		b failing secret
+		b set secret keys_wo 1
+		b apply
+		east/kube-system delete
+		b connect token
+		b apply -refresh=false`,
 	"failed refresh: a foreign key is recorded, and then lost": `
 		a add secret
 		a connect kubeconfig
