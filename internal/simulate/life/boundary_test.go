@@ -29,6 +29,16 @@ const newKey = `
 
 // boundaryScripts are hand-written scenarios that each come close to violating a rule.
 var boundaryScripts = map[string]string{
+	"a Secret renamed under -target restores its own key beside the old address": `
+		a add secret
+		a apply
+		east/kube-system delete
+		a rename secret
+		a set secret keys_wo 1
+		a apply -target=secret
+		east/kube-system rotate
+		east/kube-system delete
+		a settle`,
 	"the printed restore-secret command undoes a killed destroy": `
 		a add authority
 		a set authority store sm

@@ -153,6 +153,14 @@ func (env *environment) checkProvided(r *run, at int, used, primary string) *Fai
 		}
 	}
 	block := r.secretAt(one.Namespace)
+	// After a rename under -target, the state holds two addresses. The configured address may restore
+	// its own accepted key, whatever the old address has accepted.
+	if block != nil && slices.ContainsFunc(stateObjects(r.before, secretType), func(o stateObject) bool {
+		return o.address == block.Address && o.text("namespace") == one.Namespace &&
+			o.text("primary_key_fingerprint") == primary
+	}) {
+		return nil
+	}
 	for _, o := range stateObjects(r.before, secretType) {
 		if o.text("namespace") != one.Namespace {
 			continue
