@@ -96,6 +96,14 @@ func (r *run) readsInPlan(address string) bool {
 	})
 }
 
+// readsInSecondPlan reports whether the Secret has its own connection, through which the plan during
+// apply confirms an unchanged Secret.
+func (r *run) readsInSecondPlan(address string) bool {
+	return slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
+		return c.Address == address && c.Type == secretType && !attributesOf(c.After)["kubernetes"].IsNull()
+	})
+}
+
 // matchesTooLate reports whether every diagnostic concerns a Secret that is replaced through a
 // changed connection without a refresh. That is a documented limit: only the apply can match the
 // old instance with the new instance, and Terraform then rejects the accepted key before any write.

@@ -111,6 +111,17 @@ func showsFailedRefresh(o *terraform.Object) bool {
 	return o != nil && stateObject{values: attributesOf(o.Value)}.refreshFailed()
 }
 
+// learnedFromOtherSide reports whether a refresh that could not read the host or the store recorded a
+// change of the side that it could read. Later plans rightly use that change.
+func learnedFromOtherSide(earlier, current *terraform.Object) bool {
+	was, is := stateObject{values: attributesOf(earlier.Value)}, stateObject{values: attributesOf(current.Value)}
+	return slices.ContainsFunc([]string{"local", "published"}, func(side string) bool {
+		authority, previous := side+"_fingerprint", side+"_previous_fingerprint"
+		return is.text(authority) != "" &&
+			(is.text(authority) != was.text(authority) || is.text(previous) != was.text(previous))
+	})
+}
+
 // checkNothingForgotten repeats a plan from the state as it was before a failed refresh. A refresh
 // that read nothing must not change what a later refresh and plan decide.
 func (env *environment) checkNothingForgotten(r *run) *Failure {
@@ -126,6 +137,9 @@ func (env *environment) checkNothingForgotten(r *run) *Failure {
 		}
 		if !slices.ContainsFunc(r.config.Resources, func(b terraform.Resource) bool { return b.Address == address }) {
 			return nil // Terraform may plan this destroy before the refresh, or without a refresh
+		}
+		if learnedFromOtherSide(earlier, instance.Current) {
+			return nil
 		}
 		object := *instance.Current // the object may have been tainted since
 		object.Value, object.Private = earlier.Value, earlier.Private

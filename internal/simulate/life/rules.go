@@ -94,7 +94,7 @@ func (r *run) isStalePlan(found terraform.Diagnostics) bool {
 	}
 	return !slices.ContainsFunc(found, func(d terraform.Diagnostic) bool {
 		return !r.creates(d.Address) && !r.replaces(d.Address) && !r.relocates(d.Address) &&
-			!r.readsInPlan(d.Address)
+			!r.readsInPlan(d.Address) && (r.undisturbed() || !r.readsInSecondPlan(d.Address))
 	})
 }
 

@@ -3,6 +3,27 @@ package life_test
 // unreadScripts are hand-written scenarios in which the provider cannot read: a refresh fails and
 // is saved to the state, or aws.metadata_only is set.
 var unreadScripts = map[string]string{
+	"failed refresh: the readable store shows a rotation": `
+		a add authority
+		a apply
+		store-file adopt-b
+		billet-b rotate
+		store-file b
+		billet-a backup
+		billet-a corrupt
+		a apply -refresh-only
+		billet-a restore
+		store-file delete
+		a apply`,
+	"own connection: the Secret is recreated after a saved plan with an unknown namespace": `
+		a add secret
+		a connect kubeconfig
+		a set secret annotations x
+		a set secret namespace ?kube-system
+		a apply
+		a save
+		east/kube-system remake
+		a saved`,
 	"write-only credentials: the Secret is recreated with the same key": `
 		a add secret
 		a connect token
