@@ -88,9 +88,10 @@ func (env *environment) checkFailedRefreshIsDrift(r *run) *Failure {
 }
 
 // recordFailedRefreshes keeps the object that a saved failed refresh replaced, for as long as the
-// state has only failed refreshes of that instance since.
+// state has only failed refreshes of that instance since. The saved state counts, because Terraform
+// saves a state after a provider crash too.
 func (p *person) recordFailedRefreshes(r *run) {
-	if r.stateLost || r.after.Serial == r.before.Serial {
+	if p.state.Serial == r.before.Serial {
 		return
 	}
 	earlier := p.beforeFailedRefresh

@@ -140,6 +140,22 @@ var unreadScripts = map[string]string{
 		a apply
 		a metadata-only argument
 		a plan -refresh-only`,
+	"metadata_only: a provider crash erases the recorded version": `
+		a add authority
+		a set authority store sm
+		a unset authority state_dir
+		a apply
+		a provider unknown
+		a apply -refresh-only
+		a net die-after 2
+		a apply -refresh=false
+		a provider known
+		a metadata-only argument
+		a apply
+		a metadata-only off
+		a apply -refresh-only
+		a metadata-only argument
+		a apply`,
 	"metadata_only: a destroy is saved, and applied by a role that may read": `
 		a add authority
 		a set authority store sm

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,6 +17,8 @@ import (
 )
 
 const probeSource = "registry.terraform.io/example/probe"
+
+var errCrashed = errors.New("the provider crashed")
 
 // typeNames matches type names, which the comparison omits because both sides use the same schema.
 var typeNames = regexp.MustCompile(`tftypes\.(Object\[([^\[\]]|\[[^\]]*\])*\]|[A-Z][a-z]+)`)
@@ -92,6 +95,10 @@ func (r *recorder) PlanResourceChange(ctx context.Context, q *tfprotov6.PlanReso
 func (r *recorder) ApplyResourceChange(ctx context.Context, q *tfprotov6.ApplyResourceChangeRequest) (*tfprotov6.ApplyResourceChangeResponse, error) {
 	r.say("apply", q.TypeName, "prior", r.dynamic(q.TypeName, q.PriorState), "config", r.dynamic(q.TypeName, q.Config),
 		"planned", r.dynamic(q.TypeName, q.PlannedState), string(q.PlannedPrivate))
+	// The CLI sees a crashed provider only as a call that fails.
+	if strings.Contains(r.dynamic(q.TypeName, q.PlannedState), `"crash"`) {
+		return nil, errCrashed
+	}
 	return r.ProviderServer.ApplyResourceChange(ctx, q)
 }
 

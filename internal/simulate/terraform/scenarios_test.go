@@ -134,6 +134,11 @@ var scenarios = map[string][]step{
 		{do: "apply", config: one(values{"name": "n", "fail": "update"}), fails: true},
 		{do: "apply", config: one(values{"name": "n", "size": 4})},
 	},
+	"a crash during an update erases private state": {
+		{do: "apply", config: one(values{"name": "n"})},
+		{do: "apply", config: one(values{"name": "n", "fail": "crash"}), fails: true},
+		{do: "apply", config: one(values{"name": "n", "size": 4})},
+	},
 	"saved, applied later, and stale": {
 		{do: "plan", config: one(values{"name": "n"})}, {do: "apply saved"}, {do: "apply saved", fails: true},
 		{do: "plan", config: one(values{"name": "n", "size": 1})}, {do: "taint", address: "probe_thing.a"},

@@ -6,7 +6,8 @@ import (
 )
 
 // send calls ApplyResourceChange and returns the object to save. After an error, that is the
-// provider's result, or the prior object if the result is null.
+// provider's result, or the prior object if the result is null. If the provider crashes during an
+// update, Terraform keeps the prior attributes but saves no private state.
 func (w *walk) send(c *Change, current *Object, config tftypes.Value) (*Object, Diagnostics) {
 	p, diags := w.provider(c.Alias)
 	if diags.HasErrors() {
