@@ -114,7 +114,8 @@ func (env *environment) checkNewAuthority(
 		return violation(RuleSecondAuthority, "%s was made on host %s, where one was lost", gained, host)
 	}
 	for _, o := range stateObjects(r.before, authorityType) {
-		if o.text("deployment") == deployment && o.text("fingerprint") != "" && !r.cannotLink(o, block) {
+		if o.text("deployment") == deployment && o.text("fingerprint") != "" && !r.cannotLink(o, block) &&
+			!r.mintsUnplanned(block) {
 			return violation(RuleSecondAuthority, "%s was made, and the state knew of %s", gained, o.text("fingerprint"))
 		}
 	}
@@ -157,6 +158,17 @@ func (r *run) cannotLink(o stateObject, block *terraform.Resource) bool {
 func (r *run) revealedAfterCreate(block *terraform.Resource) bool {
 	return block != nil && block.CreateBeforeDestroy && r.options.SkipRefresh && r.tainted(block.Address) &&
 		r.diags.HasErrors()
+}
+
+// mintsUnplanned reports whether a replacement under create_before_destroy has an unknown store and a
+// consent. That is a documented limit: the consent keeps the plan from promising the accepted
+// fingerprint, so the create may mint, and the run must then end with an error.
+func (r *run) mintsUnplanned(block *terraform.Resource) bool {
+	if block == nil || !block.CreateBeforeDestroy || !r.replaces(block.Address) {
+		return false
+	}
+	_, unknownStore := block.Values["store"].(terraform.Unknown)
+	return unknownStore && argument(*block, "allow_replacing_local") != "" && r.diags.HasErrors()
 }
 
 // checkAdopted fails if a host adopted, without consent, an authority other than the accepted

@@ -39,6 +39,29 @@ var boundaryScripts = map[string]string{
 		east/kube-system rotate
 		east/kube-system delete
 		a settle`,
+	"create_before_destroy with an unknown new store mints nothing": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		a set authority store ?file-other
+		a first authority
+		a apply -replace=authority`,
+	"create_before_destroy with an unknown new store and a consent ends with an error": `
+		a add authority
+		a unset authority state_dir
+		a apply
+		a set authority allow_replacing_local @published
+		a set authority store ?file-other
+		a first authority
+		a apply -replace=authority`,
+	"create_before_destroy on a wiped host with an unknown new store and a consent ends with an error": `
+		a add authority
+		a apply
+		a set authority allow_replacing_local @local
+		billet-a wipe
+		a set authority store ?file-other
+		a first authority
+		a apply -replace=authority`,
 	"the printed restore-secret command undoes a killed destroy": `
 		a add authority
 		a set authority store sm

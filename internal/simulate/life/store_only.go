@@ -24,7 +24,7 @@ func (env *environment) checkStoreOnly(r *run) *Failure {
 	}
 	for _, o := range stateObjects(r.before, authorityType) {
 		if o.text("fingerprint") != "" && before != after && !r.cannotLink(o, block) &&
-			!r.revealedAfterCreate(block) {
+			!r.revealedAfterCreate(block) && !r.mintsUnplanned(block) {
 			return violation(RuleSecondAuthority, "%s was minted, and the state knew of %s", after.fingerprint,
 				o.text("fingerprint"))
 		}
