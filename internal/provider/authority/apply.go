@@ -110,6 +110,9 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	op.diags.Append(applyWarnings(op.plan, result, err)...)
 	if use := result.Spent; use != nil {
 		op.private.Consents = op.private.Consents.Spend(use.Attribute, use.String())
+	} else if err != nil {
+		// A failed create may save its plan, and hasSpent takes replaced_fingerprint as proof of use.
+		op.plan.ReplacedFingerprint = op.state.ReplacedFingerprint
 	}
 	if err != nil {
 		return err

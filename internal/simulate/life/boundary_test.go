@@ -62,6 +62,25 @@ var boundaryScripts = map[string]string{
 		a set authority store ?file-other
 		a first authority
 		a apply -replace=authority`,
+	"a consent still works after a replacement that failed before it replaced the host's authority": `
+		a add authority
+		a apply
+		billet-b start
+		a set authority state_dir b
+		a apply
+		a pastes
+		a net full 6
+		a apply
+		a settle`,
+	"a consent still works after a replacement that failed before it overwrote the store": `
+		a add authority
+		a set authority store sm
+		a apply
+		store-sm stranger
+		a set authority allow_replacing_published @published
+		a net PutSecretValue:+1:refused
+		a apply -replace=authority
+		a settle`,
 	"the printed restore-secret command undoes a killed destroy": `
 		a add authority
 		a set authority store sm
