@@ -14,6 +14,7 @@ import (
 type PriorState struct {
 	model   model
 	private privateState
+	history keys.History
 	// deletedKeys are the keys of a Secret that this apply deleted. A create restores them.
 	deletedKeys *keys.Keyring
 	// controller passes from the refresh to the plan. In private state, a first record of the owner
@@ -81,7 +82,8 @@ func uidAlias(uid ktypes.UID) string { return "uid:" + string(uid) }
 func (in instance) asPrior() priorRecord {
 	return priorRecord{
 		Accepted: in.state.accepted(), Consents: in.private.Consents.Ledger,
-		State: PriorState{model: in.state, private: in.private, controller: in.controller},
+		State: PriorState{
+			model: in.state, private: in.private, history: in.history(), controller: in.controller},
 	}
 }
 

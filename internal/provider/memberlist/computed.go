@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
@@ -109,7 +110,8 @@ func hideLiveValues(plan, state, live model) model {
 // that are the reason. Without an update, apply would never read, and a replaced cluster would lack
 // the Secret.
 func (in instance) planUnread(unknown []string) (p proposal) {
-	a, warn := in.subject(), p.warnings.Append
+	a, input, warn := in.subject(), in.input(), p.warnings.Append
+	accepted, consented := input.Prior.Accepted, input.Settings.AllowReplacing
 	switch {
 	case len(unknown) == 0, in.refresh() == lifecycle.ConnectionUnknown: // the refresh has warned
 	case in.config.Kubernetes.IsNull() && in.state.Kubernetes.IsNull():
@@ -117,29 +119,30 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 	default:
 		warn(clusterUnknown(unknown))
 	}
-	if a.accepted != "" && len(unknown) > 0 {
+	if accepted != "" && len(unknown) > 0 {
 		warn(in.rebuildWarning())
 	}
 	mayRotate := compareTriggers(in.plan, in.state) != triggerUnchanged
 	mayPromote := in.config.PromoteKey.IsUnknown() ||
-		a.promote.Unspent() != "" && !a.promote.Allows(a.accepted)
-	mayReplace := in.config.AllowReplacingKey.IsUnknown() || a.allow.Allows(a.accepted)
+		a.promote.Unspent() != "" && !a.promote.Allows(accepted)
+	mayReplace := in.config.AllowReplacingKey.IsUnknown() || consented != ""
 	if mayRotate {
 		warn(possibleRotation(a, "the cluster's current key"))
 	}
 	if mayPromote {
 		warn(mayPromoteKey(a))
 	}
-	if mayReplace && a.accepted != "" {
-		warn(mayReplaceKey(a))
+	if mayReplace && accepted != "" {
+		warn(mayReplaceKey(a, cmp.Or(consented, input.Prior.InUse())))
 	}
 	if kept := a.history.Kept; len(kept) > 0 && !a.keep.ValueBool() {
 		warn(mayDrop(a, kept))
 	}
 
-	// A known primary key makes apply stop at any other key. The key can be known only after
-	// ConnectionUnknown, because otherwise the second plan reads and shows the key that it finds.
-	primary := a.accepted
+	// A planned primary key makes apply stop at any other key. A key is planned only under
+	// ConnectionUnknown. In every other case the second plan reads the Secret, and Terraform would
+	// reject a different key as a provider bug.
+	primary := accepted
 	if mayRotate || mayPromote || mayReplace || in.refresh() != lifecycle.ConnectionUnknown ||
 		in.mayChangeCluster() && in.clusterUID == "" {
 		primary = ""

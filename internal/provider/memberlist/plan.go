@@ -77,8 +77,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 		op.plan = op.withPrimary("")
 	}
 	if prior = op.prior(); err != nil && prior.Destroyed {
-		// Only Create can keep the accepted key in state, so the refusal is left to Create.
-		op.plan = op.withPrimary(prior.Accepted)
+		// Only Create can keep the accepted key in state, so the refusal is left to Create. Terraform
+		// calls Create only if this plan repeats the key that the first plan found.
+		op.plan = op.withPrimary(cmp.Or(prior.State.private.Replacement.Found, prior.Accepted))
 		return nil
 	}
 	return err

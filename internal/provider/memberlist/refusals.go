@@ -166,8 +166,8 @@ func importedKeyMissing(a subject) diag.Diagnostic {
 		"The import accepted key %s from the provider's cluster, but %s holds no key. Agents may "+
 			"use that key, so no new key was generated. %s\n\nIf these are two clusters, remove the "+
 			"import or moved block, or run terraform state rm. Otherwise the key was lost. %s %s",
-		a.accepted, a.inCluster(), failure.NothingWritten, noAddressMeanwhile,
-		a.howToRecoverLost(a.accepted))
+		a.history.Accepted, a.inCluster(), failure.NothingWritten, noAddressMeanwhile,
+		a.howToRecoverLost(a.inUse))
 }
 
 func nothingToImport(a subject) diag.Diagnostic {

@@ -145,7 +145,7 @@ func mayPromoteKey(a subject) diag.Diagnostic {
 	return warningAt(promoteAttribute, "Key may be promoted",
 		"promote_key is not known before apply. If it names a secondary key of %s, that key "+
 			"becomes primary and %s stays as a secondary key.\n\n%s",
-		a.inCluster(), a.accepted, keyChangeRisk(a, ""))
+		a.inCluster(), a.history.InUse(), keyChangeRisk(a, ""))
 }
 
 // notPromoted reports a promote_key that apply spends without effect, because apply accepts the

@@ -24,9 +24,8 @@ type subject struct {
 	// The remaining fields are zero for a data source or an ephemeral resource.
 	inState bool
 	history keys.History
-	// live are the keys as last read, and accepted is the primary key in state.
-	live     []string
-	accepted string
+	// live are the keys as last read. If that read found no key, the key in use stands in for them.
+	live []string
 	// inUse is the key in use, or else the pinned key.
 	inUse string
 	// allow, promote and keep are allow_replacing_key, promote_key and keep_previous_key.
@@ -45,13 +44,16 @@ func (in instance) subject() subject {
 	a := subject{
 		own: in.config.Kubernetes, target: in.target, needs: []string{"get", "create", "update"},
 		inState: !in.state.Name.IsNull(), history: history, live: in.state.liveKeys(),
-		accepted: history.Accepted, inUse: cmp.Or(history.InUse(), in.config.accepted()),
+		inUse: cmp.Or(history.InUse(), in.config.accepted()),
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(),
 		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
 		ifRebuilt:    in.rebuildAdvice(), triggerChange: compareEntries(plan, in.state),
 	}
 	a.namespace, a.name = in.where()
+	if len(a.live) == 0 {
+		a.live = []string{history.InUse()}
+	}
 	if plan.DeletionPolicy.ValueString() == policyDelete {
 		a.needs = append(a.needs, "delete")
 	}

@@ -173,6 +173,7 @@ func (in instance) afterRecreation(uid ktypes.UID) instance {
 // would know of no key and generate a new key.
 func (in instance) afterFailedCreate(prior priorRecord, ids claims.IDs) instance {
 	in = in.inheriting(prior)
+	in.private.History = prior.State.history.AfterRead(keys.Observation{}) // no live key is shown
 	in.private.IDs, in.private.Refresh = ids, in.config.refreshOnceApplied()
 	in.plan.ID, in.plan.PrimaryKeyFingerprint = in.plan.id(), types.StringValue(prior.Accepted)
 	in.plan.copyLive(model{

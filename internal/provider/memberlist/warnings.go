@@ -48,7 +48,7 @@ func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostic
 		warn(notPromoted(a, c.live))
 	case keys.Keep:
 		if a.allow.Allows(accepted) {
-			warn(standingConsent(a))
+			warn(standingConsent(a, accepted))
 		}
 		warn(spentPromotion(a, c.live))
 		if kept := a.history.Kept; a.keep.IsUnknown() && len(kept) > 0 {
@@ -166,17 +166,17 @@ func controllerWarning(a subject, owner string) diag.Diagnostic {
 			"its control of the Secret.", a, owner)
 }
 
-func standingConsent(a subject) diag.Diagnostic {
+func standingConsent(a subject, accepted string) diag.Diagnostic {
 	return warningAt(consentAttribute, "allow_replacing_key names the key in use",
 		"%s is the accepted key of %s. Remove allow_replacing_key, or apply will write a "+
-			"new key the next time the Secret is lost.", a.accepted, a)
+			"new key the next time the Secret is lost.", accepted, a)
 }
 
-func mayReplaceKey(a subject) diag.Diagnostic {
+func mayReplaceKey(a subject, key string) diag.Diagnostic {
 	return warningAt(consentAttribute, "A new key may be written",
 		"This plan cannot read %s. If apply finds key %s missing, allow_replacing_key "+
 			"permits a new key.\n\n%s",
-		a.inCluster(), a.accepted, partitionRisk)
+		a.inCluster(), key, partitionRisk)
 }
 
 func newKeyWarning(a subject, lost string) diag.Diagnostic {
