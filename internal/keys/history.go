@@ -14,19 +14,19 @@ import (
 //
 // Agents load whatever primary key the Secret holds, and keep that key if the Secret is lost. The
 // key in use is therefore the primary key that was seen last, whether or not an apply accepted it.
-// A read outlasts its run only if Terraform saves the state, which a plan does not.
+// A plan does not save the state, so a key that only a plan has read is forgotten.
 //
-// Only AfterRead and AfterApply advance a History. A read that fails has seen nothing, so it has no
+// AfterRead and AfterApply record what was seen. A read that fails has seen nothing, so it has no
 // transition. Starting with the accepted key A:
 //
-//	events                                        InUse  Accepted  Previous
-//	a read finds B                                B      A
-//	a read finds B, a read finds no Secret        B      A
-//	a read fails, a read finds no Secret          A      A
-//	a read finds B, one fails, one finds none     B      A
-//	an apply rotates to B                         B      B         A
-//	an apply rotates to B, an apply promotes A    A      A
-//	an apply rotates to B, a read finds A         A      B         A
+//	events                                                  InUse  Accepted  Previous
+//	a read finds B (a foreign rotation)                     B      A
+//	a read finds B, a read finds no Secret                  B      A
+//	a read fails, a read finds no Secret                    A      A
+//	a read finds B, a read fails, a read finds no Secret    B      A
+//	an apply rotates to B                                   B      B         A
+//	an apply rotates to B, an apply promotes A (an undo)    A      A
+//	an apply rotates to B, a read finds A (a foreign undo)  A      B         A
 type History struct {
 	// Accepted is the primary key that the last apply accepted.
 	Accepted string
@@ -34,15 +34,15 @@ type History struct {
 	AcceptedUID types.UID
 	// Found is the primary key at the last successful read or apply, or "" if the Secret held none.
 	Found string
-	// Sighted is the key in use if that key is neither Found nor Accepted: either a later read found
-	// the Secret without keys, or an apply met the key and refused, which records no read.
+	// Sighted is the key in use, if Found and Accepted do not name it. That happens when a foreign
+	// key is lost, and when an apply stops because it finds a different key than the plan showed.
 	Sighted string
 	// Previous is the key that was accepted before Accepted, and to which an undo returns.
 	Previous string
 	// Kept lists the keys that the Secret holds only because of Settings.KeepPrevious.
 	Kept []string
-	// NeverRead is true if the state was imported or moved, and no key has been read since. A missing
-	// key is then a lost key, although no key was accepted.
+	// NeverRead is true if the state was imported or moved, and no key has been read since. Agents
+	// may use a key that the History cannot name, so an empty Secret must not get a new key.
 	NeverRead bool
 }
 
@@ -90,19 +90,20 @@ func (h History) previousAfter(accepted, primary string) string {
 	case accepted:
 		return h.Previous
 	case h.Previous:
-		return "" // an undo has no undo: a return to the newer key counts as a rotation
+		return "" // after an undo, a return to the newer key counts as a rotation
 	}
 	return accepted
 }
 
-// keptAfter never counts a key that a different writer appended, so that key is never dropped.
+// keptAfter returns the keys that a later apply without KeepPrevious removes. A key that a different
+// writer appended is never among them.
 func (h History) keptAfter(request Request, result Result) []string {
 	live, kept := result.Observation.Fingerprints, slices.Clone(h.Kept)
 	switch change, keeps := Completed(request.Input, result), request.Settings.KeepPrevious; {
 	case keeps && change.Action.rotates():
 		kept = append(kept, change.Before)
 	case keeps && change.Action == Append:
-		// A staged rotation keeps its new keys too: any that does not end as the primary key is dropped.
+		// The appended keys count as kept, so that a staged key is removed if it is never promoted.
 		// Unless the plan listed the earlier keys, only the last key is certain to be new.
 		kept = append(kept, live[len(live)-1])
 		if found := request.Reviewed.Found; len(found) > 0 {
@@ -110,7 +111,7 @@ func (h History) keptAfter(request Request, result Result) []string {
 		}
 	case keeps:
 	case result.Action.rotates():
-		return nil // the secondary keys were supplied with the new key, or the plan said that they stay
+		return nil // any secondary key was supplied or demoted without KeepPrevious, and stays
 	default:
 		live = live[min(1, len(live)):] // the primary key is never dropped
 	}
@@ -169,7 +170,8 @@ func (h History) Prior() Prior {
 
 // Prior is what a decision knows of the History. The zero value is a resource without state.
 type Prior struct {
-	// Accepted is the only key that a rotation may replace.
+	// Accepted is the only key that a rotation may replace. It is History.Accepted, or the key in use
+	// once a read has found the key lost.
 	Accepted string
 	// AcceptedUID affects no decision. It lets a message tell a changed key from a recreated Secret
 	// or a different cluster.

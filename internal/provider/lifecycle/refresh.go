@@ -6,12 +6,12 @@ import "slices"
 // the state, to read for itself, or to leave the checks to apply.
 type Refresh int
 
-// If an earlier release stored several of these values at once, the latest in this list counts.
+// The order matters: if an earlier release stored several values at once, the highest value counts.
 const (
 	// Refreshed means that the last refresh or apply read through the connection in state.
 	Refreshed Refresh = iota
-	// OtherConnection is Refreshed as a plan sees it whose configuration has a different connection.
-	// The state may then describe a different object. This value is never stored.
+	// OtherConnection means that the refresh succeeded, but the configuration now has a different
+	// connection. The state may then describe a different object. This value is never stored.
 	OtherConnection
 	// ConnectionUnusable means that the connection in state is missing or invalid on this machine.
 	ConnectionUnusable

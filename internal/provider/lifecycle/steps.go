@@ -126,7 +126,9 @@ func (s Steps[S]) AfterApply(claim claims.Claim) {
 // create has begun without finishing.
 func (s Steps[S]) BeforeDelete(claim claims.Claim, isMissing func() bool) error {
 	claim.Intent, claim.Owner, claim.Missing = claims.Forget, "", false
-	_ = s.Claims.Register(claim) // for later creates; earlier creates are judged by their results
+	// Later creates must see this claim. A conflict is ignored, because earlier creates are checked
+	// below by their results.
+	_ = s.Claims.Register(claim)
 	if applied := s.Claims.Applied(claim); len(applied) > 0 {
 		return s.checkSuccessors(claim, applied)
 	}

@@ -94,8 +94,8 @@ func (op *operation) ensure(
 	}
 
 	claim := op.appliedClaim(intent, result)
-	op.steps().AfterApply(claim)
-	op.instance = op.afterApply(request, result, prior.State.model, op.configIDs())
+	op.claims.RecordApplied(claim)
+	op.instance = planned.afterApply(request, result, prior.State.model, op.configIDs())
 	op.diags.Append(resultWarnings(planned.subject(), claim, prior, request, result)...)
 
 	if err := op.awaitAgents(bounded, planned, keys.Completed(request.Input, result)); err != nil {
@@ -137,7 +137,8 @@ func managed(plan, state types.Map) (want map[string]string, remove []string) {
 func (op *operation) request(ctx context.Context, in instance, input keys.Input) keys.Request {
 	for _, other := range op.claims.Applied(op.configClaim(claims.Keep, keys.Observation{})) {
 		if input.Reviewed.NewKey && other.Planned != input.Prior.Accepted {
-			input.Reviewed.NewKey, input.Reviewed.Primary = false, other.Planned // the planned new key
+			// The other resource has already written the new key, so this resource expects that key.
+			input.Reviewed.NewKey, input.Reviewed.Primary = false, other.Planned
 		}
 	}
 	offered, _, _ := parseSupplied(in.config.KeysWO) // load has reported invalid keys

@@ -17,8 +17,8 @@ type PriorState struct {
 	history keys.History
 	// deletedKeys are the keys of a Secret that this apply deleted. A create restores them.
 	deletedKeys *keys.Keyring
-	// controller passes from the refresh to the plan. In private state, a first record of the owner
-	// would count as drift in a refresh-only plan.
+	// controller passes from the refresh to the plan. It is not in private state, because
+	// -refresh-only would report a new entry there as drift.
 	controller string
 }
 

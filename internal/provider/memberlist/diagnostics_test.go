@@ -215,7 +215,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
-		standingConsent(a), mayReplaceKey(a), newKeyWarning(a, oldKey),
+		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey),
 		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
 		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}), in.targetWarning(nil),
 		in.targetWarning(&change{live: both}),

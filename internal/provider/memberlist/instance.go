@@ -48,7 +48,8 @@ func (in instance) input() keys.Input {
 		Rotate:       compareTriggers(plan, state) == triggerChanged,
 		KeepPrevious: plan.KeepPreviousKey.ValueBool(),
 		Relabel:      !plan.Labels.Equal(state.Labels) || !plan.Annotations.Equal(state.Annotations),
-		// Apply must know which key the plan showed as demoted, and cannot if the plan itself read.
+		// An undo may demote only the key that the plan showed. Apply finds that key in the state,
+		// where a read by the plan itself is not stored.
 		PromoteChanged: !plan.PromoteKey.Equal(state.PromoteKey) &&
 			(in.refresh() == lifecycle.Refreshed || in.refresh() == lifecycle.ConnectionUnknown),
 	}

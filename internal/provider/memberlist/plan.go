@@ -60,9 +60,11 @@ func (op *operation) planCreate(ctx context.Context) error {
 		op.instance = op.forDeleteOfTainted(prior)
 	}
 	if prior.Accepted != "" && op.prior().Accepted == "" {
-		op.claims.RecordPrior(claim.IDs, prior) // only the UID matched, and Create does not know the UID
+		// The record was found by UID. Create looks the record up before it reads, so by address.
+		op.claims.RecordPrior(claim.IDs, prior)
 	}
-	mayRebuild := replaces && op.mayChangeCluster() // behind the same connection, during this apply
+	// This apply may rebuild the cluster without changing the connection.
+	mayRebuild := replaces && op.mayChangeCluster()
 	if err == nil && replaces && !mayRebuild && skipsRotation(prior, op.plan, live.Primary()) {
 		err = refusal{rotationInReplacement(op.subject())}
 	}
@@ -132,8 +134,8 @@ func (r *secret) logDecision(ctx context.Context, step string, in instance, c ch
 }
 
 // uncorrectedFailure returns the error of this run's refresh, unless the configuration has a
-// connection to try instead. Write-only credentials count as such a connection: the refresh would
-// not have run if the last apply had had any.
+// connection to try instead. Write-only credentials count as such a connection. They must be new,
+// because no refresh runs after an apply that used write-only credentials.
 func (op *operation) uncorrectedFailure() error {
 	if op.refresh() != lifecycle.ConnectionFailed || op.connections == nil ||
 		!op.plan.Kubernetes.Equal(op.state.Kubernetes) || op.config.hasWriteOnlyCredentials() {
@@ -185,7 +187,7 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 		return err
 	}
 	if op.plan = p.plan; p.change.action == keys.Provide {
-		claim.Source = claims.Generate // an import of an empty Secret may rename another instance
+		claim.Source = claims.Generate // the import may be a renamed resource whose key is lost
 		return op.claims.Register(claim)
 	}
 	return nil
@@ -276,7 +278,8 @@ func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, er
 			p.warnings, err = in.possibleRefusal(cmp.Or(err, refused)), nil
 		}
 	}
-	if err == nil && len(in.unknownInputs(c)) == 0 { // otherwise apply may find an undo, or no change
+	// With unknown inputs the change may turn out to need no agents, so only apply checks them.
+	if err == nil && len(in.unknownInputs(c)) == 0 {
 		err = r.checkAgents(ctx, in, &p.warnings,
 			keys.PrimaryChange{Action: c.action, Before: c.live.Primary(), After: keys.Primary(c.after())})
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // privateState is what one call must pass to the next call and the state does not show.
-// transitions.go has every change of it.
+// An import or a move starts it. transitions.go and lifecycle.Steps change it.
 type privateState struct {
 	lifecycle.Private
 	// History is stored without the fields that attributes hold. instance.history adds those fields.

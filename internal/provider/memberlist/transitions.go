@@ -61,7 +61,8 @@ func managedValues(
 // afterRefresh is afterRead for the read whose result Terraform stores.
 func (in instance) afterRefresh(live keys.Observation, holdsSecret func(string) bool) instance {
 	private := &in.private
-	private.History.AcceptedUID = cmp.Or(private.History.AcceptedUID, in.state.uid()) // after a move
+	// A moved state has a uid, but no private state.
+	private.History.AcceptedUID = cmp.Or(private.History.AcceptedUID, in.state.uid())
 	private.Refresh, private.FailureID, private.LastRead = lifecycle.Refreshed, "", nil
 	if live.Exists && !live.Terminating() {
 		private.DeletedUID = ""
@@ -111,8 +112,8 @@ func (in instance) asFirstApply() instance {
 	return in
 }
 
-// forDeleteOfTainted says whether the Secret can be read without a configuration. Terraform gives
-// the delete of a tainted instance the create's planned private state in place of its own.
+// forDeleteOfTainted sets Refresh, which tells the delete of a tainted instance whether it has
+// credentials. Terraform gives that delete the create's planned private state in place of its own.
 func (in instance) forDeleteOfTainted(prior priorRecord) instance {
 	if in.private.Refresh = in.config.refreshOnceApplied(); prior.Accepted != "" {
 		in.private.Refresh = prior.State.private.Refresh
@@ -148,7 +149,7 @@ func (in instance) afterApply(
 		Private: in.private.Private, History: in.history().AfterApply(request, result, nil),
 		ClusterUID: in.clusterUID, IDs: ids, Obstacles: obstaclesOf(result.Observation),
 	}
-	in.private.Refresh = in.config.refreshOnceApplied()
+	in.private.Refresh, in.private.Replacement = in.config.refreshOnceApplied(), lifecycle.Replacement{}
 	in.plan.setAppliedValues(result, before)
 	return in
 }
