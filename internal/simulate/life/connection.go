@@ -89,10 +89,17 @@ func (r *run) location(o stateObject) string {
 // readsInPlan reports whether the refresh did not read the Secret through the configured
 // connection, so that the plan of the update had to read the Secret.
 func (r *run) readsInPlan(address string) bool {
-	return slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
+	return r.changesConnection(address) || slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
 		before := stateObject{values: attributesOf(c.Before)}
-		return c.Address == address && c.Type == secretType && (before.usesToken() || before.refreshFailed() ||
-			!before.values["kubernetes"].Equal(attributesOf(c.After)["kubernetes"]))
+		return c.Address == address && c.Type == secretType && (before.usesToken() || before.refreshFailed())
+	})
+}
+
+// changesConnection reports whether the plan changes the Secret resource's kubernetes argument.
+func (r *run) changesConnection(address string) bool {
+	return slices.ContainsFunc(r.plan.Changes, func(c *terraform.Change) bool {
+		return c.Address == address && c.Type == secretType &&
+			!attributesOf(c.Before)["kubernetes"].Equal(attributesOf(c.After)["kubernetes"])
 	})
 }
 

@@ -43,6 +43,9 @@ func (env *environment) checkRecordedKey(r *run) *Failure {
 			block == nil || !r.plans(terraform.Update, block.Address) {
 			continue
 		}
+		if r.options.SkipRefresh && r.changesConnection(block.Address) {
+			continue // a documented limit: the recorded key may be that of a different cluster
+		}
 		protected := env.history.primaries[recorded.at][recorded.index:]
 		if !slices.ContainsFunc(protected, func(key string) bool {
 			return key == written || consentNames(argument(*block, "allow_replacing_key"), key)

@@ -40,6 +40,24 @@ var unreadScripts = map[string]string{
 		east/kube-system delete
 		b connect token
 		b apply -refresh=false`,
+	"changed connection: the refresh finds a foreign key lost": `
+		a add secret
+		a set secret keys_wo 1
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		east/kube-system empty
+		a connect kubeconfig
+		a apply`,
+	"changed connection: without a refresh, only the accepted key is protected": `
+		a add secret
+		a set secret keys_wo 1
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		east/kube-system empty
+		a connect kubeconfig
+		a apply -refresh=false`,
 	"failed refresh: a foreign key is recorded, and then lost": `
 		a add secret
 		a connect kubeconfig
