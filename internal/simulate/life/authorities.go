@@ -115,7 +115,7 @@ func (env *environment) checkNewAuthority(
 	}
 	for _, o := range stateObjects(r.before, authorityType) {
 		if o.text("deployment") == deployment && o.text("fingerprint") != "" && !r.cannotLink(o, block) &&
-			!r.mintsUnplanned(block) {
+			!r.revealedAfterCreate(block) && !r.mintsUnplanned(block) {
 			return violation(RuleSecondAuthority, "%s was made, and the state knew of %s", gained, o.text("fingerprint"))
 		}
 	}

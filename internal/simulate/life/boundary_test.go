@@ -81,6 +81,14 @@ var boundaryScripts = map[string]string{
 		a net PutSecretValue:+1:refused
 		a apply -replace=authority
 		a settle`,
+	"a tainted create_before_destroy instance moves to a new host and store without a refresh": `
+		a add authority
+		a apply
+		a set authority state_dir b
+		a set authority store sm
+		a first authority
+		a taint authority
+		a apply -refresh=false`,
 	"the printed restore-secret command undoes a killed destroy": `
 		a add authority
 		a set authority store sm

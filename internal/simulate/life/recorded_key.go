@@ -19,7 +19,7 @@ type recordedKey struct {
 func (p *person) recordLiveKey(r *run) {
 	objects := stateObjects(p.state, secretType)
 	if len(objects) != 1 || r.creates(objects[0].address) || r.replaces(objects[0].address) ||
-		r.location(objects[0]) != p.recorded.at {
+		r.location(objects[0]) != p.recorded.at || r.erasedPrivateState() {
 		p.recorded = recordedKey{}
 	}
 	if len(objects) != 1 || len(objects[0].liveKeys()) == 0 {

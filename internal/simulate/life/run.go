@@ -97,6 +97,12 @@ func (r *run) undisturbed() bool {
 		!r.failureInjected && !r.from.failureInjected
 }
 
+// erasedPrivateState reports whether Terraform saved the state after the provider crashed. That is a
+// documented limit: such a state may lack the private state. Call it only right after the apply.
+func (r *run) erasedPrivateState() bool {
+	return r.stateLost && r.who.state.Serial != r.before.Serial
+}
+
 // flags parses Terraform command-line flags.
 func (p *person) flags(words []string) (o terraform.Options, lost bool) {
 	for _, word := range words {

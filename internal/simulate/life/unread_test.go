@@ -58,6 +58,18 @@ var unreadScripts = map[string]string{
 		east/kube-system empty
 		a connect kubeconfig
 		a apply -refresh=false`,
+	"a provider crash erases a foreign key that was lost": `
+		a add secret
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		east/kube-system delete
+		east/kube-system quota
+		a apply
+		a pastes
+		a net die-after 3
+		a apply
+		a settle`,
 	"failed refresh: a foreign key is recorded, and then lost": `
 		a add secret
 		a connect kubeconfig
