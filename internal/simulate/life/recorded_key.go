@@ -43,8 +43,10 @@ func (env *environment) checkRecordedKey(r *run) *Failure {
 			block == nil || !r.plans(terraform.Update, block.Address) {
 			continue
 		}
-		if r.options.SkipRefresh && r.changesConnection(block.Address) {
-			continue // a documented limit: the recorded key may be that of a different cluster
+		// A documented limit: unless the refresh has seen the loss, the recorded key may be that of a
+		// different cluster.
+		if r.changesConnection(block.Address) && (r.options.SkipRefresh || r.from.afterRace != nil) {
+			continue
 		}
 		protected := env.history.primaries[recorded.at][recorded.index:]
 		if !slices.ContainsFunc(protected, func(key string) bool {

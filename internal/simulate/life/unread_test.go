@@ -58,6 +58,16 @@ var unreadScripts = map[string]string{
 		east/kube-system empty
 		a connect kubeconfig
 		a apply -refresh=false`,
+	"changed connection: the Secret is deleted right after the refresh": `
+		a add secret
+		a connect kubeconfig
+		a set secret keys_wo 1
+		a apply
+		east/kube-system rotate
+		a apply -refresh-only
+		a connect provider
+		a during GET:2 east/kube-system delete
+		a apply`,
 	"a provider crash erases a foreign key that was lost": `
 		a add secret
 		a apply
