@@ -77,6 +77,8 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	}
 	live, err := op.observe(ctx)
 	switch {
+	case err != nil && op.refresh() == lifecycle.ConnectionUnusable:
+		return nil // the refresh failed too, and only the create has the corrected connection
 	case err != nil && !next.IDs.Overlap(op.claimOn(op.state.Kubernetes, op.state, "").IDs):
 		return nil // the cluster may be replaced too, or have a new address
 	case err != nil:

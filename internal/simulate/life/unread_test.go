@@ -68,6 +68,14 @@ var unreadScripts = map[string]string{
 		a connect provider
 		a during GET:2 east/kube-system delete
 		a apply`,
+	"changed connection: a tainted resource with write-only credentials is replaced without a refresh": `
+		a add secret
+		a failing secret
+		a connect token
+		a apply
+		a connect kubeconfig
+		a apply -refresh=false
+		a settle`,
 	"a provider crash erases a foreign key that was lost": `
 		a add secret
 		a apply

@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -85,4 +86,43 @@ func TestSecret_WarningsOfWritesNameTheCluster(t *testing.T) {
 	apply("Key will be rotated", "3", "c", false, nil)
 	step("Key may be rotated", terraform.Options{}, map[string]any{"rotate_when_changed": terraform.Unknown{Value: triggerAt("4")}})
 	step("Secret will be deleted", terraform.Options{Destroy: true}, map[string]any{"rotate_when_changed": triggerAt("4")})
+}
+
+// A delete has only the connection in state. If the refresh found that connection broken, the delete
+// must leave its checks to the create, which has the corrected connection.
+func TestSecret_ReplacementSucceedsThroughCorrectedConnection(t *testing.T) {
+	t.Parallel()
+	for _, tainted := range []bool{false, true} {
+		for _, lostAfterPlan := range []bool{false, true} {
+			env := newEnvironment(t, "")
+			expired := kubeconfigOfOther(t)
+			state, _ := env.mustApply(env.secretViaKubeconfig(expired,
+				map[string]any{"keys_wo": suppliedKeys("a"), "deletion_policy": "retain"}), terraform.State{})
+			if err := os.Rename(kubeconfigOf(t, "https://other.test", providerToken), expired); err != nil {
+				t.Fatal(err)
+			}
+			options := terraform.Options{Replace: []string{secretAddress}}
+			if tainted {
+				state, options = state.Taint(secretAddress), terraform.Options{}
+			}
+			corrected := env.secretViaKubeconfig(kubeconfigOfOther(t), nil)
+			plan, diags := env.core.Plan(t.Context(), corrected, state, options)
+			if env.requireNoErrors(diags); !strings.Contains(diags.String(), "last applied connection failed") {
+				t.Fatalf("the old connection still works: %s", diags)
+			}
+			if lostAfterPlan {
+				env.deleteOtherSecret()
+			}
+			state, diags = env.core.Apply(t.Context(), plan, state)
+			if !lostAfterPlan {
+				env.requireNoErrors(diags)
+				env.assertKeys("a")
+				continue
+			}
+			_, next := env.core.Plan(t.Context(), corrected, state, terraform.Options{})
+			if !diags.HasError("Memberlist Secret is missing") || !next.HasError("Key in state would be regenerated") {
+				t.Errorf("tainted %v: the lost key is not protected: %s\n%s", tainted, diags, next)
+			}
+		}
+	}
 }
