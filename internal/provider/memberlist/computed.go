@@ -110,8 +110,8 @@ func hideLiveValues(plan, state, live model) model {
 // that are the reason. Without an update, apply would never read, and a replaced cluster would lack
 // the Secret.
 func (in instance) planUnread(unknown []string) (p proposal) {
-	a, input, warn := in.subject(), in.input(), p.warnings.Append
-	accepted, consented := input.Prior.Accepted, input.Settings.AllowReplacing
+	a, consented, warn := in.subject(), in.input().Settings.AllowReplacing, p.warnings.Append
+	accepted, inUse := a.history.Accepted, a.history.InUse()
 	switch {
 	case len(unknown) == 0, in.refresh() == lifecycle.ConnectionUnknown: // the refresh has warned
 	case in.config.Kubernetes.IsNull() && in.state.Kubernetes.IsNull():
@@ -133,7 +133,7 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 		warn(mayPromoteKey(a))
 	}
 	if mayReplace && accepted != "" {
-		warn(mayReplaceKey(a, cmp.Or(consented, input.Prior.InUse())))
+		warn(mayReplaceKey(a, cmp.Or(consented, inUse)))
 	}
 	if kept := a.history.Kept; len(kept) > 0 && !a.keep.ValueBool() {
 		warn(mayDrop(a, kept))
@@ -143,6 +143,9 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 	// ConnectionUnknown. In every other case the second plan reads the Secret, and Terraform would
 	// reject a different key as a provider bug.
 	primary := accepted
+	if supplyOf(in.config).primary() == inUse && inUse != "" {
+		primary = inUse // apply restores that key if the Secret has lost it
+	}
 	if mayRotate || mayPromote || mayReplace || in.refresh() != lifecycle.ConnectionUnknown ||
 		in.mayChangeCluster() && in.clusterUID == "" {
 		primary = ""

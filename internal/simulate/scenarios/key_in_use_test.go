@@ -74,7 +74,8 @@ func TestSecret_RemediesForLostKeyWorkUnderUnknownConnection(t *testing.T) {
 		lossIsSaved   bool
 		keys, warning string
 	}{
-		"restore": {map[string]any{"keys_wo": suppliedKeys("b")}, true, "b", ""},
+		"restore":                 {map[string]any{"keys_wo": suppliedKeys("b")}, true, "b", ""},
+		"restore, loss not saved": {map[string]any{"keys_wo": suppliedKeys("b")}, false, "b", ""},
 		"consent": {map[string]any{"keys_wo": suppliedKeys("c"), "allow_replacing_key": inUse}, true,
 			"c", "If apply finds key " + inUse + " missing"},
 		"consent, loss not saved": {map[string]any{"keys_wo": suppliedKeys("c"), "allow_replacing_key": inUse},
@@ -117,6 +118,25 @@ func TestSecret_SupersededKeyIsNotRestoredUnderUnknownConnection(t *testing.T) {
 				!strings.Contains(diags.String(), "held key "+harness.Fingerprint("b")) {
 				t.Errorf("%s, consent %v: agents use b, and a is restored: %s", name, consent, diags)
 			}
+		}
+	}
+}
+
+// A key that only a failed apply has seen may come from the wrong cluster, so a repeat of that apply
+// must fail too.
+func TestSecret_UnreadPlanNeverAcceptsKeyThatOnlyApplySaw(t *testing.T) {
+	t.Parallel()
+	env := newEnvironment(t, "")
+	configOf, values := env.viaProviderConnection(), map[string]any{"keys_wo": suppliedKeys("a")}
+	state, _ := env.mustApply(configOf(knownValue, values), terraform.State{})
+	env.editOtherSecret(func(s *corev1.Secret) { delete(s.Data, "keys") })
+	state = env.mustRefresh(configOf(knownValue, values), state)
+	env.editOtherSecret(func(s *corev1.Secret) { s.Data = map[string][]byte{"keys": []byte(harness.KeyLine("b"))} })
+	for run := range 2 {
+		var diags terraform.Diagnostics
+		state, diags = env.core.Run(t.Context(), configOf(unknownValue, values), state, terraform.Options{})
+		if !diags.HasError("Secret changed since the plan") {
+			t.Fatalf("run %d accepts b: %s", run, diags)
 		}
 	}
 }
