@@ -60,7 +60,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 		op.instance = op.forDeleteOfTainted(prior)
 	}
 	if prior.Accepted != "" && op.prior().Accepted == "" {
-		// The record was found by UID. Create looks the record up before it reads, so by address.
+		// Only the UID matched. Create does not know the UID, so store the record by address too.
 		op.claims.RecordPrior(claim.IDs, prior)
 	}
 	// This apply may rebuild the cluster without changing the connection.

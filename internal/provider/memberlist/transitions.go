@@ -149,7 +149,8 @@ func (in instance) afterApply(
 		Private: in.private.Private, History: in.history().AfterApply(request, result, nil),
 		ClusterUID: in.clusterUID, IDs: ids, Obstacles: obstaclesOf(result.Observation),
 	}
-	in.private.Refresh, in.private.Replacement = in.config.refreshOnceApplied(), lifecycle.Replacement{}
+	in.private.Refresh = in.config.refreshOnceApplied()
+	in.private.Replacement = lifecycle.Replacement{}
 	in.plan.setAppliedValues(result, before)
 	return in
 }
