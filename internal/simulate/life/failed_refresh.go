@@ -88,8 +88,8 @@ func (env *environment) checkFailedRefreshIsDrift(r *run) *Failure {
 }
 
 // recordFailedRefreshes keeps the object that a saved failed refresh replaced, for as long as the
-// state has only failed refreshes of that instance since. The saved state counts, because Terraform
-// saves a state after a provider crash too.
+// state has only failed refreshes of that instance since, and none of them has recorded a change.
+// The saved state counts, because Terraform saves a state after a provider crash too.
 func (p *person) recordFailedRefreshes(r *run) {
 	if p.state.Serial == r.before.Serial {
 		return
@@ -98,12 +98,16 @@ func (p *person) recordFailedRefreshes(r *run) {
 	p.beforeFailedRefresh = map[string]*terraform.Object{}
 	for address, instance := range r.after.Instances {
 		before := r.before.Instances[address].Current
+		var control *terraform.Object
 		switch {
 		case !r.options.RefreshOnly, before == nil, !showsFailedRefresh(instance.Current):
 		case !showsFailedRefresh(before):
-			p.beforeFailedRefresh[address] = before
-		case earlier[address] != nil:
-			p.beforeFailedRefresh[address] = earlier[address]
+			control = before
+		default:
+			control = earlier[address]
+		}
+		if control != nil && !learnedFromOtherSide(control, instance.Current) {
+			p.beforeFailedRefresh[address] = control
 		}
 	}
 }
@@ -138,9 +142,6 @@ func (env *environment) checkNothingForgotten(r *run) *Failure {
 		}
 		if !slices.ContainsFunc(r.config.Resources, func(b terraform.Resource) bool { return b.Address == address }) {
 			return nil // Terraform may plan this destroy before the refresh, or without a refresh
-		}
-		if learnedFromOtherSide(earlier, instance.Current) {
-			return nil
 		}
 		object := *instance.Current // the object may have been tainted since
 		object.Value, object.Private = earlier.Value, earlier.Private

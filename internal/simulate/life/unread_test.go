@@ -15,6 +15,20 @@ var unreadScripts = map[string]string{
 		billet-a restore
 		store-file delete
 		a apply`,
+	"failed refresh: the store shows a rotation, and is then unreadable itself": `
+		a add authority
+		a apply
+		store-file adopt-b
+		billet-b rotate
+		store-file b
+		billet-a backup
+		billet-a corrupt
+		a apply -refresh-only
+		billet-a restore
+		store-file corrupt
+		a apply -refresh-only
+		store-file delete
+		a settle`,
 	"own connection: the Secret is recreated after a saved plan with an unknown namespace": `
 		a add secret
 		a connect kubeconfig
