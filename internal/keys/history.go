@@ -149,6 +149,7 @@ func (h History) ForOtherConnection() History {
 // Inherit adds what outlives a resource instance, from the instance that this instance succeeds.
 func (h History) Inherit(predecessor History) History {
 	h.Previous = cmp.Or(h.Previous, predecessor.Previous)
+	h.AcceptedUID = cmp.Or(h.AcceptedUID, predecessor.AcceptedUID)
 	if len(predecessor.Kept) > 0 {
 		h.Kept = predecessor.Kept
 	}

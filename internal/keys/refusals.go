@@ -21,9 +21,6 @@ func identify(observed Observation, prior Prior) Identity {
 	return Identity{AcceptedUID: prior.AcceptedUID, LiveUID: observed.UID}
 }
 
-// SameSecret reports whether both UIDs are known and equal.
-func (i Identity) SameSecret() bool { return i.LiveUID != "" && i.LiveUID == i.AcceptedUID }
-
 // Recreated reports whether both UIDs are known and differ.
 func (i Identity) Recreated() bool {
 	return i.LiveUID != "" && i.AcceptedUID != "" && i.LiveUID != i.AcceptedUID

@@ -159,14 +159,14 @@ func TestIdentity_DistinguishesARecreatedSecret(t *testing.T) {
 		input := Input{Prior: Prior{Accepted: Fingerprint(keyW), AcceptedUID: accepted}}
 		result, err := f.ensure(t.Context(), input)
 		uids := identify(result.Observation, input.Prior)
-		if err != nil || result.Action != Accept || uids.SameSecret() != same || uids.Recreated() == same {
+		if err != nil || result.Action != Accept || (uids.LiveUID == uids.AcceptedUID) != same || uids.Recreated() == same {
 			t.Errorf("%s: %+v, %v", accepted, result, err)
 		}
 		var gone *GoneError
 		var pinned *PinnedError
 		var changed *ChangedError
 		seen := Observation{UID: "uid"}
-		if _, err := Decide(seen, nil, input); !errors.As(err, &gone) || gone.SameSecret() != same ||
+		if _, err := Decide(seen, nil, input); !errors.As(err, &gone) || (gone.LiveUID == gone.AcceptedUID) != same ||
 			strings.Contains(err.Error(), "another cluster") == same {
 			t.Errorf("%s: %v", accepted, err)
 		}
@@ -182,7 +182,7 @@ func TestIdentity_DistinguishesARecreatedSecret(t *testing.T) {
 	}
 	absent := Input{Prior: Prior{Accepted: "F", AcceptedUID: "uid"}}
 	var gone *GoneError
-	if _, err := Decide(Observation{}, nil, absent); !errors.As(err, &gone) || gone.SameSecret() || gone.Recreated() {
+	if _, err := Decide(Observation{}, nil, absent); !errors.As(err, &gone) || gone.LiveUID != "" || gone.Recreated() {
 		t.Errorf("absent: %v", err)
 	}
 }

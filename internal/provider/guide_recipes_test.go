@@ -41,17 +41,23 @@ func runBash(t *testing.T, dir string, status int, script string, variables ...s
 // guideRecipe returns the first shell block under a guide's heading.
 func guideRecipe(t *testing.T, guide, heading string) string {
 	t.Helper()
+	return guideBlock(t, guide, heading, "shell")
+}
+
+// guideBlock returns the first block in the language under a guide's heading.
+func guideBlock(t *testing.T, guide, heading, language string) string {
+	t.Helper()
 	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
-	_, block, _ := strings.Cut(section, "```shell\n")
-	recipe, _, found := strings.Cut(block, "```")
+	_, block, _ := strings.Cut(section, "```"+language+"\n")
+	block, _, found := strings.Cut(block, "```")
 	if !found {
-		t.Fatalf("%s has no shell block under %q", guide, heading)
+		t.Fatalf("%s has no %s block under %q", guide, language, heading)
 	}
-	return recipe
+	return block
 }
 
 func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
@@ -61,7 +67,9 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	both := harness.KeyLine("a") + harness.KeyLine("b")
 	w.Put("\n" + both) // Antrea skips blank lines.
-	s := harness.NewSession(t, w.Config(""), harness.StartedByTerraform)
+	config := strings.Replace(guideBlock(t, "backup", "Restore the gossip key", "terraform"),
+		"  keys_wo", fmt.Sprintf("  namespace = %q\n  keys_wo", w.Namespace), 1)
+	s := harness.NewSession(t, w.Kube()+config, harness.StartedByTerraform)
 	s.Apply(0)
 	runWith := func(keyring string, status int, script string) string {
 		t.Helper()
@@ -77,12 +85,10 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	s.Write("ops.asc", recipient.publicKey)
 	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
 	backup := guideRecipe(t, "backup", "Back up the gossip key")
-	restore := func(status int) {
-		t.Helper()
-		plan := runWith(recipient.keyring, harness.Refused, guideRecipe(t, "backup", "Restore the gossip key"))
-		run(status, harness.Pasted(t, plan, ""))
-		run(0, "rm keys.backup")
-	}
+	restore := guideRecipe(t, "backup", "Restore the gossip key")
+	s.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
+	script := strings.ReplaceAll(guideRecipe(t, "backup", "When keys_wo cannot restore the key"),
+		"FINGERPRINT", harness.Fingerprint("a"))
 
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))
 	run(0, backup)
@@ -96,15 +102,21 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 		harness.WantsNot(t, run(1, fingerprint), "SHA256:")
 		run(1, backup)
 	}
-	restore(0)
-	if string(w.Secret().Data["keys"]) != both {
-		t.Error("the restored keys differ from the original keys")
+	for route, refusal := range map[string]string{restore: "Invalid keys_wo", script: "does not begin with"} {
+		harness.Wants(t, run(1, route), refusal) // without the private key, gpg prints no backup
+		runWith(recipient.keyring, 0, route)
+		if string(w.Secret().Data["keys"]) != both {
+			t.Fatal("the restored keys differ from the original keys")
+		}
+		s.Plan(harness.Empty)
+		w.Remove()
 	}
+	s.LeaksNothing([]byte(strings.Repeat("a", 32)))
 
 	w.Put(harness.KeyLine("c"))
 	s.Apply(0)
 	w.Remove()
-	restore(1)
+	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo does not contain that key")
 	if w.Secrets() != "" {
 		t.Error("the backup from before the rotation was restored")
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 )
 
@@ -84,9 +85,9 @@ func Diagnostic(err error) diag.Diagnostic {
 const (
 	ifRenamed = "If the resource was renamed, add a moved block. If the resource is tainted, run " +
 		"terraform untaint. "
-	// IfShifted is the remedy when lowering count shifts the indexes, so that a remote object gets
-	// the resource address that a different object had.
-	IfShifted   = "If count indexes have shifted, use for_each with moved blocks. "
+	// Lowering count shifts the indexes, so that a remote object gets the resource address that a
+	// different object had.
+	ifShifted   = "If count indexes have shifted, use for_each with moved blocks. "
 	retainFirst = `apply deletion_policy = "retain" to the old resource first. `
 	forgetOld   = "remove the old resource with terraform state rm, which deletes nothing. "
 )
@@ -101,7 +102,7 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 	case claims.DeletesKept:
 		remedy := ifRenamed + "Otherwise " + retainFirst + "If the old resource is deposed, " + forgetOld
 		if second.Intent == claims.Keep {
-			remedy = IfShifted + "If the state holds the object twice, " + forgetOld
+			remedy = ifShifted + "If the state holds the object twice, " + forgetOld
 		}
 		if first.Kind == claims.GossipKey {
 			remedy += ifTwoObjects
@@ -109,13 +110,14 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 		return refusal("Plan deletes an object that is still in use", fmt.Sprintf("Destroying one "+
 			"resource deletes %s, which a second resource keeps or adopts.", first.Label), remedy)
 	case claims.Regenerates:
-		if first.Kind == claims.GossipKey {
-			ifTwoObjects += " To rebuild a cluster, set allow_new_cluster and apply before the rebuild."
-		}
 		return refusal("Key in state would be regenerated", fmt.Sprintf("The state has accepted %s %s "+
 			"for %s. A new or replaced resource does not find that %[1]s and would generate a new %[1]s.",
 			first.Kind, first.Accepted, first.Label),
-			ifRenamed+"The next plan then shows how to recover. "+ifTwoObjects)
+			"If the resource is tainted, run this with its address:"+
+				paste.Block("terraform untaint ADDRESS")+"If the resource was renamed, add a moved block "+
+				"instead. Then plan again, without -replace. That plan shows how to recover.\n\n"+
+				`For a rebuilt cluster, a second cluster or a second host, see "Add a moved block" in the `+
+				`provider's guide "Troubleshooting".`)
 	case claims.AdoptsDifferent:
 		return refusal("New resource would use a different authority", fmt.Sprintf("This run removes "+
 			"a resource that accepted %s for %s, and adds a resource that would use %s without consent.",

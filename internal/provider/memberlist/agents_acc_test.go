@@ -206,7 +206,7 @@ func acceptsUndoFromBackup(t *testing.T) {
 	output := f.Apply(harness.Refused)
 	o.Write("keys.backup", harness.KeyLine("a"))
 	o.changesNothing("silent agent", firstCommand(t, output, "Antrea agents did not report"))
-	o.paste(0, output, "--from-file")
+	o.paste(0, output, restoreScript)
 	o.removeBackup()
 	output = f.Plan(harness.Changes)
 	harness.Wants(t, output, "Apply accepts the live key")

@@ -155,7 +155,7 @@ func (in instance) howToUndo(old string) string {
 			paste.Block(append(pin, in.promoteKey().Assignment(old))...)
 	}
 	undo := "The old key was not kept, so an undo needs a backup. To restore the old key, " +
-		in.subject().howToRestore(old, in.plan.uid())
+		in.subject().restoreCommand(old, in.plan.uid())
 	if pin != nil {
 		undo += " Before that apply, set:" + paste.Block(pin...)
 	}

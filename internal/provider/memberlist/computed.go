@@ -142,10 +142,7 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 	// A planned primary key makes apply stop at any other key. A key is planned only under
 	// ConnectionUnknown. In every other case the second plan reads the Secret, and Terraform would
 	// reject a different key as a provider bug.
-	primary := accepted
-	if supplyOf(in.config).primary() == inUse && inUse != "" {
-		primary = inUse // apply restores that key if the Secret has lost it
-	}
+	primary := in.keyUnlessChanged()
 	if mayRotate || mayPromote || mayReplace || in.refresh() != lifecycle.ConnectionUnknown ||
 		in.mayChangeCluster() && in.clusterUID == "" {
 		primary = ""
@@ -154,6 +151,20 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 	p.plan.ID = in.state.id()
 	p.plan.markLiveUnknown()
 	return p
+}
+
+// keyUnlessChanged returns the primary key after an apply that is asked for no change of key: the
+// key that the decision table would restore to a lost Secret, or else the accepted key. It returns
+// "" if an unknown keys_wo decides between two keys. The plan during apply then names the key.
+func (in instance) keyUnlessChanged() string {
+	history, offered := in.history(), supplyOf(in.config)
+	switch ifLost, _ := keys.Decide(keys.Observation{}, offered.fingerprints, in.input()); {
+	case ifLost == keys.Restore:
+		return history.InUse()
+	case !offered.known && history.InUse() != history.Accepted:
+		return ""
+	}
+	return history.Accepted
 }
 
 // setAppliedValues sets the attributes that the plan left unknown. before is the prior state.

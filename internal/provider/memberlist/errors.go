@@ -76,7 +76,7 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 		ifType(a, err, sameKeysDiagnostic), ifType(a, err, promoteDiagnostic),
 		ifType(a, err, notAcceptedDiagnostic), ifType(a, err, doubtDiagnostic),
 		ifType(a, err, deletingDiagnostic), ifType(a, err, immutableDiagnostic),
-		otherDiagnostic(a, err)))
+		ifType(a, err, garbledDiagnostic), otherDiagnostic(a, err)))
 }
 
 // ifType calls explain if err holds the type of error that explain takes, or returns nil.
@@ -91,8 +91,6 @@ func ifType[E error](
 
 func otherDiagnostic(a subject, err error) diag.Diagnostic {
 	switch request, requested := errors.AsType[*kube.RequestError](err); {
-	case errors.Is(err, keys.ErrInvalidSecret):
-		return invalidDiagnostic(a, err)
 	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
 		return namespaceDiagnostic(a, err)
 	case requested && failure.CauseOf(err) == failure.Unauthorised:
@@ -178,30 +176,23 @@ func pendingDeletion(since time.Time, finalizers []string) string {
 
 func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) diag.Diagnostic {
 	if immutable.Live == "" {
-		return invalidDiagnostic(a, err)
+		return invalidDiagnostic(a, err, immutable.UID)
 	}
 	return errorf("Secret is immutable",
-		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change, or point kubectl "+
-			"at this cluster and recreate the Secret as mutable with the same keys:%sOn success, "+
-			"delete %s and plan again.",
-		a.inCluster(), immutable.Live, outcome(err), a.howToMakeMutable(immutable.UID), backupFile)
+		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change. Or, to save the keys "+
+			"to %s and recreate the Secret as mutable, %s%s",
+		a.inCluster(), immutable.Live, outcome(err), backupFile,
+		a.restoreCommand(immutable.Live, immutable.UID), restoreDetails)
 }
 
-func invalidDiagnostic(a subject, err error) diag.Diagnostic {
-	var uid ktypes.UID // stays empty for an immutable Secret without keys
-	if invalid, ok := errors.AsType[*keys.InvalidError](err); ok {
-		uid = invalid.UID
-	}
-	forget := ""
-	if a.inState {
-		forget = "\n\n" + howToForget
-	}
-	// A garbled Secret may hold the only copy of a key, so the command checks the backup first.
-	return errorf("Secret has invalid keys",
-		"Cannot use %s: %s. %s\n\n%s\n\nIf the Secret is immutable, delete it only after the command "+
-			`has failed with "field is immutable", and run the command again.%s`,
-		a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		outcome(err), a.howToRestoreKnown(uid), forget)
+func garbledDiagnostic(a subject, err error, invalid *keys.InvalidError) diag.Diagnostic {
+	return invalidDiagnostic(a, err, invalid.UID)
+}
+
+func invalidDiagnostic(a subject, err error, uid ktypes.UID) diag.Diagnostic {
+	return errorf("Secret has invalid keys", "Cannot use %s: %s. %s\n\n%sFor the script, or for a "+
+		"destroy, %s", a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
+		outcome(err), a.howToRestore(uid), seeRestoreGuide)
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {

@@ -2,6 +2,7 @@ package memberlist_test
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -53,7 +54,7 @@ func (o operator) changesNothing(situation, command string) {
 // A second namespace stands in for the second cluster.
 func (o operator) sparesOtherCluster(command string) {
 	o.T.Helper()
-	other := operator{o.Session, harness.NewEnvironment(o.T)}
+	other := operator{o.Session, harness.NewEnvironment(o.T)} // as an administrator, so RBAC protects nothing
 	other.env.Put(harness.KeyLine("z"))
 	other.changesNothing("wrong context", strings.ReplaceAll(command, o.env.Namespace, other.env.Namespace))
 }
@@ -65,6 +66,9 @@ func (o operator) restoresOnly(letter, command string) {
 	for situation, backup := range map[string]string{
 		"empty backup": "", "backup of a retired key": harness.KeyLine("r"),
 		"backup that has the key in second place": harness.KeyLine("r") + harness.KeyLine(letter),
+		"junk in the second line":                 harness.KeyLine(letter) + "junk!\n",
+		"second key of 20 bytes":                  harness.KeyLine(letter) + strings.Repeat("A", 27) + "=\n",
+		"two keys in one line":                    strings.TrimSpace(harness.KeyLine(letter)) + " " + harness.KeyLine("r"),
 	} {
 		o.Write("keys.backup", backup)
 		o.changesNothing(situation, command)
@@ -80,42 +84,95 @@ func (o operator) restoresOnly(letter, command string) {
 	o.removeBackup()
 }
 
+func (o operator) rotateElsewhere() {
+	o.env.Put(harness.KeyLine("c"))
+	o.Apply(0, "-refresh-only")
+}
+
+func (o operator) forget(config string) {
+	o.Run(0, "state", "rm", harness.SecretAddress)
+	o.Configure(config)
+}
+
+func TestAccFirstLine_RestoresOnlyKeyInUse(t *testing.T) {
+	t.Parallel()
+	const missing, labels = "Memberlist Secret is missing", "labels = { team = \"network\" }\n"
+	for name, test := range map[string]struct {
+		incident            func(operator)
+		summary, inUse, pin string
+	}{
+		"deleted":                         {func(o operator) { o.env.Remove() }, missing, "a", ""},
+		"emptied":                         {func(o operator) { o.env.Put("") }, "Memberlist Secret has lost its key", "a", ""},
+		"rotated elsewhere, then deleted": {func(o operator) { o.rotateElsewhere(); o.env.Remove() }, missing, "c", ""},
+		"deleted, pinned":                 {func(o operator) { o.env.Remove() }, missing, "a", pin("a")},
+		"deleted, pinned, no state": {
+			func(o operator) { o.forget(""); o.env.Remove() }, "Primary key does not match", "a", pin("a")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o, w := newOperator(t, labels)
+			test.incident(o)
+			o.Configure(w.Config(labels + test.pin))
+			line, before := firstCommand(t, o.Plan(harness.Refused), test.summary), w.Secrets()
+			o.Configure(w.Config(labels + test.pin + line))
+			for backup, refusal := range map[string]string{
+				harness.KeyLine("r"): test.summary, harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
+			} {
+				o.Write("keys.backup", backup)
+				if harness.Wants(t, o.Apply(harness.Refused), refusal); w.Secrets() != before {
+					t.Fatalf("the backup that meets %q was written", refusal)
+				}
+			}
+			o.Write("keys.backup", harness.KeyLine(test.inUse)+harness.KeyLine("b"))
+			o.Apply(0)
+			if stored(t, w) != o.backup() || w.Secret().Labels["team"] != "network" {
+				t.Error("one apply did not restore the keys and the labels")
+			}
+			o.removeBackup()
+			o.Configure(w.Config(labels + test.pin))
+			o.Plan(harness.Empty)
+			o.LeaksNothing([]byte(strings.Repeat(test.inUse, 32)))
+		})
+	}
+}
+
+// keys_wo restores only the key in use, and the pin allows only the earlier key. The two refusals
+// must not lead to each other.
+func TestAccFirstLine_LeadsOutOfOutdatedPin(t *testing.T) {
+	t.Parallel()
+	o, w := newOperator(t, pin("a"))
+	o.rotateElsewhere()
+	w.Remove()
+	o.Write("keys.backup", harness.KeyLine("c"))
+	supply := firstCommand(t, o.Plan(harness.Refused), "Memberlist Secret is missing")
+	o.Configure(w.Config(pin("a") + supply))
+	o.Configure(w.Config(firstCommand(t, o.Plan(harness.Refused), "Primary key does not match") + supply))
+	if o.Apply(0); stored(t, w) != harness.KeyLine("c") {
+		t.Error("the key in use was not restored")
+	}
+}
+
 func TestAccFirstCommand_RestoresOnlyKeyInUse(t *testing.T) {
 	t.Parallel()
-	const missing, invalid = "Memberlist Secret is missing", "Secret has invalid keys"
-	rotatedElsewhere := func(o operator) {
-		o.env.Put(harness.KeyLine("c"))
-		o.Apply(0, "-refresh-only")
-	}
-	forgotten := func(o operator, config string) {
-		o.Run(0, "state", "rm", harness.SecretAddress)
-		o.Configure(config)
-	}
+	const invalid = "Secret has invalid keys"
 	for name, test := range map[string]struct {
 		incident       func(operator)
 		summary, inUse string
 		flags          []string
 	}{
-		"deleted": {func(o operator) { o.env.Remove() }, missing, "a", nil},
-		"emptied": {func(o operator) { o.env.Put("") }, "Memberlist Secret has lost its key", "a", nil},
 		"garbled": {func(o operator) { o.env.Put("damaged") }, invalid, "a", nil},
-		"rotated elsewhere, then deleted": {
-			func(o operator) { rotatedElsewhere(o); o.env.Remove() }, missing, "c", nil},
 		"rotated elsewhere, then garbled": {
-			func(o operator) { rotatedElsewhere(o); o.env.Put("damaged") }, invalid, "c", nil},
-		"deleted, pinned, no state": {
-			func(o operator) { forgotten(o, o.env.Config(pin("a"))); o.env.Remove() },
-			"Primary key does not match", "a", nil},
+			func(o operator) { o.rotateElsewhere(); o.env.Put("damaged") }, invalid, "c", nil},
 		"garbled, pinned, no state": {
-			func(o operator) { forgotten(o, o.env.Config(pin("a"))); o.env.Put("damaged") }, invalid, "a", nil},
+			func(o operator) { o.forget(o.env.Config(pin("a"))); o.env.Put("damaged") }, invalid, "a", nil},
 		"imported, then deleted": {func(o operator) {
-			forgotten(o, o.env.Config(fmt.Sprintf("kubernetes = { config_path = %q }", o.env.Kubeconfig)))
+			o.forget(o.env.Config(fmt.Sprintf("kubernetes = { config_path = %q }", o.env.Kubeconfig)))
 			o.Run(0, "import", harness.SecretAddress, o.env.Namespace)
 			o.env.Remove()
 		}, "Imported key is missing", "a", []string{"-refresh=false"}},
 		"moved, pinned, deleted": {func(o operator) {
 			o.RequireMoves()
-			forgotten(o, fmt.Sprintf(`resource "terraform_data" "test" { input = "%s/%s" }`,
+			o.forget(fmt.Sprintf(`resource "terraform_data" "test" { input = "%s/%s" }`,
 				o.env.Namespace, keys.DefaultName))
 			o.Apply(0)
 			o.Configure(o.env.Config(pin("a")) + movedFrom("terraform_data"))
@@ -172,7 +229,7 @@ func TestAccFirstCommand_LeavesChangedKeyInPlace(t *testing.T) {
 		if writers, _ := o.shell(first); !regexp.MustCompile(`^20\S+Z \S+\n`).MatchString(writers) {
 			t.Errorf("%s: the command lists no writer: %q", situation, writers)
 		}
-		restore = harness.Pasted(t, output, "--from-file")
+		restore = harness.Pasted(t, output, restoreScript)
 		beforeRestore, _, _ := strings.Cut(output, restore)
 		harness.Wants(t, beforeRestore, strings.TrimSpace(pin("a")))
 	}
@@ -201,9 +258,9 @@ func TestAccFirstCommand_SavesOnlyItsOwnSecret(t *testing.T) {
 			obstruct(w)
 			o.Configure(w.Config(rotateAt("2")))
 			command := firstCommand(t, o.Plan(harness.Refused), summary)
-			o.Write("keys.backup", "earlier")
-			if o.sparesOtherCluster(command); o.backup() != "earlier" {
-				t.Error("a different cluster's keys replaced the backup")
+			o.sparesOtherCluster(command)
+			if _, err := os.Stat(o.Path("keys.backup")); err == nil {
+				t.Error("a different cluster's keys were saved")
 			}
 			o.shell(command)
 			if o.wantsOriginalKeys(); o.backup() != stored(t, w) {

@@ -78,10 +78,11 @@ func (op *operation) planCreate(ctx context.Context) error {
 	if mayRebuild {
 		op.plan = op.withPrimary("")
 	}
-	if prior = op.prior(); err != nil && prior.Destroyed {
-		// Only Create can keep the accepted key in state, so the refusal is left to Create. Terraform
-		// calls Create only if this plan repeats the key that the first plan found.
-		op.plan = op.withPrimary(cmp.Or(prior.State.private.Replacement.Found, prior.Accepted))
+	prior = op.prior()
+	if found := prior.State.private.Replacement.Found; prior.Destroyed && (err != nil || found != "") {
+		// Only Create can keep the accepted key in state, so a refusal or a changed key is left to
+		// Create. Terraform calls Create only if this plan repeats the key that the first plan found.
+		op.plan = op.withPrimary(cmp.Or(found, prior.Accepted))
 		return nil
 	}
 	return err

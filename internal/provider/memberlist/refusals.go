@@ -3,7 +3,6 @@ package memberlist
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,65 +11,64 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
-
-// ifPinIsImplicit is advice for users who did not set primary_key_fingerprint. With ignore_changes,
-// Terraform passes the fingerprint in state as if the user had configured it.
-const ifPinIsImplicit = "If you did not set primary_key_fingerprint, remove it from ignore_changes."
 
 func pinBlock(fingerprint string) string {
 	return paste.Block(fmt.Sprintf("primary_key_fingerprint = %q", fingerprint))
 }
 
 func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagnostic {
-	found := "its primary key is " + pinned.Live
-	remedy := a.howToFindWriter() + "If the change was a rotation or an undo, accept the live key:" +
-		pinBlock(pinned.Live) + "Only if the change was an accident, and the pinned key has not " +
-		"leaked, return to the pinned key. As in a rotation, every agent must receive that change. " +
-		"To discard the live key and restore the pinned key, " +
-		a.howToRestore(pinned.Pinned, pinned.LiveUID)
+	var found, remedy string
 	switch {
 	case pinned.Rotation:
 		found = a.triggerChange.String() + ", which requests a different key"
-		remedy = "Remove primary_key_fingerprint, or pin the first key of keys_wo."
+		remedy = "Remove primary_key_fingerprint, or pin the first key of keys_wo.\n\n"
 	case pinned.Promote != "":
 		found = "promote_key requests " + pinned.Promote
-		remedy = "Remove promote_key, or pin the promoted key."
-	case pinned.Live == "":
+		remedy = "Remove promote_key, or pin the promoted key.\n\n"
+	case pinned.Live != "":
+		found = "its primary key is " + pinned.Live
+		remedy = a.howToFindWriter() + "After a rotation or an undo, accept the live key:" +
+			pinBlock(pinned.Live) + "Only after an accident, and if the pinned key has not leaked, " +
+			"decrypt its backup to " + backupFile + ", " +
+			a.restoreCommand(pinned.Pinned, pinned.LiveUID) + restoreDetails + " "
+	case a.inUse != "" && a.inUse != pinned.Pinned:
+		// keys_wo restores only the key in use, which the pin refuses.
+		found = "it has lost key " + a.inUse + ", which agents use"
+		remedy = "To restore that key, pin it and plan again:" + pinBlock(a.inUse)
+	default:
 		found = "it holds no key"
-		remedy = noAddressMeanwhile + " " + a.howToRecoverLost(pinned.Pinned) +
-			"\n\nOnly if no agent uses the key, remove primary_key_fingerprint."
+		remedy = howToRecoverLost + "Only if no agent uses the key, remove primary_key_fingerprint." +
+			"\n\nFor Terraform before 1.11, " + seeRestoreGuide + " "
 	}
+	// With ignore_changes, Terraform passes the fingerprint in state as if the user had configured it.
 	return errorAt("primary_key_fingerprint", "Primary key does not match primary_key_fingerprint",
-		"%s is pinned to %s, but %s.%s %s\n\n%s\n\n%s", a.inCluster(), pinned.Pinned, found,
-		uidChange(pinned.Identity), outcome(err), remedy, ifPinIsImplicit)
+		"%s is pinned to %s, but %s.%s %s\n\n%sIf you did not set primary_key_fingerprint, "+
+			"remove it from ignore_changes.",
+		a.inCluster(), pinned.Pinned, found, uidChange(pinned.Identity), outcome(err), remedy)
 }
 
 func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic {
-	summary, found, destroy := "Memberlist Secret is missing", "no longer exists", howToDestroy
+	summary, found := "Memberlist Secret is missing", "no longer exists"
 	if gone.LiveUID != "" {
 		summary, found = "Memberlist Secret has lost its key", "now holds no key"
-		if slices.Contains(a.needs, "delete") {
-			destroy = howToForget // a Secret without the accepted key is never deleted
-		}
 	}
-	unpin, hints := "", a.ifRebuilt+" "
-	if !a.own.IsNull() {
-		hints += lifecycle.IfShifted
+	supplied, unpin := "", ""
+	if a.suppliesKeys {
+		supplied = " keys_wo does not contain that key."
 	}
 	if gone.Pinned {
 		unpin = "remove primary_key_fingerprint (also from ignore_changes) and "
 	}
 	return errorAt(consentAttribute, summary,
-		"%s held key %s and %s.%s Running agents still use that key, so no new key was generated. "+
-			"%s %s\n\n%s\n\nOnly if the cluster was rebuilt, or no agent uses the key, %sset:%s%s%s",
-		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity), noAddressMeanwhile,
-		outcome(err), a.howToRecoverLost(gone.Accepted), unpin,
-		a.allow.HowToConsent(gone.Accepted), hints, destroy)
+		"%s held key %s and %s.%s Running agents still use that key, so no new key was generated.%s%s "+
+			"%s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, %sset:%s"+
+			"For a rotation since the last apply, a destroy, or Terraform before 1.11, %s",
+		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity), supplied, a.ifRebuilt,
+		outcome(err), howToRecoverLost, unpin, a.allow.HowToConsent(gone.Accepted), seeRestoreGuide)
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
@@ -165,9 +163,8 @@ func importedKeyMissing(a subject) diag.Diagnostic {
 	return errorf("Imported key is missing from the resource's cluster",
 		"The import accepted key %s from the provider's cluster, but %s holds no key. Agents may "+
 			"use that key, so no new key was generated. %s\n\nIf these are two clusters, remove the "+
-			"import or moved block, or run terraform state rm. Otherwise the key was lost. %s %s",
-		a.history.Accepted, a.inCluster(), failure.NothingWritten, noAddressMeanwhile,
-		a.howToRecoverLost(a.inUse))
+			"import or moved block, or run terraform state rm. Otherwise the key was lost. %s%s",
+		a.history.Accepted, a.inCluster(), failure.NothingWritten, a.howToRestore(""), restoreDetails)
 }
 
 func nothingToImport(a subject) diag.Diagnostic {
@@ -180,10 +177,10 @@ func nothingToImport(a subject) diag.Diagnostic {
 func unseenDiagnostic(a subject, err error, _ *keys.NeverReadError) diag.Diagnostic {
 	return errorf("Moved or imported Secret has no key",
 		"%s is missing or empty, and the state has no fingerprint for it. A new key could "+
-			"partition running agents. %s %s\n\nA running antrea-controller restores the Secret. "+
-			"%s\n\nIf no agent uses the old key, run terraform state rm, or replace the moved block "+
-			"with a removed block.",
-		a.inCluster(), noAddressMeanwhile, outcome(err), a.howToRestoreKnown(""))
+			"partition running agents. %s\n\nA running antrea-controller restores the Secret. %s"+
+			"If no agent uses the old key, run terraform state rm, or replace the moved block with a "+
+			"removed block.\n\n%s",
+		a.inCluster(), outcome(err), a.howToRestore(""), restoreDetails)
 }
 
 const (

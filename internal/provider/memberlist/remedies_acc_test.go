@@ -3,11 +3,20 @@ package memberlist_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/yaml"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
+
+// restoreScript marks the printed command that runs the script.
+const restoreScript = "restore-key.sh"
 
 // operator pastes printed commands into a shell whose kubectl points at the test cluster.
 type operator struct {
@@ -17,18 +26,38 @@ type operator struct {
 
 func operatorOf(s *harness.Session, w *harness.Environment) operator {
 	s.T.Helper()
-	for _, program := range []string{"kubectl", "openssl"} {
+	for _, program := range []string{"bash", "kubectl", "openssl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			s.T.Skip(err)
 		}
 	}
+	s.Write(restoreScript, acctest.ExampleText(s.T, "restore-key/"+restoreScript))
 	return operator{s, w}
+}
+
+// useDocumentedRole makes Terraform and kubectl a ServiceAccount with the Role of the permissions
+// guide, and with the additional verbs on the Secret.
+func useDocumentedRole(t *testing.T, w *harness.Environment, verbs ...string) {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "permissions.md.tmpl"))
+	must(t, err)
+	_, text, _ := strings.Cut(string(page), "```yaml\n")
+	text, _, _ = strings.Cut(text, "```")
+	var role rbacv1.Role
+	must(t, yaml.UnmarshalStrict([]byte(text), &role))
+	role.Rules[0].Verbs = append(role.Rules[0].Verbs, verbs...)
+	account := w.Cluster.Account(t, w.Namespace, strings.Join(append(verbs, "terraform"), "-"), role.Rules...)
+	config := rest.AnonymousClientConfig(w.Cluster.Config)
+	config.BearerToken = account.Token
+	w.Kubeconfig = filepath.Join(t.TempDir(), "kubeconfig")
+	must(t, acctest.WriteKubeconfig(w.Kubeconfig, config))
 }
 
 func newOperator(t *testing.T, arguments string) (operator, *harness.Environment) {
 	t.Helper()
 	w := harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
+	useDocumentedRole(t, w)
 	o := operatorOf(harness.NewSession(t, w.Config(arguments)), w)
 	o.Apply(0)
 	return o, w
@@ -39,11 +68,12 @@ func (o operator) shell(command string) (string, int) {
 	o.T.Helper()
 	shell := exec.CommandContext(o.T.Context(), "sh", "-c", command)
 	shell.Dir = o.Path(".")
-	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.T.TempDir(), "KUBECONFIG=" + o.env.Kubeconfig}
+	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.Path("."), "KUBECONFIG=" + o.env.Kubeconfig}
 	printed, err := shell.CombinedOutput()
 	if shell.ProcessState == nil {
 		o.T.Fatal(err)
 	}
+	harness.WantsNot(o.T, string(printed), strings.TrimSpace(harness.KeyLine("a")))
 	return string(printed), shell.ProcessState.ExitCode()
 }
 
@@ -77,25 +107,35 @@ func (o operator) wantsOriginalKeys() {
 	}
 }
 
-func TestAccPrintedCommand_MakesSecretMutable(t *testing.T) {
+func TestAccRestoreScript_MakesSecretMutable(t *testing.T) {
 	t.Parallel()
-	o, w := newOperator(t, `rotate_when_changed = { n = "1" }`)
+	o, w := newOperator(t, rotateAt("1"))
 	secret := w.Secret()
 	secret.Immutable, secret.Labels = new(true), map[string]string{"team": "network"}
 	w.Update(secret)
-	o.Configure(w.Config(keysWO("c") + "\n" + `rotate_when_changed = { n = "2" }`))
-	o.paste(0, o.Apply(harness.Refused), "replace --force")
+	o.Configure(w.Config(keysWO("c") + "\n" + rotateAt("2")))
+	output, before := o.Apply(harness.Refused), w.Secret()
+	harness.Wants(t, o.paste(1, output, restoreScript), "could not be deleted")
+	w.Unchanged(before)
+
+	// An account that may delete but not create must not begin.
+	w.Reader("get", "delete")
+	harness.Wants(t, o.paste(1, output, restoreScript), "you may not create")
+	w.Unchanged(before)
+
+	useDocumentedRole(t, w, "delete")
+	o.Write("keys.backup", harness.KeyLine("a")) // lacks the secondary key, which must survive
+	o.paste(0, output, restoreScript)
 	o.wantsOriginalKeys()
+	harness.Wants(t, o.paste(0, output, restoreScript), "already holds")
 	o.Apply(0)
 	if got := w.Secret(); string(got.Data["keys"]) != harness.KeyLine("c") || got.Labels["team"] != "network" {
 		t.Error("the key was not rotated, or the label was lost")
 	}
-	o.removeBackup()
 }
 
-func TestAccPrintedCommand_SavesAndRestoresKeys(t *testing.T) {
+func TestAccRestoreScript_SavesKeysOfTerminatingSecret(t *testing.T) {
 	t.Parallel()
-	const save, restore = "umask", "--from-file"
 	o, w := newOperator(t, "")
 	setFinalizers := func(names ...string) {
 		secret := w.Secret()
@@ -105,32 +145,42 @@ func TestAccPrintedCommand_SavesAndRestoresKeys(t *testing.T) {
 	setFinalizers("example.com/hold")
 	w.Remove()
 	output := o.Run(0, "plan", "-refresh-only")
-	o.Write("keys.backup", "")
-	o.paste(1, output, restore) // an empty backup is never restored
+	o.Write("keys.backup", "earlier")
+	if harness.Wants(t, o.paste(1, output, restoreScript), "Line 1"); o.backup() != "earlier" {
+		t.Error("an existing file was overwritten")
+	}
 	o.removeBackup()
-	o.paste(0, output, save)
+	harness.Wants(t, o.paste(1, output, restoreScript), "Saved the keys", "still being deleted")
 	if info, err := os.Stat(o.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("the backup is missing or not private: %v", err)
 	}
 	setFinalizers()
-	o.paste(1, output, save) // the Secret is gone, and the backup must survive
-	o.paste(0, output, restore)
+	o.paste(0, output, restoreScript)
 	o.wantsOriginalKeys()
+	o.Plan(harness.Empty)
+}
 
-	w.Put("damaged")
-	o.paste(0, o.Apply(harness.Refused), restore)
-	o.wantsOriginalKeys()
-
-	damaged := w.Put("damaged")
-	damaged.Immutable = new(true)
-	w.Update(damaged)
-	output = o.Apply(harness.Refused)
-	harness.Wants(t, output, "If the Secret is immutable, delete it")
-	harness.Wants(t, o.paste(1, output, restore), "field is immutable")
-	w.Remove()
-	o.paste(0, output, restore)
-	o.wantsOriginalKeys()
-	o.removeBackup()
+func TestAccRestoreScript_RepairsOnlyKeysOfGarbledSecret(t *testing.T) {
+	t.Parallel()
+	o, w := newOperator(t, "")
+	useDocumentedRole(t, w, "delete")
+	// As an editor on Windows saves the file.
+	o.Write("keys.backup", " \r\n"+strings.TrimSpace(harness.KeyLine("a"))+" \r\n"+strings.TrimSpace(harness.KeyLine("b")))
+	for _, damage := range []struct {
+		keys      string
+		immutable bool
+	}{{"damaged", false}, {"damaged", true}, {"", true}} {
+		secret := w.Secret()
+		secret.Data = map[string][]byte{"keys": []byte(damage.keys), "other": []byte("kept")}
+		secret.Labels, secret.Immutable = map[string]string{"team": "network"}, &damage.immutable
+		secret.Annotations = map[string]string{"kubectl.kubernetes.io/last-applied-configuration": "{}"}
+		w.Update(secret)
+		o.paste(0, o.Plan(harness.Refused), restoreScript)
+		o.wantsOriginalKeys()
+		if got := w.Secret(); string(got.Data["other"]) != "kept" || got.Labels["team"] != "network" {
+			t.Errorf("%+v: the rest of the Secret was lost", damage)
+		}
+	}
 	o.Plan(harness.Empty)
 }
 
@@ -149,6 +199,6 @@ func TestAccPrintedConsent_UnblocksApply(t *testing.T) {
 	s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "primary_key_fingerprint")))
 	s.Apply(0)
 	w.Remove()
-	destroy := strings.Fields(harness.Pasted(t, s.Apply(harness.Refused), "terraform destroy"))
-	harness.Wants(t, s.Run(0, append(destroy[1:], "-auto-approve")...), "1 destroyed")
+	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "a destroy", "Back up and restore")
+	harness.Wants(t, s.Run(0, "destroy", "-refresh=false", "-auto-approve"), "1 destroyed")
 }

@@ -112,3 +112,41 @@ func TestAccMemberlistSecret_ReplacementReportsGeneratingNewKey(t *testing.T) {
 	s.Apply(0)
 	s.Plan(harness.Empty)
 }
+
+// The delete half no longer has the old instance's private state, which holds the accepted UID.
+func TestAccMemberlistSecret_ReplacementTellsRotationFromRecreation(t *testing.T) {
+	t.Parallel()
+	const rotated, recreated = "Key was rotated since the last apply", "Secret was recreated"
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, w.Config(""))
+	s.Apply(0)
+	w.Put(harness.KeyLine("b"))
+	output := s.Apply(0, "-replace="+harness.SecretAddress)
+	harness.Wants(t, output, rotated)
+	harness.WantsNot(t, output, recreated)
+
+	w.Put(harness.KeyLine("c"))
+	s.Run(0, "taint", harness.SecretAddress)
+	output = s.Apply(0)
+	harness.Wants(t, output, rotated)
+	harness.WantsNot(t, output, recreated)
+
+	w.Remove()
+	w.Put(harness.KeyLine("d"))
+	output = s.Apply(0, "-replace="+harness.SecretAddress)
+	harness.Wants(t, output, recreated)
+	harness.WantsNot(t, output, rotated)
+}
+
+func TestAccMemberlistSecret_TaintedResourceLeadsToRestore(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	s := harness.NewSession(t, w.Config(""))
+	s.Apply(0)
+	s.Run(0, "taint", harness.SecretAddress)
+	w.Remove()
+	command := firstCommand(t, s.Plan(harness.Refused), "Key in state would be regenerated")
+	s.Run(0, strings.Fields(strings.ReplaceAll(command, "ADDRESS", harness.SecretAddress))[1:]...)
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing", "keys_wo")
+}

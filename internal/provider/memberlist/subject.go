@@ -22,7 +22,6 @@ type subject struct {
 	needs []string
 
 	// The remaining fields are zero for a data source or an ephemeral resource.
-	inState bool
 	history keys.History
 	// live are the keys as last read. If that read found no key, the key in use stands in for them.
 	live []string
@@ -33,7 +32,7 @@ type subject struct {
 	keep           types.Bool
 	// suppliesKeys and checksAgents say that keys_wo and require_healthy_agents may take effect.
 	suppliesKeys, checksAgents bool
-	// ifRebuilt explains why allow_new_cluster does not cover a missing key.
+	// ifRebuilt is instance.whyNotRebuilt.
 	ifRebuilt string
 	// triggerChange says that rotate_when_changed changed, and in which entries.
 	triggerChange triggerChange
@@ -43,12 +42,12 @@ func (in instance) subject() subject {
 	plan, history := in.plan, in.history()
 	a := subject{
 		own: in.config.Kubernetes, target: in.target, needs: []string{"get", "create", "update"},
-		inState: !in.state.Name.IsNull(), history: history, live: in.state.liveKeys(),
+		history: history, live: in.state.liveKeys(),
 		inUse: cmp.Or(history.InUse(), in.config.accepted()),
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(),
 		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
-		ifRebuilt:    in.rebuildAdvice(), triggerChange: compareEntries(plan, in.state),
+		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
 	}
 	a.namespace, a.name = in.where()
 	if len(a.live) == 0 {

@@ -174,8 +174,10 @@ func (in instance) afterRecreation(uid ktypes.UID) instance {
 // afterFailedCreate builds a state from the destroyed instance. Without that state, the next run
 // would know of no key and generate a new key.
 func (in instance) afterFailedCreate(prior priorRecord, ids claims.IDs) instance {
+	history := prior.State.history
+	history.Sighted = cmp.Or(in.private.History.Sighted, history.Sighted) // the key that stopped the create
 	in = in.inheriting(prior)
-	in.private.History = prior.State.history.AfterRead(keys.Observation{}) // no live key is shown
+	in.private.History = history.AfterRead(keys.Observation{}) // no live key is shown
 	in.private.IDs, in.private.Refresh = ids, in.config.refreshOnceApplied()
 	in.plan.ID, in.plan.PrimaryKeyFingerprint = in.plan.id(), types.StringValue(prior.Accepted)
 	in.plan.copyLive(model{

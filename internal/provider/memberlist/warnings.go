@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -147,7 +148,7 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 			"%s %s, so it is not rotated again.", found, writer)
 	case input.Settings.Promote == live.Primary() && !uids.Recreated():
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
-	case uids.SameSecret():
+	case !uids.Recreated():
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
 			"%s\n\n%s. %s", found, writer, advice)
 	}
@@ -227,7 +228,8 @@ func clusterUnknown(unknown []string) diag.Diagnostic {
 
 // rebuildWarning says what apply does if an unknown connection leads to a rebuilt cluster.
 func (in instance) rebuildWarning() diag.Diagnostic {
-	effect := "a new key needs allow_replacing_key. " + in.subject().ifRebuilt
+	effect := "a new key needs allow_replacing_key." +
+		cmp.Or(in.whyNotRebuilt(), " Before future rebuilds, set allow_new_cluster and apply.")
 	if in.mayChangeCluster() {
 		effect = "allow_new_cluster creates or adopts the Secret there."
 	}

@@ -192,8 +192,8 @@ func TestSecret_FailedReplacementKeepsKeyInUse(t *testing.T) {
 					t.Fatalf("agents use b, and a is restored: %s", diags)
 				}
 			}
-			if !strings.Contains(diags.String(), "want="+harness.Fingerprint("b")) {
-				t.Errorf("the command does not restore b: %s", diags)
+			if !strings.Contains(diags.String(), "held key "+harness.Fingerprint("b")) {
+				t.Errorf("the refusal does not name b: %s", diags)
 			}
 		})
 	}

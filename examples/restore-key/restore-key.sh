@@ -1,0 +1,92 @@
+#!/usr/bin/env bash
+# Puts a gossip key back where keys_wo cannot. The provider's error prints the arguments, and
+# docs/guides/backup.md has the procedure. Needs kubectl and openssl.
+#
+#   bash restore-key.sh BACKUP NAMESPACE/NAME FINGERPRINT [UID]
+#
+# BACKUP is a file with one key per line, or - for standard input. The script checks both ends:
+#
+# - The backup must begin with FINGERPRINT, because an older backup would bring back a retired key.
+# - Only the Secret with UID loses its keys, because kubectl may point at a different cluster, and
+#   a restarted antrea-controller may have written a new key since the error was printed.
+set +x -euo pipefail
+export LC_ALL=C
+
+fail() {
+    printf '%s\n' "$*" >&2
+    exit 1
+}
+
+[[ ($# == 3 || $# == 4) && $2 == ?*/?* && $3 == SHA256:?* ]] ||
+    fail 'Usage: bash restore-key.sh BACKUP NAMESPACE/NAME FINGERPRINT [UID]'
+backup=$1 secret=$2 namespace=${2%%/*} name=${2#*/} fingerprint=$3 uid=${4-}
+for program in kubectl openssl; do
+    command -v $program >/dev/null || fail "Install $program. Nothing was written."
+done
+
+# Prints the keys of standard input, which must be valid for Antrea and begin with the fingerprint.
+checked_keys() {
+    local line number=0 keys='' sum char='[A-Za-z0-9+/]'
+    local valid="^[[:space:]]*($char{22}==|$char{32}|$char{43}=)?[[:space:]]*\$"
+    while read -r line || [[ $line ]]; do
+        number=$((number + 1))
+        [[ $line =~ $valid ]] ||
+            fail "Line $number of the backup is not a key of 16, 24 or 32 bytes in base64."
+        [[ ! ${BASH_REMATCH[1]} ]] || keys+=${BASH_REMATCH[1]}$'\n'
+    done
+    sum=$(printf '%s\n' "${keys%%$'\n'*}" | openssl base64 -d | openssl dgst -sha256 -binary | openssl base64 -A)
+    [[ SHA256:${sum%=} == "$fingerprint" ]] || fail "The backup does not begin with key $fingerprint."
+    printf %s "$keys"
+}
+
+object=$(kubectl --namespace="$namespace" get secret --ignore-not-found -o json -- "$name") ||
+    fail "Secret $secret could not be read. Nothing was written."
+
+# Applies a merge patch to the Secret as it was read, without a request.
+patched() { printf %s "$object" | kubectl patch --local -f - --type merge -p "$@"; }
+
+found_uid='' immutable='' terminating='' encoded=''
+if [[ $object ]]; then
+    fields=$(patched '{}' -o jsonpath='{.metadata.uid},{.immutable},{.metadata.deletionTimestamp},{.data.keys}')
+    IFS=, read -r found_uid immutable terminating encoded < <(printf '%s\n' "$fields")
+fi
+live=$(printf %s "$encoded" | openssl base64 -d -A | checked_keys 2>/dev/null) || live=''
+
+if [[ $live && $immutable != true && ! $terminating ]]; then
+    echo "Secret $secret already holds key $fingerprint. Nothing was written."
+    exit
+fi
+if [[ $object && $found_uid != "$uid" && ($uid || $encoded || $immutable == true) ]]; then
+    fail "kubectl finds a different Secret $secret than Terraform did. Nothing was written." \
+        "Check kubectl's context, and plan again."
+fi
+
+# A Secret that is about to be deleted may hold the only copy of the keys.
+if [[ $live && $backup != - && ! -e $backup ]]; then
+    (umask 077 && printf '%s\n' "$live" >"$backup")
+    echo "Saved the keys of Secret $secret to $backup."
+fi
+if [[ $backup == - ]]; then keys=$(checked_keys); else keys=$(checked_keys <"$backup"); fi ||
+    fail 'Nothing was written to the Secret. Use a decrypted backup of that key.'
+[[ ! $terminating ]] ||
+    fail "Secret $secret is still being deleted. Keep the backup, and run this again once the Secret is gone."
+
+# The keys replace a placeholder inside the shell, because other users can see a program's arguments.
+# kubectl would copy the keys to the annotation last-applied-configuration, if there is one.
+manifest=$(printf '{"apiVersion":"v1","kind":"Secret","metadata":{"name":"%s"},"data":{"keys":"@"}}' "$name")
+[[ ! $object ]] || manifest=$(patched '{"immutable":null,"data":{"keys":"@"},
+    "metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":null}}}' -o json)
+manifest=${manifest/@/$(printf '%s\n' "${live:-$keys}" | openssl base64 -A)}
+
+verb=create
+if [[ $immutable == true ]]; then
+    kubectl --namespace="$namespace" auth can-i create secrets --quiet ||
+        fail "An immutable Secret must be created again, and you may not create Secrets. Nothing was written."
+    kubectl --namespace="$namespace" delete secret --wait=false -- "$name" ||
+        fail "Secret $secret is immutable and could not be deleted. Keep the backup, and run this again."
+elif [[ $object ]]; then
+    verb=replace # fails if the Secret has changed since it was read
+fi
+printf %s "$manifest" | kubectl --namespace="$namespace" $verb -f - ||
+    fail "Secret $secret was not restored. Keep the backup, and run this again."
+echo "Secret $secret holds key $fingerprint. Delete any decrypted backup, and run terraform apply."
