@@ -126,8 +126,12 @@ func (p *billetProvider) Configure(
 	}
 	process.UserAgent = fmt.Sprintf("%s/%s Terraform/%s", setting.Product, p.version,
 		req.TerraformVersion)
+	empty := model.Kubernetes.IsNull() && model.AWS.IsNull()
+	if empty {
+		aws.Note = connection.EmptyConfiguration
+	}
 	connections := &connection.Connections{
-		Redactor:   process.Redactor,
+		Redactor: process.Redactor, Empty: empty,
 		Kubernetes: kubernetes, Clusters: kube.NewPool(process),
 		AWS: awsclient.NewLazy(aws, process), AWSOptions: options,
 	}

@@ -3,6 +3,7 @@ package awsclient
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
 
@@ -18,10 +19,15 @@ type regionSource func(context.Context, *imds.Client) (string, error)
 // STS too. If storeRegion is empty as well, OpenFor asks the EC2 instance metadata service.
 func (l *Lazy) OpenFor(ctx context.Context, storeRegion string) (*Account, error) {
 	account, err := l.Open(ctx)
-	if !errors.Is(err, errNoRegion) {
-		return account, err
+	if errors.Is(err, errNoRegion) {
+		account, err = l.withFallback(storeRegion).Open(ctx)
 	}
-	return l.withFallback(storeRegion).Open(ctx)
+	_, invalid := errors.AsType[*setting.Error](err)
+	_, noIdentity := errors.AsType[*CredentialsError](err)
+	if l.settings.Note != "" && (invalid || noIdentity) {
+		err = fmt.Errorf("%w. %s", err, l.settings.Note)
+	}
+	return account, err
 }
 
 func (l *Lazy) withFallback(storeRegion string) *Lazy {

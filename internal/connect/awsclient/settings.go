@@ -64,6 +64,9 @@ type Settings struct {
 	// UserAgent lists products to append to the User-Agent header.
 	UserAgent []string
 
+	// Note is no attribute. OpenFor appends Note to errors about the region, profile or credentials.
+	Note string
+
 	// Unknown lists the attributes, such as "secret_key" or "endpoints.ssm", whose values are not
 	// known yet. Validate skips these attributes, and Open rejects them.
 	Unknown []string

@@ -72,19 +72,19 @@ func (e *RequestError) roleName(suffix string) string {
 }
 
 func role(kind, namespace, name, rules string) string {
-	head := "apiVersion: rbac.authorization.k8s.io/v1\nkind: " + kind + "\nmetadata:\n" +
-		"  name: " + name + "\n"
 	if namespace != "" {
-		head += fmt.Sprintf("  namespace: %q\n", namespace)
+		name += fmt.Sprintf(", namespace: %q", namespace)
 	}
 	return paste.Block("# Apply as its own file, then bind to the user with a "+kind+"Binding.",
-		head+"rules:", rules)
+		"apiVersion: rbac.authorization.k8s.io/v1", "kind: "+kind, "metadata: {name: "+name+"}",
+		"rules:", rules)
 }
 
 func rule(resource, name string, verbs ...string) string {
-	text := "- apiGroups: [\"\"]\n  resources: [" + resource + "]\n"
-	if name != "" {
-		text += fmt.Sprintf("  resourceNames: [%q]\n", name)
+	list := strings.Join(verbs, ", ")
+	if name == "" {
+		return fmt.Sprintf("- {apiGroups: [\"\"], resources: [%s], verbs: [%s]}\n", resource, list)
 	}
-	return text + "  verbs: [" + strings.Join(verbs, ", ") + "]\n"
+	return fmt.Sprintf("- apiGroups: [\"\"]\n  resources: [%s]\n  resourceNames: [%q]\n  verbs: [%s]\n",
+		resource, name, list)
 }

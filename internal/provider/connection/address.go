@@ -12,7 +12,11 @@ import (
 
 // Target describes the object's cluster for messages. It returns "" if the cluster is unknown.
 func (c *Connections) Target(own types.Object) string {
-	return c.describe(own, (*kube.Cluster).Target)
+	target := c.describe(own, (*kube.Cluster).Target)
+	if target != "" && c.Empty && own.IsNull() {
+		target += FromEnvironment
+	}
+	return target
 }
 
 // HasUnusableSettings reports whether all settings are known but select no cluster.

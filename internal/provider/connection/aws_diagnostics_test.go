@@ -85,7 +85,7 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 	add("unknown value", open(prod, settings{Unknown: []string{"region"}}))
 	add("role denied", open(prod+profileKeys, settings{
 		AssumeRole: []awsclient.AssumeRole{{RoleARN: "arn:aws:iam::222222222222:role/billet"}}}))
-	add("invalid settings", open(prod, settings{Region: "EU West", AccessKey: "AKID",
+	invalid, _ := errors.AsType[connsetting.Errors](open(prod, settings{Region: "EU West", AccessKey: "AKID",
 		Token: connsetting.NewSecret("t"), SharedConfigFiles: []string{"", "{}"},
 		AssumeRoleWithWebIdentity: &awsclient.WebIdentity{RoleARN: "r", SessionName: "a b",
 			Duration: time.Minute},
@@ -94,6 +94,9 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 		SkipRequestingAccountID: true, UseFIPSEndpoint: new(true), HTTPSProxy: "proxy",
 		CustomCABundle: "ca.pem", Insecure: true, UserAgent: []string{""}, MaxRetries: new(-1),
 		RetryMode: "fast"}))
+	for _, problem := range invalid { // Terraform shows a diagnostic for each setting
+		add("invalid setting", problem)
+	}
 	add("wrong account", errors.Join(&awsclient.AccountError{Account: "222222222222"},
 		&awsclient.AccountError{Account: "222222222222", Allowed: []string{"111111111111"}}))
 	add("missing endpoint", &awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",

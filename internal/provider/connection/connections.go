@@ -5,6 +5,7 @@ package connection
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -53,7 +54,11 @@ func (c *Connections) Cluster(own types.Object) (*kube.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.Clusters.Open(settings)
+	cluster, err := c.Clusters.Open(settings)
+	if c.Empty && own.IsNull() && errors.Is(err, kubeconfig.ErrNotConfigured) {
+		err = fmt.Errorf("%s.\n\n%w", EmptyConfiguration, err)
+	}
+	return cluster, err
 }
 
 // Secrets checks allowed_cluster_uids and returns a client for the namespace's Secrets.
@@ -79,6 +84,19 @@ func (c *Connections) UnknownCluster(own types.Object) []string {
 	return settings.Unknown
 }
 
+// Terraform gives an empty provider configuration to every module and resource that is not passed a
+// block with an alias. The provider cannot tell that mistake from a deliberate use of the
+// environment, so messages only mention it.
+const (
+	// EmptyConfiguration is for an error that asks for a setting.
+	EmptyConfiguration = "This provider configuration is empty. " + PassAlias
+	// PassAlias is the remedy, without a final period.
+	PassAlias = "If you meant a provider block with an alias, set providers = { billet = billet.ALIAS } " +
+		"in the module block, or provider = billet.ALIAS in the resource"
+	// FromEnvironment ends the Target of a cluster that only the environment selects.
+	FromEnvironment = " from the environment, because this provider configuration is empty"
+)
+
 // ErrNotConfigured means that a resource was used before Terraform configured the provider.
 var ErrNotConfigured = errors.New("the provider is not configured")
 
@@ -88,6 +106,8 @@ type Connections struct {
 	// Redactor removes registered secrets from diagnostics and logs.
 	Redactor *redact.Redactor
 
+	// Empty means that the provider configuration sets no argument.
+	Empty      bool
 	Kubernetes kubeconfig.Settings
 	Clusters   *kube.Pool
 	AWS        *awsclient.Lazy

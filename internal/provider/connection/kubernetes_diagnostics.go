@@ -88,7 +88,7 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	if request.Namespace == "" {
 		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
 	}
-	finding := fmt.Sprintf("may not %s %s at %s. %s\n\nAPI server: %s\n\n",
+	finding := fmt.Sprintf("may not %s %s at %s. %s API server: %s\n\n",
 		request.Verb, object, request.Target, outcome, request.Message)
 	if request.Identity == kubeconfig.Anonymous {
 		return diag.NewErrorDiagnostic("Kubernetes credential is missing",
@@ -99,8 +99,8 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 			capitalize(request.Identity)+" "+finding+remedy)
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
-		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+
-			report.SameApplyGrant)
+		capitalize(request.Identity)+" "+finding+"Grant these permissions. If the same apply grants "+
+			`this access, see the provider's guide "Permissions".`+role)
 }
 
 // IdentityRemedy returns the remedy for an RBAC denial that a Role on the requested object should

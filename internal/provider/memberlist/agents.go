@@ -31,7 +31,7 @@ func (r *secret) checkAgents(
 		warnings.Append(agentsUnmonitored(in.subject(), unmonitored))
 	}
 	if err != nil {
-		return &agentsRefusal{error: err, change: c}
+		return &agentsRefusal{error: err}
 	}
 	return nil
 }
@@ -53,10 +53,7 @@ func (r *secret) awaitAgents(ctx context.Context, in instance, c keys.PrimaryCha
 }
 
 // agentsRefusal stops a change before its write, because an agent is silent or may be silent.
-type agentsRefusal struct {
-	error
-	change keys.PrimaryChange
-}
+type agentsRefusal struct{ error }
 
 func (e *agentsRefusal) Unwrap() error { return e.error }
 

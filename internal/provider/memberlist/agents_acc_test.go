@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -160,7 +162,7 @@ func failedWaitKeepsKeyAndPrintsUndo(t *testing.T) {
 	f.set(rotationToB() + shortWait + fmt.Sprintf("primary_key_fingerprint = %q", harness.Fingerprint("b")))
 	output := f.Apply(harness.Refused)
 	harness.Wants(t, output, "did not report after the key change", harness.Fingerprint("b"),
-		"timeouts.update ran out", "1 of 2 gossiping agents: cut-off.", "promote_key", "spec.nodeName=cut-off")
+		"timeouts.update ran out", "1 of 2 gossiping agents: cut-off.", `"Rotate the gossip key"`, "promote_key")
 	f.holds("ba")
 	f.proxy.Intercept(nil)
 	f.Plan(harness.Empty, "-refresh=false")
@@ -191,10 +193,11 @@ func interruptedWaitKeepsKey(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || run.ExitCode != harness.Refused {
 		t.Fatalf("exit code %d, %v:\n%s", run.ExitCode, err, run.Output())
 	}
-	harness.Wants(t, run.Output(), "the apply was interrupted", "cut-off", "an undo needs a backup", harness.Fingerprint("a"))
+	harness.Wants(t, run.Output(), "the apply was interrupted", "cut-off", harness.Fingerprint("a"), "an undo needs a backup")
 	f.Plan(harness.Empty)
 	// The backup comes back through keys_wo, which is an undo too.
-	f.appliesUnchecked(requireAgents+keysWO("a")+rotateAt("3"), "a")
+	pin := fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Fingerprint("a"))
+	f.appliesUnchecked(requireAgents+pin+keysWO("a")+rotateAt("3"), "a")
 }
 
 func acceptsUndoFromBackup(t *testing.T) {
@@ -204,10 +207,9 @@ func acceptsUndoFromBackup(t *testing.T) {
 	f.beat("cut-off")
 	f.set(requireAgents + keysWO("b") + rotateAt("2") + "timeouts = { update = \"4s\" }")
 	output := f.Apply(harness.Refused)
-	o.Write("keys.backup", harness.KeyLine("a"))
+	harness.Wants(t, output, harness.Fingerprint("a"), `"Restore the gossip key"`)
 	o.changesNothing("silent agent", firstCommand(t, output, "Antrea agents did not report"))
-	o.paste(0, output, restoreScript)
-	o.removeBackup()
+	f.env.Put(harness.KeyLine("a"))
 	output = f.Plan(harness.Changes)
 	harness.Wants(t, output, "Apply accepts the live key")
 	harness.WantsNot(t, output, "kubectl")
@@ -280,6 +282,20 @@ func unreadHeartbeatsAreAnError(t *testing.T) {
 	f.Plan(harness.Empty)
 }
 
+// fromRotationGuide returns the guide's code block that contains the marker.
+func fromRotationGuide(t *testing.T, marker string) string {
+	t.Helper()
+	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "key-rotation.md.tmpl"))
+	must(t, err)
+	for i, part := range strings.Split(string(guide), "```") {
+		if _, code, _ := strings.Cut(part, "\n"); i%2 == 1 && strings.Contains(code, marker) {
+			return code
+		}
+	}
+	t.Fatalf("no code block contains %q", marker)
+	return ""
+}
+
 func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	if _, err := exec.LookPath("kubectl"); err != nil {
 		t.Skip("kubectl is not on PATH")
@@ -299,12 +315,19 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.silence("cut-off")
 	before, user := f.env.Secret(), operator{f.Session, f.env}
 	f.set(rotationToB() + shortWait)
+	followGuide := func(marker, node string) {
+		t.Helper()
+		command := strings.NewReplacer("NODE", node, "kube-system", f.env.Namespace).Replace(fromRotationGuide(t, marker))
+		if printed, status := user.shell(command); status != 0 {
+			t.Fatalf("%s\nexit status %d\n%s", command, status, printed)
+		}
+	}
 
 	// The first command only reads, so both agents still count.
 	harness.Wants(t, user.paste(0, f.Plan(harness.Refused), ""), "node/broken", "/cut-off")
 	output := f.Plan(harness.Refused)
 	harness.Wants(t, output, "2 of 3 gossiping agents: broken, cut-off.")
-	user.paste(0, output, "kubectl patch")
+	followGuide("kubectl patch", "broken")
 	harness.Wants(t, f.Apply(harness.Refused), "1 of 2 gossiping agents: cut-off.")
 	f.env.Unchanged(before)
 
@@ -313,12 +336,12 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.beat("cut-off")
 	output = f.Plan(harness.Refused)
 	harness.Wants(t, output, "1 of 3 gossiping agents: broken.")
-	user.paste(0, output, "kubectl patch")
+	followGuide("kubectl patch", "broken")
 
 	f.duringWait(func(int) { f.beat("healthy") })
 	output = f.Apply(harness.Refused)
 	harness.Wants(t, user.paste(0, output, ""), "node/cut-off")
-	user.paste(0, output, "delete pod")
+	followGuide("delete pod", "cut-off")
 	f.holds("ba")
 	for node, want := range map[string]bool{"healthy": false, "broken": false, "cut-off": true} {
 		pod, err := pods.Get(t.Context(), node, metav1.GetOptions{})
@@ -328,13 +351,14 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	}
 }
 
-// postpone applies a label with the refusal's lifecycle block, while the agent is silent. It then
+// postpone applies a label with the guide's lifecycle block, while the agent is silent. It then
 // lets the agent return, and applies the arguments again without that block.
 func (f *agentFleet) postpone(configure func(more string), refusal, pending string) {
 	f.T.Helper()
 	const label = "\nlabels = { repaired = \"yes\" }\n"
 	before := f.env.Secret()
-	configure(label + harness.Pasted(f.T, refusal, "ignore_changes"))
+	harness.Wants(f.T, refusal, `"If an agent is silent"`)
+	configure(label + fromRotationGuide(f.T, "ignore_changes"))
 	f.Apply(0)
 	f.Plan(harness.Empty)
 	if after := f.env.Secret(); after.Labels["repaired"] != "yes" || !bytes.Equal(after.Data["keys"], before.Data["keys"]) {

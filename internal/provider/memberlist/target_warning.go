@@ -1,6 +1,12 @@
 package memberlist
 
-import "github.com/hashicorp/terraform-plugin-framework/diag"
+import (
+	"strings"
+
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
+	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+)
 
 // targetWarning names the cluster in which a plan creates or adopts a Secret. Terraform drops a
 // misspelt key of the kubernetes argument before the provider sees it, so only the effect can be
@@ -24,8 +30,12 @@ func (in instance) targetWarning(decided *change) diag.Diagnostic {
 	default:
 		verb, key = "creates", keyToWrite(*decided)
 	}
+	alias := ""
+	if strings.HasSuffix(in.target, connection.FromEnvironment) {
+		alias = "\n\nNo allowed_cluster_uids guards this resource. " + connection.PassAlias + "."
+	}
 	return warningf("Check the target cluster",
-		"This plan %s %s through %s.%s", verb, secret, in.target, key)
+		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)
 }
 
 func keyToWrite(c change) string {
