@@ -91,8 +91,9 @@ const (
 	// EmptyConfiguration is for an error that asks for a setting.
 	EmptyConfiguration = "This provider configuration is empty. " + PassAlias
 	// PassAlias is the remedy, without a final period.
-	PassAlias = "If you meant a provider block with an alias, set providers = { billet = billet.ALIAS } " +
-		"in the module block, or provider = billet.ALIAS in the resource"
+	PassAlias = "If you meant a provider block with an alias, set " +
+		"providers = { billet = billet.ALIAS } in the module block, or " +
+		"provider = billet.ALIAS in the resource"
 	// FromEnvironment ends the Target of a cluster that only the environment selects.
 	FromEnvironment = " from the environment, because this provider configuration is empty"
 )
