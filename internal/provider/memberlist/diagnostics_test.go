@@ -217,9 +217,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
 		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey),
 		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
-		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}), in.targetWarning(nil),
-		in.targetWarning(&change{live: both}),
-		in.targetWarning(&change{supply: supply{known: true}}),
+		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}),
 		controllerWarning(a, "SealedSecret/gossip"), keyOutlivesReplacement(a, oldKey),
 		lifecycle.Conditional(newKeyWarning(a, oldKey), consentAttribute),
 		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
@@ -247,6 +245,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		deletionWarnings(a, keys.Deleted{Successor: "UID-2"}), deletionWarnings(a, keys.Deleted{Outcome: keys.WasGone}),
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
 		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
+		in.targetWarnings(nil), in.targetWarnings(&change{live: both}),
+		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{supply: supply{}}),
 		report.TimedOut(expired, time.Minute),
 	))
 }

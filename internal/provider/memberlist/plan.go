@@ -35,7 +35,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return op.steps().PlanCreate(claim, op.plan.location(), op.plan.DeletionPolicy)
 	}
 	var decided *change // stays nil if the plan cannot read the Secret, or refuses
-	defer func() { op.diags.Append(op.targetWarning(decided)) }()
+	defer func() { op.diags.Append(op.targetWarnings(decided)...) }()
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
@@ -293,7 +293,7 @@ func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, er
 		in.private.Imported && !in.plan.Kubernetes.Equal(in.state.Kubernetes) ||
 		c.action == keys.Provide || c.action == keys.Restore
 	if takesOn {
-		p.warnings.Append(in.targetWarning(&c))
+		p.warnings.Append(in.targetWarnings(&c)...)
 	}
 	if takesOn || c.action != keys.Keep || compareTriggers(in.plan, in.state) == triggerUnknown {
 		p.warnings.Append(controllerWarning(in.subject(), in.controller))
@@ -323,7 +323,8 @@ func (op *operation) planReplacement() error {
 	if err == nil {
 		err = op.planDestroy()
 		// Terraform drops the warnings of the create's plan.
-		op.diags.Append(keyNotCopied(op.plan, op.state), op.targetWarning(nil))
+		op.diags.Append(keyNotCopied(op.plan, op.state))
+		op.diags.Append(op.targetWarnings(nil)...)
 	}
 	return err
 }

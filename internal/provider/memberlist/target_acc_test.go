@@ -102,3 +102,23 @@ func TestAccGuardCheck_OnlyCorrectlySpeltAllowlistFailsPlan(t *testing.T) {
 	s.Configure(config("allowed_cluster_uids" + wrong))
 	harness.Wants(t, s.Plan(harness.Refused), "allowed_cluster_uids")
 }
+
+// Terraform prints one warning for each summary, and the order of the instances is not fixed.
+func TestAccTargetWarning_AdoptionHidesNoWrite(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.PutNamed("adopted", harness.KeyLine("a"))
+	s := harness.NewSession(t, w.Kube()+fmt.Sprintf(`
+resource "billet_memberlist_secret" "test" {
+  for_each  = toset(["adopted", "generated", "supplied"])
+  namespace = %q
+  name      = each.key
+  keys_wo   = each.key == "supplied" ? [%q] : null
+}`, w.Namespace, harness.KeyLine("b")))
+	output := s.Plan(harness.Changes)
+	harness.Wants(t, output, "Warning: A key will be generated", w.Namespace+"/generated")
+	harness.Wants(t, output, "Warning: A key will be written from keys_wo", harness.Fingerprint("b"))
+	if listed := strings.Count(s.Run(0, "plan", "-json"), `"summary":"`+checkTarget); listed != 3 {
+		t.Errorf("the safety guide's command lists %d of 3 Secrets", listed)
+	}
+}

@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -8,11 +9,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 )
 
-// targetWarning names the cluster in which a plan creates or adopts a Secret. Terraform drops a
+// targetWarnings name the cluster in which a plan creates or adopts a Secret. Terraform drops a
 // misspelt key of the kubernetes argument before the provider sees it, so only the effect can be
-// shown. The summary is constant, because Terraform folds warnings by their summary.
-// decided is nil if the plan does not know what the Secret holds.
-func (in instance) targetWarning(decided *change) diag.Diagnostic {
+// shown. decided is nil if the plan does not know what the Secret holds.
+//
+// Terraform prints only the first warning of each summary. Scripts list a fleet's clusters by the
+// first summary here. A write has a second summary, so that an adoption cannot hide the write.
+func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	if in.target == "" {
 		return nil // another diagnostic says why the cluster is not known
 	}
@@ -26,24 +29,28 @@ func (in instance) targetWarning(decided *change) diag.Diagnostic {
 		verb = "adopts the existing"
 		key = " Its primary key is " + decided.live.Primary() + ", which agents may be using."
 	case decided.live.UID != "":
-		verb, key = "fills the empty", keyToWrite(*decided)
+		verb = "fills the empty"
 	default:
-		verb, key = "creates", keyToWrite(*decided)
+		verb = "creates"
 	}
 	alias := ""
 	if strings.HasSuffix(in.target, connection.FromEnvironment) {
 		alias = "\n\nNo allowed_cluster_uids guards this resource. " + connection.PassAlias + "."
 	}
-	return warningf("Check the target cluster",
-		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)
+	warnings := diag.Diagnostics{warningf("Check the target cluster",
+		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)}
+	if decided != nil && decided.live.Primary() == "" {
+		warnings.Append(keyToWrite(in.subject(), decided.supply))
+	}
+	return warnings
 }
 
-func keyToWrite(c change) string {
-	switch c.supply.primary() {
-	case "":
-		return " Apply writes keys_wo, which is not known before apply."
-	case generated:
-		return " Apply generates a new key."
+func keyToWrite(a subject, offered supply) diag.Diagnostic {
+	if offered.primary() == generated {
+		return warningf("A key will be generated",
+			"This plan found no key in %s, so apply generates a new key.", a.inCluster())
 	}
-	return " Apply writes key " + c.supply.primary() + " from keys_wo."
+	return warningf("A key will be written from keys_wo",
+		"This plan found no key in %s, so apply writes key %s.", a.inCluster(),
+		cmp.Or(offered.primary(), "(not known before apply)"))
 }
