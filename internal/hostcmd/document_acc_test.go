@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestAccAdopt_SuggestsCommandToDecodeWrappedDocument(t *testing.T) {
@@ -92,4 +93,31 @@ func TestAccAdopt_IgnoresUnknownDocumentField(t *testing.T) {
 	h.run(unchanged, "status", dir)
 	harness.WantsNot(t, s.Apply(0), "Warning")
 	s.Plan(harness.Empty)
+}
+
+func TestAccDamagedDocument_NamesFingerprintsAndPlainFileNames(t *testing.T) {
+	t.Parallel()
+	s, f, dir := harness.Published(t, "")
+	h, document, actual := &hosts{t: t, store: "file=" + f.Store}, f.DocumentOf(dir), f.Local(dir)
+	other := f.Mint(f.Host(), wirecerttest.Options{})
+	const keyLike = "q83vEjRWeJq83vEjRWeJq83vEjRWeJq83vEjRWeJq80"
+	stating := func(text string) string { return strings.Replace(document, actual, text, 1) }
+	withFile := func(name string) string {
+		return strings.Replace(document, `"files":{`, `"files":{"`+name+`":"eA==",`, 1)
+	}
+	for _, c := range []struct{ content, want string }{
+		{stating(other), "field is " + other + ", but its certificate has " + actual},
+		{stating(keyLike), "field is not a fingerprint, but its certificate has " + actual},
+		{stating(actual + " "), "field is not a fingerprint"},
+		{withFile("ca.key.bak"), "ca.key.bak"},
+		{withFile(keyLike), "not a plain file name"},
+		{withFile(`a\n    b`), "not a plain file name"},
+	} {
+		must(t, os.WriteFile(f.Store, []byte(c.content), 0o600))
+		for _, output := range []string{h.run(failed, "adopt", t.TempDir()), s.Plan(harness.Refused)} {
+			harness.Wants(t, output, c.want, "To recover")
+			harness.WantsNot(t, output, keyLike)
+			harness.WantsNot(t, output, "upgrade")
+		}
+	}
 }

@@ -73,7 +73,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		}
 	}
 	if err != nil {
-		r.Outcome, r.Error = outcomeFailed, c.failureText(err)
+		r.Outcome, r.Error = outcomeFailed, errorText(err, c.location()...)
 	}
 	if c.defaultDeployment && errors.Is(err, wirecert.ErrDeployment) {
 		r.Error += noteDefaultDeployment
@@ -228,7 +228,7 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
-		r.Message = c.failureText(refusal)
+		r.Message = errorText(refusal, c.location()...)
 	default:
 		r.Message = "This host lacks the authority or deployment-id. Run adopt."
 	}

@@ -161,7 +161,8 @@ func TestCommands_ExplainHowToKeepOrUndoUnpublishedRotation(t *testing.T) {
 		f.Rotate(dir)
 		for command, ending := range map[string]ending{"adopt": failed, "status": differs} {
 			harness.Wants(t, h.run(ending, command, dir),
-				"To keep the rotation, run publish", "To undo the rotation", "move ca/ aside")
+				"To undo the rotation, do not publish", "To keep the rotation",
+				"publish --allow-replacing-published "+wanted, "Repair billet's CA")
 		}
 		if direction == "keep" {
 			wanted = f.Local(dir)

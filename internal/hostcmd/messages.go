@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,18 +15,13 @@ import (
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
 var remedyUnexpected = "Check --store and --state-dir. After a rotation or its undo, accept in " +
-	"Terraform the authority of the controller that the nodes are connected to, and pass the new " +
+	"Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
 	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
 	"deployment's configuration:" + paste.Block("terraform plan")
 
 const (
-	remedyEmptyStore = "Check --store and --region. Then run publish on a host that has the " +
-		"authority or, for a new deployment, terraform apply."
-	// A store that was rolled back looks the same as a store that never received the rotation, so the
-	// advice to publish always comes with this alternative.
-	remedyUndo = "To undo the rotation, do not publish, and do not run billet ca retire. Stop " +
-		"billet-server, move ca/ aside, run adopt, and start billet-server. That disconnects the " +
-		"nodes that hold a certificate from the new authority."
+	remedyEmptyStore = "Check --store and --region. Then run publish on " +
+		wireshare.ServingController + " or, for a new deployment, terraform apply."
 
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
@@ -37,23 +31,14 @@ const (
 		"key could not be looked up, because ssm:DescribeParameters was denied."
 )
 
-// remedies are printed before the consent flags, because a remedy often avoids a replacement.
+// remedies are the actions for the refusals that no consent overrides.
 var remedies = map[error]string{
 	wireshare.ErrNoAuthority:      remedyEmptyStore,
 	wireshare.ErrUnexpected:       remedyUnexpected,
 	wireshare.ErrNothingToPublish: "Check --state-dir, or run adopt.",
-	wireshare.ErrLocalAhead:       "To keep the rotation, run publish on this host.",
 	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
-	wireshare.ErrPublishedPresents: "Publish a retirement only if every node has renewed. " +
-		wireshare.HowToRetire,
-	wireshare.ErrPredecessorMissing: "Check --store, --region and the AWS account. If Terraform " +
-		"finds an authority in its store, this is the wrong store. In the deployment's configuration, " +
-		"run:" + paste.Block("terraform plan"),
-	wireshare.ErrDiffer: "Keep the authority that the nodes trust. Keeping the wrong authority " +
-		"disconnects every node.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
-	wireshare.ErrRetiredElsewhere: "Retire that authority on this host too. " + wireshare.HowToRetire,
 }
 
 // sharedRemedies holds the command-line wording for errors that the resource also reports.
@@ -77,8 +62,8 @@ func withRemedy(text string, err error) string {
 }
 
 // errorText explains a failure. It names flags where a refusal's own text names Terraform
-// arguments.
-func errorText(err error) string {
+// arguments. location is needed for a refusal that offers a consent.
+func errorText(err error, location ...string) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
@@ -92,48 +77,32 @@ func errorText(err error) string {
 	if refusal.Cause != nil {
 		text += ": " + refusal.Cause.Error()
 	}
-	text = withRemedy(text, err) + refusal.Fingerprints()
-	if len(refusal.Stray) > 0 {
-		text += "The --allow-replacing-* value matches none of these fingerprints. "
-	}
-	text += remedies[refusal.Err]
-	if errors.Is(refusal.Err, wireshare.ErrPredecessorMissing) {
-		text += "If this is the right store and its content was lost, run publish with:" +
-			paste.Block(paste.Command("--fingerprint", refusal.Local))
-	}
-	return text
+	return refusal.Explain(wireshare.Wording{
+		Finding: withRemedy(text, err), Remedy: remedies[refusal.Err], Location: location,
+		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
+	})
 }
 
-// failureText is errorText followed by a refusal's consents. No host can tell whether a consent is
-// right, so the first command only compares.
-func (c *invocation) failureText(err error) string {
-	text := errorText(err)
-	refusal, refused := errors.AsType[*wireshare.Refusal](err)
-	if !refused || len(refusal.Consents) == 0 {
-		return text
-	}
-	compare := []string{"terraform-provider-billet", status, "--deployment", c.deployment,
-		"--state-dir", c.stateDir, "--store", c.store.Kind + "=" + c.store.Place}
+// location returns the flags that select this run's deployment, directory and store.
+func (c *invocation) location() []string {
+	flags := []string{"--deployment", c.deployment, "--state-dir", c.stateDir,
+		"--store", c.store.Kind + "=" + c.store.Place}
 	if c.region != "" {
-		compare = append(compare, "--region", c.region)
+		flags = append(flags, "--region", c.region)
 	}
-	text += "\n\nTo see which authority the nodes trust, run this on the controller that they are " +
-		"connected to:" + paste.Block(paste.Command(compare...))
-	// Adopting comes first, because it affects one host and keeps the old files.
-	for _, consent := range slices.Backward(refusal.Consents) {
-		switch consent.Attribute {
-		case wireshare.AllowReplacingLocal:
-			text += "\n\nTo move this host's copy aside, run adopt with:" +
-				paste.Block(paste.Command("--allow-replacing-local", consent.Value))
-		case wireshare.AllowReplacingPublished:
-			text += "\n\nTo overwrite the published copy, run publish with:" +
-				paste.Block(paste.Command("--allow-replacing-published", consent.Value))
-		}
+	return flags
+}
+
+// spellConsent leaves the program out of the line, so that pasting the line replaces nothing.
+func spellConsent(consent wireshare.Consent) (name, line string) {
+	name = "--" + strings.ReplaceAll(consent.Attribute, "_", "-")
+	switch consent.Attribute {
+	case wireshare.PublishRotations:
+		return name, ""
+	case wireshare.AllowReplacingLocal:
+		return name, paste.Command(adopt, name, consent.Value)
 	}
-	if errors.Is(refusal.Err, wireshare.ErrLocalAhead) {
-		text += "\n\n" + remedyUndo
-	}
-	return text
+	return name, paste.Command(publish, name, consent.Value)
 }
 
 // findingText is errorText without a refusal's remedies, which do not apply while adopt waits.

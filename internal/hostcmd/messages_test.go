@@ -20,6 +20,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	const old, next, dir = "SHA256:OLD", "SHA256:NEW", "/srv/billet state"
 	local := wireshare.Consent{Attribute: wireshare.AllowReplacingLocal, Value: old}
 	published := wireshare.Consent{Attribute: wireshare.AllowReplacingPublished, Value: next}
+	ownAuthority := []wireshare.Consent{{Attribute: wireshare.ExpectedFingerprint, Value: next}}
 	command := invocation{region: "eu-west-1", options: options{deployment: "0123456789abcdef0123456789abcdef",
 		stateDir: dir, store: stores.Config{Kind: stores.SecretsManager, Place: "billet/ca"}}}
 	var diags diag.Diagnostics
@@ -31,16 +32,20 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 			Consents: []wireshare.Consent{published, local}},
 		{Err: wireshare.ErrLocalAhead, Local: next, LocalPrevious: old, Published: old,
 			Consents: []wireshare.Consent{{Attribute: published.Attribute, Value: old}}},
-		{Err: wireshare.ErrPublishedPresents, Local: next, Published: next, PublishedPrevious: old},
+		{Err: wireshare.ErrPublishedPresents, Local: next, Published: next, PublishedPrevious: old,
+			Consents: []wireshare.Consent{{Attribute: published.Attribute, Value: old}}},
 		{Err: wireshare.ErrRetiredElsewhere, Local: next, LocalPrevious: old, Published: next,
 			Consents: []wireshare.Consent{local}},
 		{Err: wireshare.ErrPreviousDiffer, Local: next, LocalPrevious: old, Published: next,
 			PublishedPrevious: "SHA256:OTHER"},
-		{Err: wireshare.ErrPredecessorMissing, Detail: old, Local: next, LocalPrevious: old},
+		{Err: wireshare.ErrPredecessorMissing, Detail: old, Local: next, LocalPrevious: old,
+			Consents: ownAuthority},
+		{Err: wireshare.ErrUnexpected, Detail: old + ", and the store is empty", Local: next,
+			Consents: ownAuthority},
 		{Err: wireshare.ErrExpired, Published: old},
 		{Err: wireshare.ErrPublishedUnreadable, Cause: context.DeadlineExceeded},
 	} {
-		diags.AddError("(host command)", command.failureText(refusal))
+		diags.AddError("(host command)", errorText(refusal, command.location()...))
 	}
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},

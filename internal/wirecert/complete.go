@@ -1,14 +1,26 @@
 package wirecert
 
-import "fmt"
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+)
+
+// plainName matches a file name that is safe to print: each part is too short to hold a key.
+var plainName = regexp.MustCompile(`^[\w-]{0,20}(\.[\w-]{1,10}){0,2}$`)
 
 // checkComplete refuses an incomplete authority and names the missing file. Filling the gap could
 // pair a key with the certificate of a different authority.
 func checkComplete(files Files, place func(string) string) error {
-	for name := range files {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if !allowed(name) {
-			return &FileError{Place: "the published files", Err: ErrUnknownFile,
-				Detail: "a newer provider version wrote the file; upgrade the provider"}
+			shown := "the name is not shown, because it is not a plain file name"
+			if plainName.MatchString(name) {
+				shown = strconv.Quote(name)
+			}
+			return &FileError{Place: "the published files", Err: ErrUnknownFile, Detail: shown}
 		}
 	}
 	if err := checkBoth(files, KeyName, CertificateName, place); err != nil {

@@ -31,7 +31,7 @@ var (
 	ErrNoMarker = errors.New("the authority is missing its marker file " + MarkerName)
 	// ErrNotDirectory says that a path that must be a directory is something else.
 	ErrNotDirectory = errors.New("it is not a directory")
-	// ErrUnknownFile says that a file name is not in the allowlist, as when a newer version wrote it.
+	// ErrUnknownFile says that a file name is not in the allowlist.
 	ErrUnknownFile = errors.New("unrecognized file")
 	// ErrChanging says that another writer changed the directory between reads.
 	ErrChanging = errors.New("the authority is changing; try again when the other writer is done")

@@ -73,11 +73,9 @@ func refuseExpired(o Observation, d Decision, now time.Time) error {
 // choose is the decision table. It checks the local side before the published side.
 func choose(o Observation, prior string, s Settings, given consents) (Decision, error) {
 	local, published := o.Local, o.Published
-	switch {
-	case local.State == Unreadable:
-		return refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: local.Err()})
-	case published.State == Unreadable:
-		return refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: published.Err()})
+	switch err := o.checkReadable(); {
+	case err != nil:
+		return Decision{}, err
 	case local.State == Absent && published.State == Absent:
 		return chooseNothing(o, prior, s)
 	case local.State == Absent:
@@ -88,6 +86,17 @@ func choose(o Observation, prior string, s Settings, given consents) (Decision, 
 		return chooseSame(o, prior, s, given)
 	}
 	return chooseDifferent(o, prior, s, given)
+}
+
+// checkReadable refuses an observation with an unreadable side.
+func (o Observation) checkReadable() (err error) {
+	switch {
+	case o.Local.State == Unreadable:
+		_, err = refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
+	case o.Published.State == Unreadable:
+		_, err = refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: o.Published.Err()})
+	}
+	return err
 }
 
 // chooseNothing decides when neither side has an authority. Minting after an authority was lost

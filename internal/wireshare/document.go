@@ -66,8 +66,12 @@ func DecodeDocument(body []byte, deployment string) (*Document, error) {
 	if err != nil {
 		return nil, err
 	}
-	if doc.Fingerprint != authority.Info().Fingerprint {
-		return nil, malformed("its fingerprint does not match its certificate")
+	if actual := authority.Info().Fingerprint; doc.Fingerprint != actual {
+		stated, err := wirecert.ParseFingerprint(doc.Fingerprint)
+		if err != nil || stated != doc.Fingerprint { // any other text may be a key
+			stated = "not a fingerprint"
+		}
+		return nil, malformed("its fingerprint field is " + stated + ", but its certificate has " + actual)
 	}
 	return &Document{Authority: authority, PublishedAt: published.UTC()}, nil
 }

@@ -22,8 +22,7 @@ const (
 		`keys", which checks the authority against a controller`
 )
 
-// Reasons for a *Refusal, to match with errors.Is. Callers add the remedy, which differs between
-// Terraform and the host commands.
+// Reasons for a *Refusal, to match with errors.Is. Explain turns a refusal into a message.
 var (
 	// ErrLost says that the host had an authority and has none, and that none is published.
 	ErrLost = errors.New("this host lost its authority, and no authority is published")
@@ -95,6 +94,9 @@ const (
 	AllowReplacingPublished = "allow_replacing_published"
 	AllowReplacingLocal     = "allow_replacing_local"
 	PublishRotations        = "publish_rotations"
+	// ExpectedFingerprint is the setting with which a command fills an empty store with the host's
+	// own authority.
+	ExpectedFingerprint = "fingerprint"
 )
 
 // Consent is a setting that would allow a refused action.

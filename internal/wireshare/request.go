@@ -48,6 +48,8 @@ func (c Command) decide(direction Action, o Observation, now time.Time) (Decisio
 	source, adopts := sourceSide(o, Decision{Action: direction}), direction == ActionAdopt
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)
+	fillsStore := !adopts && source.State == Whole && o.Published.State == Absent
+	ownAuthority := []Consent{{ExpectedFingerprint, source.Info.Fingerprint}}
 	switch {
 	case source.State == Absent && o.Local.State == Unreadable: // a publication would not help
 		return refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
@@ -55,13 +57,15 @@ func (c Command) decide(direction Action, o Observation, now time.Time) (Decisio
 		return Decision{Action: actionNone}, nil
 	case source.State == Absent:
 		return refuse(o, &Refusal{Err: ErrNothingToPublish})
+	case fillsStore && !expected: // Terraform cannot learn of a rotation from an empty store
+		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected + ", and the store is empty",
+			Consents: ownAuthority})
 	case source.State == Whole && !expected:
 		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected})
 	case adopts:
 		return Decide(o, "", Settings{AllowReplacingLocal: c.Consent}, now)
-	case source.State == Whole && o.Published.State == Absent && c.Expected != "" &&
-		c.Expected != source.Info.Fingerprint:
-		return refuse(o, &Refusal{Err: ErrPredecessorMissing, Detail: c.Expected})
+	case fillsStore && c.Expected != "" && c.Expected != source.Info.Fingerprint:
+		return refuse(o, &Refusal{Err: ErrPredecessorMissing, Detail: c.Expected, Consents: ownAuthority})
 	}
 	// After a rotation, every copy of the authority keeps the predecessor's key until the predecessor
 	// is retired. If the host's certificate names a predecessor whose key the host lacks, the

@@ -102,12 +102,14 @@ func sameView(r *Reviewed, o Observation) bool {
 		was.Local.Interrupted == o.Local.Interrupted
 }
 
-// CheckUnchanged returns a *Refusal if either side differs in the later observation.
+// CheckUnchanged returns a *Refusal if either side differs in the later observation. A side that
+// has become unreadable is not known to have changed, so the refusal gives the failed read.
 func (o Observation) CheckUnchanged(later Observation) error {
 	if view(o.Local) == view(later.Local) && view(o.Published) == view(later.Published) {
 		return nil
 	}
-	return planChanged(&Reviewed{Action: "a replacement", Observation: &o}, later)
+	return cmp.Or(later.checkReadable(),
+		planChanged(&Reviewed{Action: "a replacement", Observation: &o}, later))
 }
 
 func planChanged(r *Reviewed, found Observation) error {

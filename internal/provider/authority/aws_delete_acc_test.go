@@ -186,7 +186,7 @@ func TestAccWireAuthority_StandbyIsDestroyedAfterStoreDeletion(t *testing.T) {
 	standby := harness.NewSession(t, c.In(c.Secret(), c.Host(), ""))
 	standby.Apply(0)
 	s.Run(0, "destroy", "-auto-approve")
-	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), "terraform destroy -refresh=false")
+	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), guideForDestroy)
 	standby.Run(0, "destroy", "-auto-approve", "-refresh=false")
 	if standby.Attributes(harness.Authority) != nil {
 		t.Error("the state stays")

@@ -48,7 +48,7 @@ func exampleStates() (host, storeOnly, deleting model) {
 
 func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 	type side = wireshare.Side
-	host, storeOnly, deleting := exampleStates()
+	host, storeOnly, _ := exampleStates()
 	var diags []diag.Diagnostic
 	refuse := func(m model, observed wireshare.Observation, settings wireshare.Settings) {
 		_, err := wireshare.Decide(observed, m.Fingerprint.ValueString(), settings, exampleTime)
@@ -75,14 +75,14 @@ func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 		state            model
 		local, published side
 	}{
-		{host, old, other}, {host, rotating, old}, {host, old, rotating}, {host, old, reissued},
+		{host, old, other}, {host, retired, other}, {host, rotating, old}, {host, old, rotating}, {host, old, reissued},
 		{host, rotating, holds(newPrint, otherPrint)}, {host, rotating, retired},
 		{host, old, holds(oldPrint, otherPrint)}, {host, absent, holds(oldPrint, otherPrint)},
 		{host, absent, other}, {host, absent, absent}, {host, expired, absent},
 		{host, side{State: wireshare.Absent, Marker: true}, absent},
 		{host, side{State: wireshare.Absent, Interrupted: true,
 			Staging: host.dir() + "/ca.installing"}, absent},
-		{host, unreadable, old}, {storeOnly, noHost, unreadable}, {deleting, noHost, unreadable},
+		{host, unreadable, old}, {storeOnly, noHost, unreadable},
 		{storeOnly, noHost, absent}, {storeOnly, noHost, other}, {created, noHost, absent},
 	} {
 		refuse(c.state, wireshare.Observation{Local: c.local, Published: c.published},

@@ -196,12 +196,10 @@ func operationFailed(planned, state model, err error) diag.Diagnostic {
 		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
 			planned.heading(), finding(err), written, causeOf(err), remedyOf(err)))
 	}
-	describe := refusalDetail
-	if meetsUnrelated(refusal) {
-		describe = unrelatedDetail
+	if errors.Is(refusal, wireshare.ErrDiffer) { // the accepted authority helps the reader to choose
+		refusal.Accepted = attrs.Fingerprint(state.Fingerprint)
 	}
-	detail := describe(planned, attrs.Fingerprint(state.Fingerprint), refusal, written) +
-		howToTearDown(state, refusal)
+	detail := refusal.Explain(refusalWording(planned, refusal, written))
 	if len(refusal.Consents) > 0 {
 		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
 	}

@@ -355,3 +355,46 @@ func TestAccRefusal_FinishedInstallationIsCheckedBeforeUse(t *testing.T) {
 	runPasted(t, noAWS, firstPasted(s.Plan(harness.Refused)))
 	harness.Wants(t, s.Apply(harness.Refused), "Accepted authority is missing", s.pairs["OTHER"].Fingerprint)
 }
+
+// A standby that missed the rotation could fill the store with the retired authority.
+func TestAccRefusal_LostStoreIsFilledFromServingControllerAfterUnappliedRotation(t *testing.T) {
+	t.Parallel()
+	for _, serving := range []string{"NEW", "NEW+OLD"} {
+		t.Run(serving, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t, situation{serving: serving, store: wiped})
+			old, current := s.pairs["OLD"].Fingerprint, s.pairs["NEW"].Fingerprint
+			onServing := func(arguments string) string {
+				return runPasted(t, noAWS, "terraform-provider-billet "+arguments+" "+paste.Command(
+					"--deployment", wirecerttest.Deployment, "--state-dir", s.serving, "--store", "file="+s.fleet.Store))
+			}
+			harness.Wants(t, s.Plan(harness.Refused), "publish from the controller that serves the nodes, and from no other host")
+			harness.Wants(t, onServing("status"), "run publish on the controller that serves the nodes")
+			refusal := onServing("publish --fingerprint " + old)
+			harness.Wants(t, refusal, "the store is empty", "this host is the controller that serves the nodes")
+			harness.WantsNot(t, refusal, "terraform plan")
+			s.follow(t, refusal, false)
+			harness.Wants(t, onServing(strings.TrimSpace(harness.Pasted(t, refusal, "publish --fingerprint"))), "Published: "+current)
+
+			if serving == "NEW" { // nothing proves any more that NEW succeeded OLD
+				consent := harness.Pasted(t, s.Plan(harness.Refused), "allow_replacing_local")
+				s.Configure(omitStateDir(s.fleet.Config("", consent)))
+			}
+			s.Apply(0)
+			if got := s.Attributes(harness.Authority)["fingerprint"]; got != current {
+				t.Errorf("accepted %v, want %s", got, current)
+			}
+		})
+	}
+}
+
+func TestAccRefusal_UnreadableStoreIsNotOfferedTheHostsAuthority(t *testing.T) {
+	t.Parallel()
+	s := newScene(t, situation{serving: "NEW", store: wiped})
+	prepare(t, os.WriteFile(s.fleet.Store, []byte("{"), 0o600))
+	refusal := runPasted(t, noAWS, paste.Command("terraform-provider-billet", "publish", "--state-dir", s.serving,
+		"--deployment", wirecerttest.Deployment, "--store", "file="+s.fleet.Store, "--fingerprint", s.pairs["OLD"].Fingerprint))
+	harness.Wants(t, refusal, "does not match the expected fingerprint")
+	harness.WantsNot(t, refusal, "the store is empty")
+	harness.WantsNot(t, refusal, "publish --fingerprint")
+}

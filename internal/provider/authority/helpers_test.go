@@ -18,3 +18,6 @@ func expects(action plancheck.ResourceActionType, more ...plancheck.PlanCheck) r
 func importOf(id string) string {
 	return fmt.Sprintf("\nimport {\n  to = %s\n  id = %q\n}\n", harness.Authority, id)
 }
+
+// guideForDestroy ends every refusal.
+const guideForDestroy = `For a destroy or other cases, see the provider's guide "Repair billet's CA"`

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -86,15 +87,18 @@ func TestAccPastedRemedy_ChownFixesOwnership(t *testing.T) {
 
 func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 	t.Parallel()
-	for _, argument := range []string{"allow_replacing_local", "allow_replacing_published"} {
+	for line, argument := range []string{"allow_replacing_local", "allow_replacing_published"} {
 		t.Run(argument, func(t *testing.T) {
 			f, dir := awkwardFleet(t)
 			_, want := f.Publisher()
 			local := f.Mint(dir, wirecerttest.Options{})
 			s := harness.NewSession(t, f.Config(dir, ""))
 			refusal := s.Plan(harness.Refused)
-			harness.Wants(t, refusal, "The store holds "+want, "this host holds "+local)
-			s.Configure(f.Config(dir, harness.Pasted(t, refusal, argument)))
+			harness.Wants(t, refusal, "This host: "+local, "Published: "+want)
+			both := harness.Pasted(t, refusal, argument)
+			s.Configure(f.Config(dir, both))
+			harness.Wants(t, s.Plan(harness.Refused), "The consents contradict each other")
+			s.Configure(f.Config(dir, strings.Split(both, "\n")[line]))
 			s.Apply(0)
 			if argument == "allow_replacing_published" {
 				want = local
@@ -108,6 +112,8 @@ func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 
 func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 	t.Parallel()
+	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "docs", "guides", "ca-repair.md"))
+	prepare(t, err)
 	corrupt := func(path string) error { return os.WriteFile(path, []byte("{"), 0o600) }
 	for name, c := range map[string]struct {
 		policy, command string
@@ -133,7 +139,8 @@ func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 				omitStateDir(f.Config(stateDir, fmt.Sprintf("deletion_policy = %q", c.policy))))
 			s.Apply(0)
 			prepare(t, c.damage(f.Store, dir))
-			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), c.command)
+			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), guideForDestroy)
+			harness.Wants(t, string(guide), c.command)
 			fill := strings.NewReplacer("state rm", "state rm "+harness.Authority, "destroy", "destroy -auto-approve")
 			s.Run(0, strings.Fields(fill.Replace(c.command))[1:]...)
 			if s.Attributes(harness.Authority) != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -113,4 +114,43 @@ func TestAccWireAuthority_RefusesTwoMintsForOneDeployment(t *testing.T) {
 		ExpectError: harness.PlanFails("Plan may create two authorities for one deployment",
 			"Nothing was written"),
 	})
+}
+
+func TestAccWireAuthority_ReplacementReportsDeniedRead(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		read := map[string]string{harness.InSecretsManager: "GetSecretValue", harness.InParameterStore: "GetParameter"}[p.Kind]
+		s := harness.NewSession(t, storeOnlyIn(c, p, ""))
+		s.Apply(0)
+		s.Plan(harness.Changes, "-replace="+harness.Authority)
+		c.Proxy.Inject(moto.Deny(read))
+		output := s.ApplySaved(harness.Refused)
+		harness.Wants(t, output, "Error: The published authority cannot be read", "AccessDenied", read, "Nothing was written")
+		harness.WantsNot(t, output, "changed since the plan")
+		c.Proxy.Heal()
+		s.Plan(harness.Empty)
+	})
+}
+
+func TestAccWireAuthority_ReplacementReportsUnreadableHost(t *testing.T) {
+	t.Parallel()
+	s, _, dir := harness.Published(t, "")
+	s.Plan(harness.Changes, "-replace="+harness.Authority)
+	if err := os.WriteFile(filepath.Join(dir, "ca", "ca.crt"), []byte("x"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	output := s.ApplySaved(harness.Refused)
+	harness.Wants(t, output, "Error: The local authority cannot be read", "ca.crt")
+	harness.WantsNot(t, output, "changed since the plan")
+}
+
+// Terraform folds warnings that have the same summary.
+func TestAccWireAuthority_AdoptionDoesNotHideMintOfOtherInstance(t *testing.T) {
+	t.Parallel()
+	f, other := harness.NewFleet(t), harness.NewFleet(t)
+	f.Publisher()
+	mints := strings.NewReplacer(`"test"`, `"other"`, wirecerttest.Deployment, strings.Repeat("f", 32)).
+		Replace(other.Config(other.Host(), ""))
+	harness.Wants(t, harness.NewSession(t, f.Config(f.Host(), "")+mints).Plan(harness.Changes),
+		"Warning: An existing authority will be adopted", "Warning: A new authority will be minted")
 }

@@ -95,11 +95,12 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
 			"trust a new authority. If such nodes exist, their authority belongs in the store, from "+
-			"terraform-provider-billet publish on a controller.%s", detail, at, at.inEffect(), deployment,
-			mountHint(m))
+			"terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
+			wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
-			"Applying publishes %s there.%s%s", at, w.Fingerprint, at.inEffect(), mountHint(m))
+			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
+			at, w.Fingerprint, at.inEffect(), mountHint(m), wireshare.ServingController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
 			return "Previous authority will be dropped", replacementDetail(dir, at, w)
@@ -251,7 +252,8 @@ func destroyWarning(state model, at storeID) diag.Diagnostic {
 func consentNeedsHost() diag.Diagnostic {
 	return diag.NewWarningDiagnostic("allow_replacing_published needs state_dir",
 		"Without state_dir, this resource has no authority to publish, so the consent has no effect. "+
-			"Remove it. To overwrite the store, run terraform-provider-billet publish on a controller.")
+			"Remove it. To overwrite the store, run terraform-provider-billet publish on "+
+			wireshare.ServingController+".")
 }
 
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
@@ -260,9 +262,8 @@ func onlyCopyAtStake(state model) diag.Diagnostic {
 		"The plan could not know the store, and %s may hold the only copy of authority %s. Without "+
 			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nA plan that "+
 			"replaces the store therefore loses that copy. To replace a store safely, create the new store "+
-			"beside it, run terraform-provider-billet publish on a controller, and then change the store "+
-			"argument.",
-		state.store(), attrs.Fingerprint(state.Fingerprint)))
+			"beside it, run terraform-provider-billet publish on %s, and then change the store argument.",
+		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.ServingController))
 }
 
 // nothingToDelete warns that the destroy found no store file, although the file may still exist.
