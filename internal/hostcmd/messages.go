@@ -73,12 +73,8 @@ func errorText(err error, location ...string) string {
 	case !refused:
 		return withRemedy(err.Error(), err)
 	}
-	text := refusal.Finding()
-	if refusal.Cause != nil {
-		text += ": " + refusal.Cause.Error()
-	}
 	return refusal.Explain(wireshare.Wording{
-		Finding: withRemedy(text, err), Remedy: remedies[refusal.Err], Location: location,
+		Finding: withRemedy(refusal.Error(), err), Remedy: remedies[refusal.Err], Location: location,
 		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
 	})
 }

@@ -297,8 +297,8 @@ func checkRefusal(t *testing.T, refusal *wireshare.Refusal, r row) {
 	for _, f := range []string{
 		refusal.Local, refusal.Published, refusal.LocalPrevious, refusal.PublishedPrevious,
 	} {
-		if !strings.Contains(refusal.Error(), f) {
-			t.Errorf("%s is not in %q", f, refusal.Error())
+		if !strings.Contains(explained(refusal), f) {
+			t.Errorf("%s is not in %q", f, explained(refusal))
 		}
 	}
 	names := map[string]string{
@@ -433,7 +433,7 @@ func TestDecide_RefusesSpentConsentAndOffersNextNumber(t *testing.T) {
 		}
 		refusal, _ := errors.AsType[*wireshare.Refusal](err)
 		if refusal.Consents[0].Value != fp("Y")+"#2" || len(refusal.Used) != 1 ||
-			!strings.Contains(err.Error(), "2026-11-01") {
+			!strings.Contains(explained(refusal), "2026-11-01") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -449,7 +449,7 @@ func TestDecide_ReportsConsentThatMatchesNeitherHostNorStore(t *testing.T) {
 	_, err := wireshare.Decide(o, "", settings{AllowReplacingLocal: fp("Q")}, now())
 	refusal, _ := errors.AsType[*wireshare.Refusal](err)
 	if refusal == nil || !slices.Equal(refusal.Stray, []string{wireshare.AllowReplacingLocal}) ||
-		!strings.Contains(err.Error(), "names neither side") {
+		!strings.Contains(explained(refusal), "allow_replacing_local matches none") {
 		t.Errorf("got %v", err)
 	}
 	_, err = wireshare.Decide(o, "", settings{AllowReplacingLocal: fp("Y")}, now())
@@ -545,4 +545,10 @@ func TestDecide_WarnsOfMissingDeploymentID(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { r.check(t) })
 	}
+}
+
+// explained returns the refusal's message, with each consent spelled as its name and value.
+func explained(refusal *wireshare.Refusal) string {
+	return refusal.Explain(wireshare.Wording{Finding: refusal.Error(),
+		Spell: func(c wireshare.Consent) (name, line string) { return c.Attribute, c.Attribute + " " + c.Value }})
 }

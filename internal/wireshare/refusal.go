@@ -3,7 +3,6 @@ package wireshare
 import (
 	"errors"
 	"strings"
-	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -159,31 +158,12 @@ func (r *Refusal) Fingerprints() string {
 	return paste.Block(lines...)
 }
 
-// Error returns the reason, both sides and the consents.
+// Error returns the finding and the reader's error. Explain adds the fingerprints and the consents.
 func (r *Refusal) Error() string {
-	var b strings.Builder
-	b.WriteString(r.Finding())
-	if r.Cause != nil {
-		b.WriteString(": " + r.Cause.Error())
+	if r.Cause == nil {
+		return r.Finding()
 	}
-	writeSide(&b, "accepted", r.Accepted, "")
-	writeSide(&b, "this host", r.Local, r.LocalPrevious)
-	writeSide(&b, "published", r.Published, r.PublishedPrevious)
-	for i, c := range r.Consents {
-		word := "; to allow it set "
-		if i > 0 {
-			word = ", or "
-		}
-		b.WriteString(word + c.Attribute + " = " + c.Value)
-	}
-	for _, used := range r.Used {
-		b.WriteString("; the consent in " + used.Attribute + " was used on " +
-			used.Last.Format(time.DateOnly) + ", or superseded then")
-	}
-	for _, attribute := range r.Stray {
-		b.WriteString("; " + attribute + " names neither side")
-	}
-	return b.String()
+	return r.Finding() + ": " + r.Cause.Error()
 }
 
 // Unwrap returns the reason and the reader's error.
@@ -192,14 +172,4 @@ func (r *Refusal) Unwrap() []error {
 		return []error{r.Err}
 	}
 	return []error{r.Err, r.Cause}
-}
-
-func writeSide(b *strings.Builder, who, fingerprint, previous string) {
-	if fingerprint == "" {
-		return
-	}
-	b.WriteString("; " + who + ": " + fingerprint)
-	if previous != "" {
-		b.WriteString(" with previous " + previous)
-	}
 }
