@@ -62,7 +62,8 @@ func refusalWording(planned model, refusal *wireshare.Refusal, written string) w
 		Remedy:  remedies[refusal.Err], OtherCases: "a destroy or other cases",
 		Verb: "set", Spell: spellConsent,
 		Location: []string{"--deployment", planned.Deployment.ValueString(),
-			"--state-dir", cmp.Or(planned.dir(), defaultStateDir), "--store", store.kind + "=" + store.place},
+			"--state-dir", cmp.Or(planned.dir(), defaultStateDir),
+			"--store", store.kind + "=" + store.place},
 	}
 	region := cmp.Or(store.ownRegion(), store.appliedScope.Region)
 	if region != "" && store.kind != inFile {
