@@ -16,18 +16,25 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
+// screen is the most lines that a diagnostic may have. Rare remedies belong in a guide.
+const screen = 22
+
 // Check compares the diagnostics, as Terraform prints them, with NAME.txt. With UPDATE_GOLDEN set,
 // Check writes the file instead.
 func Check(t *testing.T, name string, diags []diag.Diagnostic) {
 	t.Helper()
 	var text strings.Builder
 	for _, d := range diags {
+		start := text.Len()
 		fmt.Fprintf(&text, "%s: %s\n\n", d.Severity(), d.Summary())
 		for line := range strings.SplitSeq(paste.Tidy(d.Detail()), "\n") {
 			if !strings.HasPrefix(line, " ") {
 				line = wordwrap.WrapString(line, 77)
 			}
 			text.WriteString(line + "\n")
+		}
+		if lines := strings.Count(text.String()[start:], "\n"); lines > screen {
+			t.Errorf("%q has %d lines, and a screen has %d", d.Summary(), lines, screen)
 		}
 		text.WriteString(strings.Repeat("-", 77) + "\n")
 	}
