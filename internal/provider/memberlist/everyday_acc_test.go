@@ -3,12 +3,16 @@ package memberlist_test
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -30,15 +34,27 @@ func tearDownAsPrinted(t *testing.T, s *harness.Session, output, verb string, fl
 	}
 }
 
-func TestAccMemberlistSecret_PrintedTeardownWorksWithoutSecret(t *testing.T) {
+// documentedTeardown returns the command that the resource's page gives for the situation.
+func documentedTeardown(t *testing.T, situation string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "resources", "memberlist_secret.md.tmpl"))
+	must(t, err)
+	row := regexp.MustCompile(`(?m)^\|[^|]*` + regexp.QuoteMeta(situation) + "[^|]*\\| `(.*)` \\|$").FindSubmatch(page)
+	if row == nil {
+		t.Fatalf("the page has no command for %q", situation)
+	}
+	return string(row[1])
+}
+
+func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []string{"", deletePolicy} {
 		w := harness.NewEnvironment(t)
 		s := harness.NewSession(t, w.Config(policy))
 		s.Apply(0)
 		w.Remove()
-		output := s.Run(harness.Refused, "destroy", "-auto-approve")
-		tearDownAsPrinted(t, s, output, "destroy", "-auto-approve")
+		harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "a destroy", "Back up and restore")
+		tearDownAsPrinted(t, s, paste.Block(documentedTeardown(t, "The Secret is gone")), "destroy", "-auto-approve")
 	}
 }
 

@@ -198,7 +198,4 @@ func TestAccPrintedConsent_UnblocksApply(t *testing.T) {
 	s.Configure(w.Config(`primary_key_fingerprint = "` + harness.Fingerprint("a") + `"`))
 	s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "primary_key_fingerprint")))
 	s.Apply(0)
-	w.Remove()
-	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "a destroy", "Back up and restore")
-	harness.Wants(t, s.Run(0, "destroy", "-refresh=false", "-auto-approve"), "1 destroyed")
 }

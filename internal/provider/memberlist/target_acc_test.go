@@ -73,8 +73,8 @@ func TestAccTargetWarning_IsFoldedForManyResources(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	s := harness.NewSession(t, w.Config("count = 5\nname = \"keys-${count.index}\""))
 	output := s.Plan(harness.Changes)
-	if strings.Count(output, "Warning:") != 1 {
-		t.Errorf("want one warning:\n%s", output)
+	if strings.Count(output, "Warning:") != 2 {
+		t.Errorf("want one warning for the clusters, and one for the keys:\n%s", output)
 	}
 	if !acctest.UnderOpenTofu() {
 		harness.Wants(t, output, checkTarget, "and 4 more similar warnings")
