@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
