@@ -24,6 +24,8 @@ const (
 	thirdRelease = "30b4565"
 	// fourthRelease was the last release that recorded neither the previous key nor the last read.
 	fourthRelease = "37d996a"
+	// fifthRelease was the last release that did not record the version whose KMS key it had checked.
+	fifthRelease = "f886c25"
 )
 
 func forEachRelease(t *testing.T, test func(t *testing.T, release string)) {
@@ -348,6 +350,27 @@ func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 			"parameter_denied":  "alias/new,,map[]",
 		} {
 			if got := stores.settings(name).String(); got != want {
+				t.Errorf("%s has the settings %s, want %s", name, got, want)
+			}
+		}
+	})
+}
+
+// The adopted and imported secrets with only default_tags never received those tags, which is no drift.
+func TestAccUpgrade_UnchangedStoreSettingsPlanEmpty(t *testing.T) {
+	forEachFixture(t, unchangedFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
+		s := stores.restore(fixture)
+		defer stores.expectNoWrites()()
+		harness.WantsNot(t, s.Plan(harness.Empty, "-refresh-only"), "Warning")
+		wantEmptyPlans(s)
+		harness.WantsNot(t, s.Plan(harness.Empty, "-refresh-only"), "Warning")
+		harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+		if count := stores.cloud.Proxy.Count("DescribeParameters"); count > 0 {
+			t.Errorf("the key of a version that the release had checked was looked up %d times", count)
+		}
+		for name, want := range fixture.Settings {
+			if got := stores.settings(name); got.String() != want.String() {
 				t.Errorf("%s has the settings %s, want %s", name, got, want)
 			}
 		}

@@ -40,7 +40,9 @@ const (
 	settingsFixture = "authority_settings"
 	// Only the releases after fourthRelease have this fixture.
 	unreadFixture = "authority_refresh"
-	// recordedDefaultTags is the provider argument with which settingsFixture was recorded.
+	// Only the releases after fifthRelease have this fixture.
+	unchangedFixture = "authority_unchanged"
+	// recordedDefaultTags is the provider argument of every fixture that has store settings.
 	recordedDefaultTags = `default_tags = { stage = "prod" }`
 )
 
@@ -314,10 +316,14 @@ func (u upgradeStores) restore(fixture upgradeFixture) *harness.Session {
 			}
 			_, err = u.cloud.Secrets.CreateSecret(u.t.Context(), input)
 		case "parameter":
-			_, err = u.parameters.PutParameter(u.t.Context(), &ssm.PutParameterInput{
+			input := &ssm.PutParameterInput{
 				Name: &location, Value: &document, Type: ssmtypes.ParameterTypeSecureString,
 				KeyId: settings.KMSKeyID,
-			})
+			}
+			for key, value := range settings.Tags {
+				input.Tags = append(input.Tags, ssmtypes.Tag{Key: &key, Value: &value})
+			}
+			_, err = u.parameters.PutParameter(u.t.Context(), input)
 		default:
 			err = os.WriteFile(location, []byte(document), 0o600)
 		}
@@ -330,10 +336,16 @@ func (u upgradeStores) restore(fixture upgradeFixture) *harness.Session {
 	return u.session(u.t, u.provider(""), fixture)
 }
 
-// bindVersion sets the placeholders for the ARN and the current version of a secret.
+// bindVersion sets the placeholders for an AWS store's current version, and for a secret's ARN.
 func (u upgradeStores) bindVersion(name string) {
 	u.t.Helper()
-	if kind, location := u.location(name); kind == "secret" {
+	switch kind, location := u.location(name); kind {
+	case "parameter":
+		output, err := u.parameters.GetParameter(u.t.Context(), &ssm.GetParameterInput{Name: &location})
+		failOn(u.t, err)
+		u.placeholders["@VERSION_"+name+"@"] = fmt.Sprintf("%d@%d",
+			output.Parameter.Version, output.Parameter.LastModifiedDate.UnixMicro())
+	case "secret":
 		output, err := u.cloud.Secrets.GetSecretValue(u.t.Context(),
 			&secretsmanager.GetSecretValueInput{SecretId: &location})
 		failOn(u.t, err)
@@ -345,16 +357,23 @@ func (u upgradeStores) bindVersion(name string) {
 func (u upgradeStores) settings(name string) storeSettings {
 	u.t.Helper()
 	kind, location := u.location(name)
+	tags := map[string]string{}
 	if kind == "parameter" {
 		output, err := u.parameters.GetParameterHistory(u.t.Context(),
 			&ssm.GetParameterHistoryInput{Name: &location})
 		failOn(u.t, err)
-		return storeSettings{KMSKeyID: output.Parameters[len(output.Parameters)-1].KeyId}
+		listed, err := u.parameters.ListTagsForResource(u.t.Context(), &ssm.ListTagsForResourceInput{
+			ResourceType: ssmtypes.ResourceTypeForTaggingParameter, ResourceId: &location,
+		})
+		failOn(u.t, err)
+		for _, tag := range listed.TagList {
+			tags[*tag.Key] = *tag.Value
+		}
+		return storeSettings{KMSKeyID: output.Parameters[len(output.Parameters)-1].KeyId, Tags: tags}
 	}
 	output, err := u.cloud.Secrets.DescribeSecret(u.t.Context(),
 		&secretsmanager.DescribeSecretInput{SecretId: &location})
 	failOn(u.t, err)
-	tags := map[string]string{}
 	for _, tag := range output.Tags {
 		tags[*tag.Key] = *tag.Value
 	}

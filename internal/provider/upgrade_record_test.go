@@ -35,8 +35,12 @@ func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 	}
 	t.Run(refreshFixture, func(t *testing.T) { recordRefresh(t, binary) })
 	t.Run(settingsFixture, func(t *testing.T) { recordSettings(t, binary) })
-	if release != fourthRelease {
-		t.Run(unreadFixture, func(t *testing.T) { recordUnread(t, binary) })
+	if release == fourthRelease {
+		return
+	}
+	t.Run(unreadFixture, func(t *testing.T) { recordUnread(t, binary) })
+	if release != fifthRelease {
+		t.Run(unchangedFixture, func(t *testing.T) { recordUnchanged(t, binary) })
 	}
 }
 
@@ -83,6 +87,17 @@ func (r fixtureRecorder) apply() {
 	r.T.Helper()
 	r.configure()
 	r.Apply(0)
+}
+
+func (r fixtureRecorder) importResource(address, id string) {
+	r.T.Helper()
+	r.configure()
+	// The command takes no flags after its arguments, so Session.Run cannot run it.
+	run, err := r.Terraform().RunRecorded(r.T.Context(), "import", address, id)
+	failOn(r.T, err)
+	if run.ExitCode != 0 {
+		r.T.Fatal(run.Output())
+	}
 }
 
 func (r fixtureRecorder) save(resource string, fixture upgradeFixture) {
@@ -171,14 +186,7 @@ func recordRefresh(t *testing.T, binary string) {
 
 	cluster.PutNamed("imported", harness.KeyLine("a"))
 	r.setSecret("imported")
-	r.configure()
-	// The command takes no flags after its arguments, so Session.Run cannot run it.
-	run, err := r.Terraform().RunRecorded(t.Context(),
-		"import", "billet_memberlist_secret.imported", cluster.Namespace+"/imported")
-	failOn(t, err)
-	if run.ExitCode != 0 {
-		t.Fatal(run.Output())
-	}
+	r.importResource("billet_memberlist_secret.imported", cluster.Namespace+"/imported")
 	r.Plan(harness.Empty)
 	r.save(refreshFixture, upgradeFixture{Secrets: r.secrets(cluster)})
 }
@@ -318,11 +326,61 @@ func recordSettings(t *testing.T, binary string) {
 	r.configure()
 	r.Apply(1, "-target=billet_wire_authority.secret_failed")
 
+	r.save(settingsFixture, upgradeFixture{Documents: r.documents(stores), Settings: r.settings(stores)})
+}
+
+// recordUnchanged records AWS stores that were minted, adopted and imported under default_tags, and
+// that have nothing left to apply.
+func recordUnchanged(t *testing.T, binary string) {
+	stores := newUpgradeStores(t)
+	r := newFixtureRecorder(t, binary, stores.provider(""), stores.placeholders)
+	set := func(name string, settings ...string) {
+		store := `secrets_manager = { secret_id = "@AWS_NAME@/` + name + `"`
+		if kind, _ := stores.location(name); kind == "parameter" {
+			store = `ssm_parameter = { prefix = "/@AWS_NAME@/` + name + `"`
+		}
+		r.set("billet_wire_authority", name, fmt.Sprintf("deployment = %q", upgradeDeployment(name)),
+			"store = { "+strings.Join(append([]string{store}, settings...), ", ")+" } }")
+	}
+	const key, description, tags = `kms_key_id = "alias/own"`, `description = "own"`, `tags = { own = "tag" }`
+	for _, name := range []string{
+		"secret_imported", "secret_imported_then_applied",
+		"secret_adopted", "secret_adopted_tagged", "parameter_adopted_tagged",
+	} {
+		set(name)
+	}
+	r.apply()
+	r.Apply(0, "-destroy") // leaves untagged stores, as the publish command does
+	clear(r.resources)
+
+	r.provider = stores.provider(recordedDefaultTags)
+	importSecret := func(name string) {
+		set(name)
+		_, location := stores.location(name)
+		r.importResource("billet_wire_authority."+name,
+			"deployment="+upgradeDeployment(name)+",secrets_manager="+location)
+	}
+	importSecret("secret_imported_then_applied")
+	set("secret_minted")
+	set("secret_minted_tagged", key, description, tags)
+	set("secret_adopted")
+	set("secret_adopted_tagged", description, tags)
+	set("parameter_minted")
+	set("parameter_minted_tagged", key, tags)
+	set("parameter_adopted_tagged", tags)
+	r.apply()
+	importSecret("secret_imported")
+
+	r.Plan(harness.Empty)
+	r.save(unchangedFixture, upgradeFixture{Documents: r.documents(stores), Settings: r.settings(stores)})
+}
+
+func (r fixtureRecorder) settings(stores upgradeStores) map[string]storeSettings {
 	settings := map[string]storeSettings{}
-	for _, name := range names {
+	for name := range r.resources {
 		settings[name] = stores.settings(name)
 	}
-	r.save(settingsFixture, upgradeFixture{Documents: r.documents(stores), Settings: settings})
+	return settings
 }
 
 func (r fixtureRecorder) documents(stores upgradeStores) map[string]string {
