@@ -3,6 +3,8 @@ package harness
 import (
 	"context"
 
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	secrettypes "github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/ssm/types"
 )
@@ -62,6 +64,40 @@ func (c *Cloud) PutParameter(value string) {
 	if _, err := c.parameters.PutParameter(context.Background(), &ssm.PutParameterInput{
 		Name: &name, Value: &value, Type: types.ParameterTypeSecureString,
 	}); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// Tag sets a tag of the store, as another writer would.
+func (c *Cloud) Tag(p Place, key, value string) {
+	c.t.Helper()
+	var err error
+	if p.Kind == InSecretsManager {
+		_, err = c.Secrets.TagResource(context.Background(), &secretsmanager.TagResourceInput{
+			SecretId: &c.Name, Tags: []secrettypes.Tag{{Key: &key, Value: &value}}})
+	} else {
+		_, err = c.parameters.AddTagsToResource(context.Background(), &ssm.AddTagsToResourceInput{
+			ResourceType: types.ResourceTypeForTaggingParameter, ResourceId: new(c.Prefix + "/node-wire-authority"),
+			Tags: []types.Tag{{Key: &key, Value: &value}}})
+	}
+	if err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+// Untag removes a tag of the store, as another writer would.
+func (c *Cloud) Untag(p Place, key string) {
+	c.t.Helper()
+	var err error
+	if p.Kind == InSecretsManager {
+		_, err = c.Secrets.UntagResource(context.Background(),
+			&secretsmanager.UntagResourceInput{SecretId: &c.Name, TagKeys: []string{key}})
+	} else {
+		_, err = c.parameters.RemoveTagsFromResource(context.Background(), &ssm.RemoveTagsFromResourceInput{
+			ResourceType: types.ResourceTypeForTaggingParameter, ResourceId: new(c.Prefix + "/node-wire-authority"),
+			TagKeys: []string{key}})
+	}
+	if err != nil {
 		c.t.Fatal(err)
 	}
 }

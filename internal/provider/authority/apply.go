@@ -132,7 +132,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	op.private = privateState{
 		Private: op.private.Private, Observation: &result.Observation,
 		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
-		KeyVersion: op.private.KeyVersion,
+		KeyVersion: op.private.KeyVersion, Settings: op.private.Settings,
 	}
 	op.recordScope(ctx, t.store, store)
 	op.recordVersion(op.plan, store, result.Observation.Published)

@@ -26,7 +26,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 		return err
 	}
 	err := op.steps().BeforeDelete(claim, func() bool {
-		observed, err := op.observe(ctx, op.openApplied(ctx))
+		_, observed, err := op.observe(ctx)
 		return err == nil && observed.Empty()
 	})
 	if err != nil || !op.state.deletesPublished() || op.steps().SkipsDeletion(claim) {
@@ -72,7 +72,7 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	case !sameStore:
 		return nil
 	}
-	observed, err := op.observe(ctx, op.openApplied(ctx))
+	_, observed, err := op.observe(ctx)
 	sameHost := next.Name == claim.Name && next.StateDir == claim.StateDir
 	switch {
 	case err != nil:

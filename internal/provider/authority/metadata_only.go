@@ -80,7 +80,7 @@ func (op *operation) checkMetadataOnly(t target) error {
 func (op *operation) recordVersion(m model, opened wireshare.Deleter, published wireshare.Side) {
 	secret, isSecret := opened.(*secretsmanagerstore.Store)
 	previous := op.private.AppliedPrevious
-	if !isSecret || published.State != wireshare.Whole ||
+	if !isSecret || secret.LastRead().ID == "" || published.State != wireshare.Whole ||
 		published.Info.Fingerprint != attrs.Fingerprint(m.Fingerprint) ||
 		previous == nil || published.Info.PreviousFingerprint != *previous {
 		return
@@ -88,19 +88,23 @@ func (op *operation) recordVersion(m model, opened wireshare.Deleter, published 
 	op.private.AcceptedVersion = &acceptedVersion{Version: secret.LastRead(), Published: published}
 }
 
-// observeVersion observes the store in state with one DescribeSecret.
-func (op *operation) observeVersion(ctx context.Context) (wireshare.Observation, error) {
+// observeVersion observes the store in state with one DescribeSecret. The returned store must not
+// be asked for the value.
+func (op *operation) observeVersion(
+	ctx context.Context,
+) (wireshare.Deleter, wireshare.Observation, error) {
 	observed := wireshare.Observation{
 		Deployment: op.state.Deployment.ValueString(), Local: wireshare.Side{State: wireshare.NoHost},
 	}
 	var current secretsmanagerstore.SecretVersion
-	secret, err := connectSecret(ctx, op.connections, op.appliedStore())
+	store := connect(ctx, op.connections, op.appliedStore(), "")
+	secret, err := asSecret(store)
 	if err == nil {
 		current, err = secret.CurrentVersion(ctx)
 	}
 	switch accepted := op.private.AcceptedVersion; {
 	case err != nil && ctx.Err() != nil:
-		return wireshare.Observation{}, err
+		return store, wireshare.Observation{}, err
 	case errors.Is(err, wireshare.ErrNoAuthority):
 		observed.Published.State = wireshare.Absent
 	case err != nil:
@@ -112,7 +116,7 @@ func (op *operation) observeVersion(ctx context.Context) (wireshare.Observation,
 	default:
 		observed.Published = accepted.Published
 	}
-	return observed, nil
+	return store, observed, nil
 }
 
 // updateWithoutValue applies an update that changes only arguments.
@@ -120,7 +124,7 @@ func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
 	if err := op.checkMetadataOnly(t); err != nil {
 		return err
 	}
-	observed, err := op.observeVersion(ctx)
+	_, observed, err := op.observeVersion(ctx)
 	if err != nil {
 		return err
 	}
@@ -135,7 +139,7 @@ func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
 			return err
 		}
 	}
-	secret, err := connectSecret(ctx, op.connections, t.store)
+	secret, err := asSecret(connect(ctx, op.connections, t.store, ""))
 	if err != nil {
 		return err
 	}

@@ -47,23 +47,28 @@ func (op *operation) openApplied(ctx context.Context) wireshare.Deleter {
 	return open(ctx, op.connections, op.appliedStore(), op.state.dir())
 }
 
-// observe reads the host and the store of the instance in state.
-func (op *operation) observe(
-	ctx context.Context, store wireshare.Deleter,
-) (wireshare.Observation, error) {
+// observe reads the host and the store of the instance in state, and returns the opened store.
+func (op *operation) observe(ctx context.Context) (wireshare.Deleter, wireshare.Observation, error) {
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
 	if metadataOnly(op.connections, op.state.store()) && op.state.comparesVersions() &&
 		!op.state.ID.IsNull() {
 		return op.observeVersion(ctx)
 	}
-	return wireshare.Observe(ctx, store, op.state.dir(), op.state.Deployment.ValueString())
+	store := op.openApplied(ctx)
+	observed, err := wireshare.Observe(ctx, store, op.state.dir(), op.state.Deployment.ValueString())
+	return store, observed, err
 }
 
 // refresh records both sides in state and private state.
 func (op *operation) refresh(ctx context.Context) error {
-	state, private, store := &op.state, &op.private, op.openApplied(ctx)
-	observed, err := op.observe(ctx, store)
+	state, private := &op.state, &op.private
+	store, observed, err := op.observe(ctx)
+	if err == nil && observed.Published.State == wireshare.Whole {
+		if unread := op.refreshSettings(ctx, store); unread != nil {
+			observed.Published = wireshare.UnreadableSide(unread) // the plan fails, as for any failed read
+		}
+	}
 	switch imported := state.ID.IsNull(); {
 	case err != nil:
 		return err

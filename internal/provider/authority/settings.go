@@ -18,9 +18,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-// A store's settings are kms_key_id, description and tags. A refresh of an unchanged store does not
-// read them, so that it stays one request. They are sent when the configuration changes. Each
-// store's own rules are behind awssettings.Store.
+// A store's settings are kms_key_id, description and tags. They are sent when the configuration has
+// changed or a refresh has found drift. Each store's own rules are behind awssettings.Store.
 
 // settingsError says that an update succeeded except for the settings, so its state must be saved.
 type settingsError struct{ error }
@@ -43,13 +42,10 @@ var errPostponed = errors.New("a different resource has just published to the st
 // appliedSettings returns the settings from which this apply starts. The KMS key of a store that is
 // new to this resource counts as unchanged, because no plan has shown a change of that key.
 func (op *operation) appliedSettings(t target) awssettings.Settings {
-	applied := op.configuredSettings(op.state.store())
-	switch {
-	case t.creates || t.newStore:
+	if t.creates || t.newStore {
 		return awssettings.Settings{KMSKeyID: t.store.kmsKeyID}
-	case op.private.Settings != nil:
-		applied = op.private.Settings.Applied
 	}
+	applied := op.settingsInState().before(op.configuredSettings(t.store))
 	if awssettings.IsRespelled(applied.KMSKeyID, t.store.kmsKeyID) {
 		applied.KMSKeyID = t.store.kmsKeyID
 	}
@@ -69,46 +65,6 @@ func (op *operation) changesKey(t target) bool {
 	return op.appliedSettings(t).KMSKeyID != t.store.kmsKeyID
 }
 
-// refreshKey looks up the KMS key of a version that this resource has not seen. A different key
-// goes into the state, so that the plan shows the change back to kms_key_id.
-func (op *operation) refreshKey(
-	ctx context.Context, opened wireshare.Deleter, published wireshare.Side,
-) {
-	store, hasSettings := opened.(awssettings.Store)
-	applied := op.state.store()
-	if !hasSettings || applied.kmsKeyID == "" || published.State != wireshare.Whole ||
-		store.KeyVersion() == "" || store.KeyVersion() == op.private.KeyVersion {
-		return
-	}
-	// Earlier releases recorded no version. If their document is unchanged, only a different key may
-	// change the state, because -refresh-only would report the new record as drift.
-	last := op.private.Observation
-	upgraded := op.private.KeyVersion == "" && last != nil &&
-		last.Published.PublishedAt.Equal(published.PublishedAt) &&
-		last.Published.Info.TrustBundlePEM == published.Info.TrustBundlePEM
-	if upgraded && op.state.published() {
-		return
-	}
-	doubt := store.CheckKey(ctx)
-	switch mismatch := awssettings.Mismatch(doubt); {
-	case mismatch != nil:
-		if op.private.Settings == nil {
-			op.private.Settings = &settingsRecord{
-				Applied: op.configuredSettings(applied), DefaultTags: op.defaultTags()}
-		}
-		op.private.Settings.Applied.KMSKeyID = mismatch.Actual
-		op.state.showApplied(ctx, op.private.Settings)
-		op.diags.Append(keyDrifted(resolveStoreID(ctx, op.connections, applied), mismatch))
-	case upgraded:
-		return
-	default:
-		op.diags.Append(keyWarning(applied, doubt)...)
-	}
-	if awssettings.IsFinal(doubt) {
-		op.private.KeyVersion = store.KeyVersion()
-	}
-}
-
 // checkTags refuses the tags that apply would send, if the store would reject them.
 func (op *operation) checkTags(t target) error {
 	if err := t.store.config(op.defaultTags()).CheckTags(op.appliedSettings(t).Tags); err != nil {
@@ -121,14 +77,16 @@ func (op *operation) checkTags(t target) error {
 // shows, such as default_tags. Terraform calls Update only for a visible difference, so
 // published_at is planned as unknown.
 func (op *operation) planSettings(t target) {
-	if old := op.appliedSettings(t).KMSKeyID; op.changesKey(t) && awssettings.IsCustomerKey(old) {
-		op.diags.Append(keyChanges(t, old))
-	}
-	record := op.private.Settings
-	if record == nil || t.newStore || op.connections == nil {
+	if t.newStore {
 		return
 	}
-	switch applied := op.state.store(); {
+	op.warnOfKeyChange(t)
+	record := op.private.Settings
+	if record == nil || op.connections == nil {
+		return
+	}
+	applied := op.state.store()
+	switch defaults := record.currentDefaults(applied); {
 	case record.Retry, len(record.unapplied(applied)) > 0: // after a refresh, the state shows a denial
 		op.diags.Append(lifecycle.Conditional(settingsRetried(t.storeID), op.assumedArguments()...))
 	case !applied.takesDefaultTags():
@@ -139,13 +97,26 @@ func (op *operation) planSettings(t target) {
 		if op.plansNoChange() {
 			return
 		}
-	case maps.Equal(record.DefaultTags, op.defaultTags()):
+	case maps.Equal(defaults, op.defaultTags()):
 		return
 	default:
-		warning := defaultTagsChanged(t.storeID, record.DefaultTags, op.defaultTags())
+		warning := defaultTagsChanged(t.storeID, defaults, op.defaultTags())
 		op.diags.Append(lifecycle.Conditional(warning, op.assumedArguments()...))
 	}
 	op.plan.PublishedAt = types.StringUnknown()
+}
+
+// warnOfKeyChange warns if kms_key_id no longer names the store's key, and that key can be deleted.
+func (op *operation) warnOfKeyChange(t target) {
+	record := op.settingsInState()
+	old, planned := record.current().KMSKeyID, t.store.kmsKeyID
+	switch removed := planned == "" && !t.store.keyUnknown; {
+	case old == planned, awssettings.IsRespelled(old, planned), !awssettings.IsCustomerKey(old):
+	case removed && (t.store.kind == ssmParameter || record.Drift.KMSKeyID != nil):
+		op.diags.Append(keyStays(t, old))
+	default:
+		op.diags.Append(keyChanges(t, old))
+	}
 }
 
 // destination is the planned store, with the KMS key under which the decisions would publish.
@@ -197,6 +168,7 @@ func (op *operation) applySettings(
 ) error {
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings {
+		op.private.Settings = nil
 		return nil
 	}
 	result := store.ApplySettings(ctx, awssettings.Change{Before: before, Done: done,
@@ -204,6 +176,9 @@ func (op *operation) applySettings(
 	op.diags.Append(keyWarning(t.store, result.KeyDoubt)...)
 	op.private.KeyVersion = cmp.Or(result.KeyVersion, op.private.KeyVersion)
 	record := op.recordSettings(t, result.Applied)
+	if done != awssettings.Adopt && !maps.Equal(before.Tags, result.Applied.Tags) {
+		record.TagsWritten = true
+	}
 	if len(result.Failures) == 0 {
 		return nil
 	}

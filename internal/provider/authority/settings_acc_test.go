@@ -8,7 +8,6 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
-	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -33,14 +32,6 @@ func wantSettings(t *testing.T, c *harness.Cloud, key, description, tags string)
 	}
 }
 
-func tagSecret(t *testing.T, c *harness.Cloud, key, value string) {
-	t.Helper()
-	if _, err := c.Secrets.TagResource(context.Background(), &secretsmanager.TagResourceInput{
-		SecretId: &c.Name, Tags: []types.Tag{{Key: &key, Value: &value}}}); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func setSecretKey(t *testing.T, c *harness.Cloud, key string) {
 	t.Helper()
 	if _, err := c.Secrets.UpdateSecret(context.Background(),
@@ -61,13 +52,13 @@ func TestAccSettings_ChangesAreAppliedAndOtherTagsPreserved(t *testing.T) {
 		`kms_key_id = "alias/a", description = "one", tags = { tier = "own", team = "net", cost = "1" }`))
 	s.Apply(0)
 	wantSettings(t, c, "alias/a", "one", "map[cost:1 stage:prod team:net tier:own]")
-	tagSecret(t, c, "backup", "daily")
-	tagSecret(t, c, "cost", "theirs")
+	c.Tag(c.Secret(), "backup", "daily")
+	c.Tag(c.Secret(), "cost", "theirs")
 	const changed = `kms_key_id = "alias/b", description = "two", tags = { empty = "" }`
 	s.Configure(withSettings(c, `{ tier = "default", stage = "prod" }`, changed))
 	c.Proxy.Forget()
 	s.Plan(harness.Changes)
-	c.Asked("GetSecretValue")
+	c.Asked("GetSecretValue", "DescribeSecret")
 	harness.WantsNot(t, s.ApplySaved(0), settingsDenied)
 	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: stage:prod tier:default]")
 
@@ -81,7 +72,7 @@ func TestAccSettings_ChangesAreAppliedAndOtherTagsPreserved(t *testing.T) {
 	s.Configure(withSettings(c, unknown, changed))
 	c.Proxy.Forget()
 	s.Plan(harness.Empty)
-	c.Asked("GetSecretValue")
+	c.Asked("GetSecretValue", "DescribeSecret")
 	s.Configure(withSettings(c, unknown, `description = null`))
 	var requests harness.RequestLog
 	c.Proxy.Inject(harness.RecordBodies(&requests, "UpdateSecret"))
@@ -167,6 +158,7 @@ func TestAccSettings_AdoptionWarnsOfDifferentKey(t *testing.T) {
 	harness.Wants(t, s.Plan(harness.Changes), "Secret uses a different KMS key", "update-secret")
 	s.ApplySaved(0)
 	wantSettings(t, c, "", "", "map[]")
+	harness.Wants(t, s.Plan(harness.Changes), `"alias/aws/secretsmanager" -> "alias/a"`)
 }
 
 func TestAccSettings_ReplicaWarnsInsteadOfFailing(t *testing.T) {
@@ -180,7 +172,7 @@ func TestAccSettings_ReplicaWarnsInsteadOfFailing(t *testing.T) {
 	// The change stays in the plan until the replica receives the tag from the primary secret.
 	r.Configure(withSettings(c, "{}", `tags = { team = "net" }`))
 	harness.Wants(t, r.Apply(0), settingsDenied, "is a replica")
-	tagSecret(t, c, "team", "net")
+	c.Tag(c.Secret(), "team", "net")
 	harness.Wants(t, r.Plan(harness.Changes), `+ "team" = "net"`)
 	harness.WantsNot(t, r.ApplySaved(0), "Warning")
 	r.Plan(harness.Empty)
@@ -190,7 +182,7 @@ func TestAccSettings_AreAppliedToExistingSecretOnCreate(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
 	c.Empty()
-	tagSecret(t, c, "backup", "daily")
+	c.Tag(c.Secret(), "backup", "daily")
 	c.Proxy.Inject(c.FirstCurrent(), moto.Fault{Operation: "TagResource", Times: 1,
 		Act: func(*moto.Exchange) moto.Response {
 			return moto.Refusal(400, "InvalidParameterException", "too many tags")

@@ -10,14 +10,14 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 )
 
-// settingsCalls are the operations with which a store's settings are changed.
-type settingsCalls struct{ key, addTags, removeTags string }
+// settingsCalls are the operations with which a store's settings are read and changed.
+type settingsCalls struct{ read, key, addTags, removeTags string }
 
 func callsOf(p harness.Place) settingsCalls {
 	if p.Kind == harness.InSecretsManager {
-		return settingsCalls{"UpdateSecret", "TagResource", "UntagResource"}
+		return settingsCalls{"DescribeSecret", "UpdateSecret", "TagResource", "UntagResource"}
 	}
-	return settingsCalls{"PutParameter", "AddTagsToResource", "RemoveTagsFromResource"}
+	return settingsCalls{"ListTagsForResource", "PutParameter", "AddTagsToResource", "RemoveTagsFromResource"}
 }
 
 func storeWith(c *harness.Cloud, p harness.Place, defaultTags, settings string) string {
@@ -172,7 +172,7 @@ func TestAccSettings_TagsRequiredAtCreation(t *testing.T) {
 		}
 		c.Proxy.Forget()
 		s.Plan(harness.Empty)
-		c.Asked(p.Read)
+		c.Asked(p.Read, callsOf(p).read)
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 const keyProcedure = `"Change the KMS key" in the provider's guide "Stores and KMS keys"`
@@ -51,6 +52,14 @@ func nounOf(kind string) string {
 	return "secret"
 }
 
+// titleOf is nounOf at the start of a summary.
+func titleOf(kind string) string {
+	if kind == ssmParameter {
+		return "Parameter"
+	}
+	return "Secret"
+}
+
 // keyWarning explains the result of CheckKey.
 func keyWarning(s store, err error) diag.Diagnostics {
 	summary := "KMS key of the " + nounOf(s.kind) + " was not verified"
@@ -66,12 +75,9 @@ func keyWarning(s store, err error) diag.Diagnostics {
 	case !compared:
 		detail = fmt.Sprintf("The key of %s cannot be looked up.\n\nCause: %s", s, err)
 	case awssettings.Mismatch(err) == nil:
-	case s.kind == ssmParameter:
-		summary = "Parameter uses a different KMS key"
-		detail += "An adoption never changes the key, so the next plan shows the change."
 	default:
-		summary = "Secret uses a different KMS key"
-		detail += "Until the keys match, every publish is refused."
+		summary = titleOf(s.kind) + " uses a different KMS key"
+		detail += "An adoption never changes the key, so the next plan shows the change."
 	}
 	return report.One(diag.NewAttributeWarningDiagnostic(path.Root("store"), summary, detail))
 }
@@ -84,15 +90,22 @@ func keyDrifted(at storeID, found *awssettings.KeyError) diag.Diagnostic {
 		at, found.Actual, found.Configured))
 }
 
+// keyStays warns that the removal of kms_key_id leaves the store under a key that can be deleted.
+func keyStays(t target, old string) diag.Diagnostic {
+	fallback := secretsmanagerstore.DefaultKey
+	if t.store.kind == ssmParameter {
+		fallback = "alias/aws/ssm"
+	}
+	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
+		titleOf(t.store.kind)+" keeps its KMS key", fmt.Sprintf(
+			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
+				"default key, set kms_key_id = %q and follow %s.", t.storeID, old, fallback, keyProcedure))
+}
+
 // keyChanges warns of a change away from a key that can be deleted.
 func keyChanges(t target, old string) diag.Diagnostic {
 	at := path.Root("store")
-	if t.store.kmsKeyID == "" && !t.store.keyUnknown && t.store.kind == ssmParameter {
-		return diag.NewAttributeWarningDiagnostic(at, "Parameter keeps its KMS key", fmt.Sprintf(
-			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
-				`default key, set kms_key_id = "alias/aws/ssm" and follow %s.`, t.storeID, old, keyProcedure))
-	}
-	key, unknown := cmp.Or(t.store.kmsKeyID, "alias/aws/secretsmanager"), []string(nil)
+	key, unknown := cmp.Or(t.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
 	if t.store.keyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
@@ -123,8 +136,15 @@ func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnost
 	}
 	slices.Sort(keys)
 	return diag.NewWarningDiagnostic("Tags of the "+nounOf(at.kind)+" will change", fmt.Sprintf(
-		"These default_tags changed: %s. Applying updates the tags of %s.",
+		"These default_tags changed, in the configuration or on the store: %s. Applying updates the "+
+			"tags of %s.",
 		strings.Join(keys, ", "), at))
+}
+
+func settingsNotRead(s store, err error) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Store settings were not checked for drift", fmt.Sprintf(
+		"The refresh could not read the settings of %s, so the state keeps their last known values."+
+			"\n\nCause: %s", s, err))
 }
 
 func settingsRetried(at storeID) diag.Diagnostic {

@@ -1,6 +1,7 @@
 package authority
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -12,7 +13,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
-// settingsRecord holds the store settings that the last apply achieved.
+// settingsRecord holds what a refresh cannot learn from the store: which settings are this
+// resource's own, and what became of the last change if the role may not read the settings.
 type settingsRecord struct {
 	// Applied lags behind the configuration after a failure, so that the next update sends the change
 	// again. Its tags include the default tags.
@@ -25,6 +27,40 @@ type settingsRecord struct {
 	// Retry makes the next plan an update even if no argument differs. A denial does not set it,
 	// because a role that may not apply default_tags would never see an empty plan.
 	Retry bool `json:"retry,omitempty"`
+	// TagsWritten means that an apply has put the tags of Applied on the store.
+	TagsWritten bool `json:"tags_written,omitempty"`
+	// Drift is what the last lookup found in place of Applied.
+	Drift settingsDrift `json:"drift,omitzero"`
+}
+
+// current returns the settings that the store is known to have.
+func (r *settingsRecord) current() awssettings.Settings { return r.Drift.over(r.Applied) }
+
+// currentDefaults returns the default tags that the store is known to have, or was meant to have.
+func (r *settingsRecord) currentDefaults(s store) map[string]string {
+	drift := settingsDrift{Tags: maps.Clone(r.Drift.Tags)}
+	for _, key := range r.ownTags(s) {
+		delete(drift.Tags, key)
+	}
+	return drift.over(awssettings.Settings{Tags: r.DefaultTags}).Tags
+}
+
+// before returns the settings from which an apply goes to the wanted settings. A drifted setting
+// that is no longer wanted is left out, because its value is someone else's.
+func (r *settingsRecord) before(wanted awssettings.Settings) awssettings.Settings {
+	before := r.current()
+	if r.Drift.KMSKeyID != nil && wanted.KMSKeyID == "" {
+		before.KMSKeyID = ""
+	}
+	if r.Drift.Description != nil && wanted.Description == "" {
+		before.Description = ""
+	}
+	for key := range r.Drift.Tags {
+		if _, kept := wanted.Tags[key]; !kept {
+			delete(before.Tags, key)
+		}
+	}
+	return before
 }
 
 func (op *operation) defaultTags() map[string]string {
@@ -42,14 +78,18 @@ func (op *operation) configuredSettings(s store) awssettings.Settings {
 	return s.config(op.defaultTags()).Settings()
 }
 
+// settingsInState returns the record. A state without a record counts as fully applied.
+func (op *operation) settingsInState() *settingsRecord {
+	return cmp.Or(op.private.Settings, &settingsRecord{
+		Applied: op.configuredSettings(op.state.store()), DefaultTags: op.defaultTags()})
+}
+
 // recordInitialSettings records the current default_tags for an import or an earlier release's
 // state, so that later plans can detect a change.
 func (op *operation) recordInitialSettings() {
-	if s := op.state.store(); op.private.Settings == nil && s.takesDefaultTags() &&
-		op.connections != nil && !op.connections.AWSOptions.DefaultTagsUnknown {
-		op.private.Settings = &settingsRecord{
-			Applied: op.configuredSettings(s), DefaultTags: op.defaultTags(),
-		}
+	if op.state.store().takesDefaultTags() && op.connections != nil &&
+		!op.connections.AWSOptions.DefaultTagsUnknown {
+		op.private.Settings = op.settingsInState()
 	}
 }
 
@@ -57,7 +97,8 @@ func (op *operation) recordInitialSettings() {
 func (op *operation) recordSettings(
 	t target, applied awssettings.Settings,
 ) *settingsRecord {
-	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags()}
+	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags(),
+		TagsWritten: !t.newStore && op.settingsInState().TagsWritten}
 	wanted := op.configuredSettings(t.store).Tags
 	for _, key := range slices.Sorted(maps.Keys(op.state.store().tags)) {
 		_, kept := t.store.tags[key]
@@ -70,21 +111,26 @@ func (op *operation) recordSettings(
 	return record
 }
 
-// unapplied returns the applied value of each argument whose value in s was not applied.
+// unapplied returns the store's value of each argument that has a different value in s.
 func (r *settingsRecord) unapplied(s store) map[string]attr.Value {
 	if r == nil {
 		return nil
 	}
-	arguments := map[string]attr.Value{}
-	if r.Applied.KMSKeyID != s.kmsKeyID {
-		arguments["kms_key_id"] = attrs.OrNull(r.Applied.KMSKeyID)
+	return r.differences(s, r.ownTags(s))
+}
+
+// differences is unapplied, for the given keys of the tags argument.
+func (r *settingsRecord) differences(s store, ownTags []string) map[string]attr.Value {
+	arguments, current := map[string]attr.Value{}, r.current()
+	if current.KMSKeyID != s.kmsKeyID {
+		arguments["kms_key_id"] = attrs.OrNull(current.KMSKeyID)
 	}
-	if r.Applied.Description != s.description {
-		arguments["description"] = attrs.OrNull(r.Applied.Description)
+	if current.Description != s.description {
+		arguments["description"] = attrs.OrNull(current.Description)
 	}
 	tags := map[string]attr.Value{}
-	for key, value := range r.Applied.Tags {
-		if _, own := s.tags[key]; own || slices.Contains(r.Unremoved, key) {
+	for key, value := range current.Tags {
+		if slices.Contains(ownTags, key) {
 			tags[key] = types.StringValue(value)
 		}
 	}
@@ -99,8 +145,11 @@ func (r *settingsRecord) unapplied(s store) map[string]attr.Value {
 // unapplied settings as an ordinary change. An apply that only warns must return the planned
 // values, so in that case the next refresh calls showApplied.
 func (m *model) showApplied(ctx context.Context, record *settingsRecord) {
+	m.showSettings(ctx, record.unapplied(m.store()))
+}
+
+func (m *model) showSettings(ctx context.Context, unapplied map[string]attr.Value) {
 	s := m.store()
-	unapplied := record.unapplied(s)
 	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
 	if !ok || len(unapplied) == 0 {
 		return

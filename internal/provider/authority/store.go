@@ -127,11 +127,9 @@ func open(
 	return connect(ctx, c, s, dir)
 }
 
-// connectSecret returns a Secrets Manager store for calls that do not ask for the value.
-func connectSecret(
-	ctx context.Context, c *connection.Connections, s store,
-) (*secretsmanagerstore.Store, error) {
-	switch opened := connect(ctx, c, s, "").(type) {
+// asSecret returns the Secrets Manager store, for calls that do not ask for the value.
+func asSecret(store wireshare.Deleter) (*secretsmanagerstore.Store, error) {
+	switch opened := store.(type) {
 	case *secretsmanagerstore.Store:
 		return opened, nil
 	case unreachable:

@@ -15,6 +15,9 @@ type Store interface {
 	// AllowKeyChange lets a publish first move the store to the configured KMS key. Call it before
 	// any operation, and only if the user has asked for that change.
 	AllowKeyChange()
+	// ReadSettings returns the settings that the store has now, whoever set them, with at most one
+	// request. It leaves out a KMS key that belongs to a version; see CheckKey.
+	ReadSettings(ctx context.Context) (Settings, error)
 	// Preview says, without writing, what an apply would do about the KMS key.
 	Preview(ctx context.Context, intent Intent) Preview
 	// ApplySettings sends the settings that have changed. The settings are independent, so that one

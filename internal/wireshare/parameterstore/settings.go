@@ -26,6 +26,24 @@ func (c Config) Settings() awssettings.Settings {
 	return awssettings.Settings{KMSKeyID: c.KMSKeyID, Tags: c.AllTags()}
 }
 
+// ReadSettings implements awssettings.Store.
+func (s *Store) ReadSettings(ctx context.Context) (awssettings.Settings, error) {
+	listed, err := s.client.ListTagsForResource(ctx, &ssm.ListTagsForResourceInput{
+		ResourceType: types.ResourceTypeForTaggingParameter, ResourceId: &s.name})
+	if err != nil {
+		return awssettings.Settings{}, s.tagSite().Fail("ListTagsForResource", err)
+	}
+	tags := map[string]string{}
+	for _, tag := range listed.TagList {
+		tags[aws.ToString(tag.Key)] = aws.ToString(tag.Value)
+	}
+	return awssettings.Settings{Tags: tags}, nil
+}
+
+func (s *Store) tagSite() awscall.Site {
+	return awscall.Site{Subject: s.site.Subject, Needs: tagPermissions}
+}
+
 // ApplySettings implements awssettings.Store. Removing the configured key changes nothing, because
 // the parameter's readers may have no access to the default key.
 func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
@@ -75,14 +93,13 @@ func (s *Store) updateTags(
 		return before, err
 	}
 	const kind = types.ResourceTypeForTaggingParameter
-	site := awscall.Site{Subject: s.site.Subject, Needs: tagPermissions}
-	listed, err := s.client.ListTagsForResource(ctx,
-		&ssm.ListTagsForResourceInput{ResourceType: kind, ResourceId: &s.name})
+	site := s.tagSite()
+	found, err := s.ReadSettings(ctx)
 	if err != nil {
-		return before, site.Fail("ListTagsForResource", err)
+		return before, err
 	}
 	parameter := awstags.Resource{
-		Tags: map[string]string{},
+		Tags: found.Tags,
 		Add: func(ctx context.Context, tags map[string]string) error {
 			_, err := s.client.AddTagsToResource(ctx,
 				&ssm.AddTagsToResourceInput{ResourceType: kind, ResourceId: &s.name, Tags: tagList(tags)})
@@ -93,9 +110,6 @@ func (s *Store) updateTags(
 				&ssm.RemoveTagsFromResourceInput{ResourceType: kind, ResourceId: &s.name, TagKeys: keys})
 			return site.Fail("RemoveTagsFromResource", err)
 		},
-	}
-	for _, tag := range listed.TagList {
-		parameter.Tags[aws.ToString(tag.Key)] = aws.ToString(tag.Value)
 	}
 	return parameter.Update(ctx, before, wanted)
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
-// defaultKey encrypts a secret for which DescribeSecret names no key.
-const defaultKey = "alias/aws/secretsmanager"
+// DefaultKey encrypts a secret for which DescribeSecret names no key.
+const DefaultKey = "alias/aws/secretsmanager"
 
 func compareKeys(a, b string) awssettings.KeyComparison {
-	return awssettings.CompareKeys(a, b, defaultKey)
+	return awssettings.CompareKeys(a, b, DefaultKey)
 }
 
 // AllowKeyChange implements awssettings.Store.
@@ -34,9 +34,9 @@ func (s *Store) Preview(ctx context.Context, intent awssettings.Intent) (preview
 	switch found, err := s.cachedState(ctx); {
 	case err != nil:
 	case found.exists && (!s.mayChangeKey || s.config.KMSKeyID == ""):
-		preview.Key = cmp.Or(found.kmsKeyID, defaultKey)
+		preview.Key = cmp.Or(found.kmsKeyID, DefaultKey)
 	default:
-		preview.Key = cmp.Or(s.config.KMSKeyID, defaultKey)
+		preview.Key = cmp.Or(s.config.KMSKeyID, DefaultKey)
 	}
 	return preview
 }
@@ -63,7 +63,7 @@ func (s *Store) keyMismatch(found state) *awssettings.KeyError {
 		return nil
 	}
 	return &awssettings.KeyError{
-		Subject: s.site.Subject, Configured: s.config.KMSKeyID, Actual: cmp.Or(found.kmsKeyID, defaultKey),
+		Subject: s.site.Subject, Configured: s.config.KMSKeyID, Actual: cmp.Or(found.kmsKeyID, DefaultKey),
 		Comparison: comparison, Command: awscall.Command(s.config.Region, "secretsmanager", "update-secret",
 			"--secret-id", s.config.SecretID, "--kms-key-id", s.config.KMSKeyID),
 	}

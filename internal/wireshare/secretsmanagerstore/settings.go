@@ -3,6 +3,7 @@ package secretsmanagerstore
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -16,6 +17,17 @@ import (
 // Settings returns the configured settings, with the default tags merged in.
 func (c Config) Settings() awssettings.Settings {
 	return awssettings.Settings{KMSKeyID: c.KMSKeyID, Description: c.Description, Tags: c.tags()}
+}
+
+// ReadSettings implements awssettings.Store. After CurrentVersion, it sends no request.
+func (s *Store) ReadSettings(ctx context.Context) (awssettings.Settings, error) {
+	found, err := s.cachedState(ctx)
+	if err == nil && !found.exists {
+		err = fmt.Errorf("DescribeSecret does not find %s", s.site.Subject)
+	}
+	return awssettings.Settings{
+		KMSKeyID: cmp.Or(found.kmsKeyID, DefaultKey), Description: found.description, Tags: found.tags,
+	}, err
 }
 
 // ApplySettings implements awssettings.Store.
@@ -61,7 +73,7 @@ func (s *Store) update(
 	}
 	applied = wanted
 	if needsKey(found.kmsKeyID, before.KMSKeyID, wanted.KMSKeyID) && send("UpdateSecret",
-		func() error { return s.setKey(ctx, cmp.Or(wanted.KMSKeyID, defaultKey)) }) != nil {
+		func() error { return s.setKey(ctx, cmp.Or(wanted.KMSKeyID, DefaultKey)) }) != nil {
 		applied.KMSKeyID = before.KMSKeyID
 	}
 	if found.description != wanted.Description &&
