@@ -50,7 +50,8 @@ if [[ $object ]]; then
     fields=$(patched '{}' -o jsonpath='{.metadata.uid},{.immutable},{.metadata.deletionTimestamp},{.data.keys}')
     IFS=, read -r found_uid immutable terminating encoded < <(printf '%s\n' "$fields")
 fi
-live=$(printf %s "$encoded" | openssl base64 -d -A | checked_keys 2>/dev/null) || live=''
+# read would drop a NUL, which makes the keys invalid for Antrea.
+live=$(printf %s "$encoded" | openssl base64 -d -A | tr '\0' '?' | checked_keys 2>/dev/null) || live=''
 
 if [[ $live && $immutable != true && ! $terminating ]]; then
     echo "Secret $secret already holds key $fingerprint. Nothing was written."
@@ -62,7 +63,11 @@ if [[ $object && $found_uid != "$uid" && ($uid || $encoded || $immutable == true
 fi
 
 # A Secret that is about to be deleted may hold the only copy of the keys.
-if [[ $live && $backup != - && ! -e $backup ]]; then
+if [[ $live && $backup != - && (-f $backup || ! -e $backup) ]]; then
+    if [[ -e $backup && $(<"$backup") != "$live" ]]; then
+        earlier=$(mktemp "$backup.XXXXXX") && mv "$backup" "$earlier" || fail 'Nothing was written.'
+        echo "Moved the earlier $backup to $earlier."
+    fi
     (umask 077 && printf '%s\n' "$live" >"$backup")
     echo "Saved the keys of Secret $secret to $backup."
 fi

@@ -246,7 +246,9 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
 		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
 		in.targetWarnings(nil), in.targetWarnings(&change{live: both}),
-		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{supply: supply{}}),
+		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide}),
+		in.targetWarnings(&change{action: keys.Restore, input: in.input(),
+			supply: supply{known: true, fingerprints: []string{newKey, oldKey}}})[1:],
 		report.TimedOut(expired, time.Minute),
 	))
 }

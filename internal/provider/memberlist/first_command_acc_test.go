@@ -116,7 +116,7 @@ func TestAccFirstLine_RestoresOnlyKeyInUse(t *testing.T) {
 			line, before := firstCommand(t, o.Plan(harness.Refused), test.summary), w.Secrets()
 			o.Configure(w.Config(labels + test.pin + line))
 			for backup, refusal := range map[string]string{
-				harness.KeyLine("r"): test.summary, harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
+				harness.KeyLine("r"): "keys_wo does not", harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
 			} {
 				o.Write("keys.backup", backup)
 				if harness.Wants(t, o.Apply(harness.Refused), refusal); w.Secrets() != before {

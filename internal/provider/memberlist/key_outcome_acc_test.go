@@ -93,6 +93,7 @@ func TestAccTargetWarning_SaysWhetherPlanCreatesOrAdopts(t *testing.T) {
 	s.ApplySaved(0)
 	w.Remove()
 	plan(keysWO("a"), "This plan creates Secret", "writes key "+harness.Fingerprint("a"))
+	plan(keysWO("ba"), "writes key "+harness.Fingerprint("a"), "begins with "+harness.Fingerprint("b"))
 }
 
 func putOwned(w *harness.Environment, controller bool) {

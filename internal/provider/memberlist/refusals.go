@@ -41,6 +41,9 @@ func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagn
 		remedy = "To restore that key, pin it and plan again:" + pinBlock(a.inUse)
 	default:
 		found = "it holds no key"
+		if a.suppliesKeys {
+			found += ", and keys_wo does not begin with the pinned key"
+		}
 		remedy = howToRecoverLost + "Only if no agent uses the key, remove primary_key_fingerprint." +
 			"\n\nFor Terraform before 1.11, " + seeRestoreGuide + " "
 	}

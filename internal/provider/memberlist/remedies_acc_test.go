@@ -145,12 +145,11 @@ func TestAccRestoreScript_SavesKeysOfTerminatingSecret(t *testing.T) {
 	setFinalizers("example.com/hold")
 	w.Remove()
 	output := o.Run(0, "plan", "-refresh-only")
-	o.Write("keys.backup", "earlier")
-	if harness.Wants(t, o.paste(1, output, restoreScript), "Line 1"); o.backup() != "earlier" {
-		t.Error("an existing file was overwritten")
+	o.Write("keys.backup", harness.KeyLine("r"))
+	harness.Wants(t, o.paste(1, output, restoreScript), "Moved the earlier", "Saved the keys", "still being deleted")
+	if earlier, _ := o.shell("cat keys.backup.*"); earlier != harness.KeyLine("r") {
+		t.Error("the earlier backup was lost")
 	}
-	o.removeBackup()
-	harness.Wants(t, o.paste(1, output, restoreScript), "Saved the keys", "still being deleted")
 	if info, err := os.Stat(o.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("the backup is missing or not private: %v", err)
 	}
@@ -169,7 +168,7 @@ func TestAccRestoreScript_RepairsOnlyKeysOfGarbledSecret(t *testing.T) {
 	for _, damage := range []struct {
 		keys      string
 		immutable bool
-	}{{"damaged", false}, {"damaged", true}, {"", true}} {
+	}{{"damaged", false}, {harness.KeyLine("a") + "\x00\n", false}, {"damaged", true}, {"", true}} {
 		secret := w.Secret()
 		secret.Data = map[string][]byte{"keys": []byte(damage.keys), "other": []byte("kept")}
 		secret.Labels, secret.Immutable = map[string]string{"team": "network"}, &damage.immutable

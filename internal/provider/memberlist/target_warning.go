@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 )
 
@@ -40,17 +41,22 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	warnings := diag.Diagnostics{warningf("Check the target cluster",
 		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)}
 	if decided != nil && decided.live.Primary() == "" {
-		warnings.Append(keyToWrite(in.subject(), decided.supply))
+		warnings.Append(keyToWrite(in.subject(), *decided))
 	}
 	return warnings
 }
 
-func keyToWrite(a subject, offered supply) diag.Diagnostic {
-	if offered.primary() == generated {
+func keyToWrite(a subject, c change) diag.Diagnostic {
+	offered, written, doubt := c.supply.primary(), keys.Primary(c.after()), ""
+	if offered == generated {
 		return warningf("A key will be generated",
 			"This plan found no key in %s, so apply generates a new key.", a.inCluster())
 	}
+	if offered != written {
+		doubt = "\n\nkeys_wo begins with " + offered + ", which becomes a secondary key. That is wrong " +
+			"if someone has rotated to that key since the last apply: " + seeRestoreGuide
+	}
 	return warningf("A key will be written from keys_wo",
-		"This plan found no key in %s, so apply writes key %s.", a.inCluster(),
-		cmp.Or(offered.primary(), "(not known before apply)"))
+		"This plan found no key in %s, so apply writes key %s.%s", a.inCluster(),
+		cmp.Or(written, "(not known before apply)"), doubt)
 }
