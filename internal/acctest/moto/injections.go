@@ -2,6 +2,7 @@ package moto
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -62,6 +63,30 @@ func DenyExplicitly(operation, policy string) Fault {
 func DenyKMS(operation string) Fault {
 	return respond(operation, 0, Refusal(http.StatusBadRequest, "AccessDeniedException",
 		"Access to KMS is not allowed"))
+}
+
+// DenyCiphertext responds as KMS does for a value whose key is deleted or may not be used.
+func DenyCiphertext(operation string) Fault {
+	return respond(operation, 0, Refusal(http.StatusBadRequest, "AccessDeniedException",
+		"The ciphertext refers to a customer master key that does not exist, does not exist in this "+
+			"region, or you are not allowed to access. "+kmsTrailer("AccessDeniedException")))
+}
+
+// UnknownAlias responds as Parameter Store does to a write that names a missing alias of KMS.
+func UnknownAlias(alias string) Fault {
+	return respond("PutParameter", 0, Refusal(http.StatusBadRequest, "InvalidKeyId",
+		"Alias arn:aws:kms:eu-west-1:123456789012:"+alias+" is not found. "+kmsTrailer("NotFoundException")))
+}
+
+// RejectTags responds as Secrets Manager does to a tag with a comma or an ampersand.
+func RejectTags() Fault {
+	fault := respond("", 0, Refusal(http.StatusBadRequest, "InvalidRequestException", "Request rejected "+
+		"by the downstream tagging service. Please check that you're only using allowed characters."))
+	fault.When = func(x *Exchange) bool {
+		var input struct{ Tags []struct{ Key, Value string } }
+		return json.Unmarshal(x.Request, &input) == nil && strings.ContainsAny(fmt.Sprint(input.Tags), ",&")
+	}
+	return fault
 }
 
 // NotFound responds with the service's not-found error the given number of times.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"path"
-	"slices"
 	"strings"
 	"sync"
 )
@@ -50,13 +49,34 @@ func (k *KMS) EncryptedWith() string {
 // Fault returns the fault that applies the model to the secret of this name, or to the parameter
 // directly below /name.
 func (k *KMS) Fault(name string) Fault {
-	operations := []string{
-		"GetParameter", "PutParameter", "GetSecretValue", "CreateSecret", "PutSecretValue", "UpdateSecret",
+	return Fault{Act: k.serve, When: func(x *Exchange) bool { return keyedStore(x) == name }}
+}
+
+// KMSForAll returns the fault that gives each store its own model, with this access to new keys.
+func KMSForAll(access KeyAccess) Fault {
+	var mu sync.Mutex
+	models := map[string]*KMS{}
+	modelOf := func(name string) *KMS {
+		mu.Lock()
+		defer mu.Unlock()
+		models[name] = cmp.Or(models[name], &KMS{access: access})
+		return models[name]
 	}
-	return Fault{Act: k.serve, When: func(x *Exchange) bool {
-		store := cmp.Or(x.Input("SecretId"), x.Input("Name"))
-		return slices.Contains(operations, x.Operation) && (store == name || path.Dir(store) == "/"+name)
-	}}
+	return Fault{
+		When: func(x *Exchange) bool { return keyedStore(x) != "" },
+		Act:  func(x *Exchange) Response { return modelOf(keyedStore(x)).serve(x) },
+	}
+}
+
+// keyedStore names the store of a request that uses a KMS key, and returns "" for other requests.
+func keyedStore(x *Exchange) string {
+	switch x.Operation {
+	case "GetParameter", "PutParameter":
+		return strings.TrimPrefix(path.Dir(x.Input("Name")), "/")
+	case "GetSecretValue", "CreateSecret", "PutSecretValue", "UpdateSecret":
+		return cmp.Or(x.Input("SecretId"), x.Input("Name"))
+	}
+	return ""
 }
 
 func (k *KMS) serve(x *Exchange) Response {
@@ -93,7 +113,7 @@ func (k *KMS) serve(x *Exchange) Response {
 }
 
 func keyRefusal(x *Exchange, message, kmsCode string) Response {
-	message += " (Service: AWSKMS; Status Code: 400; Error Code: " + kmsCode + "; Proxy: null)"
+	message += " " + kmsTrailer(kmsCode)
 	switch x.Operation {
 	case "GetParameter", "PutParameter":
 		return Refusal(http.StatusBadRequest, "InvalidKeyId", message)
@@ -103,6 +123,12 @@ func keyRefusal(x *Exchange, message, kmsCode string) Response {
 	}
 	return Refusal(http.StatusBadRequest, "EncryptionFailure",
 		"Secrets Manager can't encrypt the secret value: "+message)
+}
+
+// kmsTrailer ends a message that a store quotes from KMS.
+func kmsTrailer(code string) string {
+	return "(Service: AWSKMS; Status Code: 400; Error Code: " + code +
+		"; Request ID: 00000000-0000-4000-8000-000000000000; Proxy: null)"
 }
 
 type keyMetadata struct{ Arn, KeyState string }

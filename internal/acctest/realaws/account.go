@@ -37,6 +37,8 @@ const (
 type account struct {
 	config        aws.Config
 	id, partition string
+	// caBundle is the value of AWS_CA_BUNDLE, which an inspecting proxy requires.
+	caBundle string
 }
 
 // openAccount refuses unless STS confirms the account in accountVariable.
@@ -66,7 +68,7 @@ func openAccount(ctx context.Context) (account, error) {
 	case caller.Resource == "root":
 		return account{}, errRootUser
 	}
-	return account{config: cfg, id: id, partition: caller.Partition}, nil
+	return account{config: cfg, id: id, partition: caller.Partition, caBundle: os.Getenv("AWS_CA_BUNDLE")}, nil
 }
 
 // emulated reports whether AWS_ENDPOINT_URL names an emulator, which shows every change at once.
@@ -81,7 +83,12 @@ func (a account) settle() {
 
 // eventually repeats try until try succeeds or retryTime has passed, and returns the last error.
 func (a account) eventually(ctx context.Context, try func() error) error {
-	for deadline := time.Now().Add(retryTime); ; {
+	return a.within(ctx, retryTime, try)
+}
+
+// within is eventually with a different time limit.
+func (a account) within(ctx context.Context, limit time.Duration, try func() error) error {
+	for deadline := time.Now().Add(limit); ; {
 		err := try()
 		if err == nil || a.emulated() || time.Now().After(deadline) ||
 			wait.Sleep(ctx, 3*time.Second) != nil {

@@ -2,12 +2,16 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
+	"path"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/service/kms"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
@@ -81,31 +85,69 @@ func TestAWS_PublisherMintsImportsRotatesAndDestroys(t *testing.T) {
 	})
 }
 
-// A denied change of tags only warns, but stays in the next plan, which fails the step.
+// spreadTime is how long the stores guide waits after disabling a key.
+const spreadTime = 5 * time.Minute
+
+// The test follows the stores guide's procedure up to the check with the old key disabled.
 func TestAWS_PublisherChangesKMSKeyAndTags(t *testing.T) {
-	inBoth(t, func(t *testing.T, kind string) {
-		p := newPlace(t, kind)
-		oldKey, newKey, _ := strings.Cut(os.Getenv(keysVariable), " ")
-		both, onlyNew := fmt.Appendf(nil, "[%q, %q]", oldKey, newKey), fmt.Appendf(nil, "%q", newKey)
-		publisher := p.publisherPolicy(t).with(both, "kms:Decrypt", "kms:GenerateDataKey")
-		_, store := publisher.storeGrant(t)
-		reader := policy{}.with(store, "ssm:GetParameter")
-		if p.isSecret() {
-			publisher, reader = publisher.with(onlyNew, "kms:Encrypt"), guidePolicies(t, p)[adoptOnlyPolicy]
-		} else {
-			publisher = publisher.with(both, "kms:Encrypt").with(store,
-				"ssm:AddTagsToResource", "ssm:ListTagsForResource", "ssm:RemoveTagsFromResource")
-		}
-		asPublisher := providerAs(t, assumeRole(t, p, publisher), "")
-		asReader := providerAs(t, assumeRole(t, p, reader.with(onlyNew, "kms:Decrypt")), "")
-		before := p.resource(fmt.Sprintf(`kms_key_id = %q, tags = { old = "1" }`, oldKey), "")
-		after := p.resource(fmt.Sprintf(`kms_key_id = %q, tags = { new = "1" }`, newKey), "")
-		harness.Run(t,
-			resource.TestStep{Config: asPublisher + before, Check: p.usesKey(t, oldKey)},
-			resource.TestStep{Config: asPublisher + after, Check: p.usesKey(t, newKey)},
-			// The reader may use only the new key, so the authority must have been encrypted again.
-			resource.TestStep{Config: asReader + after, PlanOnly: true})
+	onAWS(t)
+	oldKey, newKey, _ := strings.Cut(os.Getenv(keysVariable), " ")
+	changed, leftBehind := map[string]place{}, map[string]place{}
+	for _, kind := range []string{harness.InSecretsManager, harness.InParameterStore} {
+		changed[kind], leftBehind[kind] = newPlace(t, kind), newPlace(t, kind)
+	}
+	// Both stores use the old key, so both changes must end before the key is disabled.
+	if !t.Run("change", func(t *testing.T) {
+		forEachKind(t, func(t *testing.T, kind string) {
+			storetest.Publish(t, leftBehind[kind].storeUnder(tested.config, oldKey), storetest.Document("A"))
+			changed[kind].changeKeyAndTags(t, oldKey, newKey)
+		})
+	}) {
+		return
+	}
+	_, err := kms.NewFromConfig(tested.config).DisableKey(t.Context(),
+		&kms.DisableKeyInput{KeyId: new(path.Base(oldKey))}) // moto does not accept the ARN here
+	must(t, err)
+	t.Run("old key disabled", func(t *testing.T) {
+		forEachKind(t, func(t *testing.T, kind string) {
+			// A read proves nothing until the service refuses a store that still needs the old key.
+			must(t, tested.within(t.Context(), spreadTime, func() error {
+				_, _, err := leftBehind[kind].store(tested.config).ReadAuthority(t.Context())
+				if awscall.KeyStateOf(err) != awscall.KeyDisabled {
+					return errors.Join(errors.New("a store under the old key does not report the key as disabled"), err)
+				}
+				return nil
+			}))
+			tested.settle()
+			if _, _, err := changed[kind].store(tested.config).ReadAuthority(t.Context()); err != nil {
+				t.Errorf("the authority cannot be read without the old key: %v", err)
+			}
+		})
 	})
+}
+
+// A denied change of tags only warns, but stays in the next plan, which fails the step.
+func (p place) changeKeyAndTags(t *testing.T, oldKey, newKey string) {
+	t.Helper()
+	both, onlyNew := fmt.Appendf(nil, "[%q, %q]", oldKey, newKey), fmt.Appendf(nil, "%q", newKey)
+	publisher := p.publisherPolicy(t).with(both, "kms:Decrypt", "kms:GenerateDataKey")
+	_, store := publisher.storeGrant(t)
+	reader := policy{}.with(store, "ssm:GetParameter")
+	if p.isSecret() {
+		publisher, reader = publisher.with(onlyNew, "kms:Encrypt"), guidePolicies(t, p)[adoptOnlyPolicy]
+	} else {
+		publisher = publisher.with(both, "kms:Encrypt").with(store,
+			"ssm:AddTagsToResource", "ssm:ListTagsForResource", "ssm:RemoveTagsFromResource")
+	}
+	asPublisher := providerAs(t, assumeRole(t, p, publisher), "")
+	asReader := providerAs(t, assumeRole(t, p, reader.with(onlyNew, "kms:Decrypt")), "")
+	before := p.resource(fmt.Sprintf(`kms_key_id = %q, tags = { old = "1" }`, oldKey), "")
+	after := p.resource(fmt.Sprintf(`kms_key_id = %q, tags = { new = "1" }`, newKey), "")
+	harness.Run(t,
+		resource.TestStep{Config: asPublisher + before, Check: p.usesKey(t, oldKey)},
+		resource.TestStep{Config: asPublisher + after, Check: p.usesKey(t, newKey)},
+		// The reader may use only the new key, so the authority must have been encrypted again.
+		resource.TestStep{Config: asReader + after, PlanOnly: true})
 }
 
 // usesKey is settle, followed by a check of the store's KMS key.

@@ -25,14 +25,17 @@ import (
 
 const motoAccount = "123456789012"
 
-// useMoto points the environment at moto, in a region that the other tests do not use.
+// useMoto points the environment at moto, in a region that the other tests do not use. Like an
+// inspecting proxy, the endpoint is trusted only through AWS_CA_BUNDLE.
 func useMoto(t *testing.T) *moto.Proxy {
 	t.Helper()
-	proxy, absent := moto.Shared(t).Proxy(t), filepath.Join(t.TempDir(), "absent")
+	proxy, authority := moto.Shared(t).ProxyTLS(t)
+	bundle, absent := filepath.Join(t.TempDir(), "ca.pem"), filepath.Join(t.TempDir(), "absent")
+	must(t, os.WriteFile(bundle, authority, 0o600))
 	for name, value := range map[string]string{
 		accountVariable: motoAccount, "AWS_ENDPOINT_URL": proxy.URL, "AWS_REGION": "ap-south-1",
 		"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test",
-		"AWS_CONFIG_FILE": absent, "AWS_SHARED_CREDENTIALS_FILE": absent,
+		"AWS_CONFIG_FILE": absent, "AWS_SHARED_CREDENTIALS_FILE": absent, "AWS_CA_BUNDLE": bundle,
 	} {
 		t.Setenv(name, value)
 	}
@@ -119,6 +122,7 @@ func TestAccRun_LeavesTheAccountAsItWas(t *testing.T) {
 		}
 	}
 	t.Run("after all tests pass", func(t *testing.T) {
+		proxy.Inject(moto.KMSForAll(moto.FullAccess))
 		output, err := runCommand(t.Context())
 		if err != nil || !strings.Contains(output, "--- PASS: TestAWS") || strings.Contains(output, "\n--- SKIP") {
 			t.Errorf("%v:\n%s", err, output)
@@ -129,6 +133,14 @@ func TestAccRun_LeavesTheAccountAsItWas(t *testing.T) {
 		proxy.Inject(moto.Deny("UpdateSecretVersionStage"))
 		output, err := runCommand(t.Context(), "-test.run=TestAWS_StoreMeetsContract")
 		if err == nil || !strings.Contains(output, "--- FAIL: TestAWS_StoreMeetsContract") {
+			t.Errorf("%v:\n%s", err, output)
+		}
+		wantUnchanged(t, output)
+	})
+	t.Run("after a secret kept its old key", func(t *testing.T) {
+		proxy.Inject(moto.KMSForAll(moto.NoEncrypt))
+		output, err := runCommand(t.Context(), "-test.run=KMS/./"+harness.InSecretsManager)
+		if err == nil || !strings.Contains(output, "the authority cannot be read without the old key") {
 			t.Errorf("%v:\n%s", err, output)
 		}
 		wantUnchanged(t, output)

@@ -56,6 +56,10 @@ func onAWS(t *testing.T) {
 // inBoth runs the test once for each kind of store.
 func inBoth(t *testing.T, test func(t *testing.T, kind string)) {
 	onAWS(t)
+	forEachKind(t, test)
+}
+
+func forEachKind(t *testing.T, test func(t *testing.T, kind string)) {
 	for _, kind := range []string{harness.InSecretsManager, harness.InParameterStore} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
@@ -92,14 +96,17 @@ func (p place) isSecret() bool    { return p.kind == harness.InSecretsManager }
 func (p place) parameter() string { return p.name + parameterstore.Leaf }
 
 // store returns the store as the caller sees it.
-func (p place) store(caller aws.Config) storetest.Store {
+func (p place) store(caller aws.Config) storetest.Store { return p.storeUnder(caller, "") }
+
+// storeUnder is store with a KMS key for the caller's writes.
+func (p place) storeUnder(caller aws.Config, key string) storetest.Store {
 	caller.APIOptions = []func(*middleware.Stack) error{awsclient.ClassifyErrors(redact.New())}
 	if p.isSecret() {
 		return settled{secretsmanagerstore.New(secretsmanager.NewFromConfig(caller),
-			secretsmanagerstore.Config{SecretID: p.name, Region: caller.Region})}
+			secretsmanagerstore.Config{SecretID: p.name, KMSKeyID: key, Region: caller.Region})}
 	}
 	return settled{parameterstore.New(ssm.NewFromConfig(caller),
-		parameterstore.Config{Prefix: p.name, Region: caller.Region})}
+		parameterstore.Config{Prefix: p.name, KMSKeyID: key, Region: caller.Region})}
 }
 
 // settled pauses after each write, because the shared tests expect the next read to be fresh.
@@ -134,6 +141,9 @@ func providerAs(t *testing.T, role aws.Config, arguments string) string {
 	t.Helper()
 	session, err := role.Credentials.Retrieve(t.Context())
 	must(t, err)
+	if tested.caBundle != "" {
+		arguments += fmt.Sprintf("\ncustom_ca_bundle = %q", tested.caBundle)
+	}
 	if tested.emulated() {
 		arguments += fmt.Sprintf("\nendpoints = { secretsmanager = %[1]q, ssm = %[1]q, sts = %[1]q }",
 			*role.BaseEndpoint)

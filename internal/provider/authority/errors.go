@@ -229,8 +229,12 @@ func causeOf(err error) string {
 	if errors.Is(err, wireshare.ErrNotConfirmed) && failure.CauseOf(err) == failure.Rejected {
 		return "" // a lagging NotFound has the same HTTP status as a rejection
 	}
-	if awscall.KeyStateOf(err) != awscall.KeyUsable {
-		return "" // the error says how to bring the key back
+	if awscall.KeyStateOf(err) == awscall.KeyDenied &&
+		strings.HasSuffix(report.Cause(err, theStore), report.SameApplyGrant) {
+		return " " + report.SameApplyGrant // the error names the permission
+	}
+	if awscall.KeyStateOf(err) != awscall.KeyUsable || awscall.RejectsTags(err) {
+		return "" // the error has the remedy
 	}
 	return report.Cause(err, theStore)
 }

@@ -30,12 +30,14 @@ type Error struct {
 	// publish requires. The message shows them if granting a permission may help, and shows All only
 	// for the call that publishes.
 	Needs, All string
+	// SuspectTags are the keys of the tags to name if the service rejects the call's tags.
+	SuspectTags []string
 
 	err error
 }
 
 // Error names the call, the subject, the service's last response, the attempts, and the permission
-// that may be missing or the remedy for an unusable KMS key.
+// that may be missing or the remedy for an unusable KMS key or for rejected tags.
 func (e *Error) Error() string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s on %s: ", e.Call, e.Subject)
@@ -47,11 +49,13 @@ func (e *Error) Error() string {
 		fmt.Fprintf(&text, " (after %d attempts)", e.Attempts)
 	}
 	switch remedy := e.keyRemedy(); {
-	case remedy != "":
-		text.WriteString(remedy)
 	case IsDenied(e) && IsExplicitDeny(e.Message):
 		text.WriteString(". No grant overrides an explicit deny: use credentials that the policy " +
 			"allows, or ask the policy's owner")
+	case remedy != "":
+		text.WriteString(remedy)
+	case RejectsTags(e):
+		text.WriteString("\n\n" + TagRemedy(e.SuspectTags))
 	case e.Needs != "" && (IsDenied(e) || e.namesKMSKey()):
 		text.WriteString(". The call needs " + e.Needs)
 		if e.All != "" && strings.HasPrefix(e.Call, "Put") {
@@ -78,6 +82,8 @@ type Site struct {
 	Needs map[string]string
 	// All lists the permissions of a publish.
 	All string
+	// SuspectTags are the keys of the configured tags that the service is likely to reject.
+	SuspectTags []string
 }
 
 // Fail returns an *Error for a call that ended with err. A nil err stays nil.
@@ -87,6 +93,7 @@ func (s Site) Fail(call string, err error) error {
 	}
 	failed := &Error{
 		Call: call, Subject: s.Subject, Needs: s.Needs[call], All: s.All, Message: err.Error(), err: err,
+		SuspectTags: s.SuspectTags,
 	}
 	if response, ok := errors.AsType[smithy.APIError](err); ok &&
 		(response.ErrorCode() != "" || response.ErrorMessage() != "") {

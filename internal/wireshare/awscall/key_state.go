@@ -9,7 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// KeyState is why KMS refuses to use a key, if no permission would help.
+// KeyState is why KMS refuses to use a key.
 type KeyState int
 
 const (
@@ -21,6 +21,9 @@ const (
 	KeyPendingDeletion
 	// KeyNotFound means that the key was deleted, or that its name is wrong.
 	KeyNotFound
+	// KeyDenied means that the caller may not use the key, or that the key does not exist. KMS does not
+	// tell the two apart.
+	KeyDenied
 )
 
 // Both services use one error code for several failures of KMS, and quote KMS's message. Only that
@@ -30,14 +33,22 @@ var (
 	keyStates = map[KeyState]*regexp.Regexp{
 		KeyPendingDeletion: regexp.MustCompile(`(?i)pending ?deletion`),
 		KeyDisabled:        regexp.MustCompile(`:key/[\w-]+ is disabled`),
-		KeyNotFound:        regexp.MustCompile(`:key/[\w-]+'? does not exist`),
+		KeyNotFound:        regexp.MustCompile(`:key/[\w-]+'? does not exist|alias/\S+ is not found|Invalid keyId`),
 	}
+	keyDenial = regexp.MustCompile(`Access to KMS is not allowed|ciphertext refers to an? [\w ]+ that ` +
+		`does not exist|not authorized to perform: kms:`)
+	kmsAction = regexp.MustCompile(`kms:[A-Z]\w+`)
 )
 
 // KeyStateOf returns the state of the KMS key that made a call fail.
 func KeyStateOf(err error) KeyState {
 	failed, ok := errors.AsType[*Error](err)
-	if !ok || !failed.namesKMSKey() && !strings.Contains(strings.ToLower(failed.Message), "kms") {
+	switch {
+	case !ok:
+		return KeyUsable
+	case keyDenial.MatchString(failed.Message):
+		return KeyDenied
+	case !failed.namesKMSKey() && !strings.Contains(strings.ToLower(failed.Message), "kms"):
 		return KeyUsable
 	}
 	for _, state := range []KeyState{KeyPendingDeletion, KeyDisabled, KeyNotFound} {
@@ -48,8 +59,14 @@ func KeyStateOf(err error) KeyState {
 	return KeyUsable
 }
 
-// keyRemedy says how to bring the key back, or is empty for a usable key.
+// IsStoreDenied reports whether a policy for the store denied the call, and not KMS.
+func IsStoreDenied(err error) bool { return IsDenied(err) && KeyStateOf(err) == KeyUsable }
+
+// keyRemedy says how to make the key usable, or is empty for a usable key. A write may name a new
+// key, whereas a read uses the key that encrypted the authority.
 func (e *Error) keyRemedy() string {
+	const checkName = "\n\nCheck the KMS key's name and region (kms_key_id or --kms-key-id)"
+	reads := strings.HasPrefix(e.Call, "Get")
 	const ifGone = "If the store's key is gone, publish to a new store from the controller that the " +
 		"nodes are connected to"
 	var key, region string
@@ -66,7 +83,18 @@ func (e *Error) keyRemedy() string {
 		return "\n\nThe store needs this KMS key, so do not delete it. To enable the key, run as its " +
 			"administrator:" + paste.Block(kms("enable-key"))
 	case KeyNotFound:
-		return "\n\nCheck the name of the KMS key. " + ifGone
+		if reads {
+			return "\n\nCheck the name of the KMS key. " + ifGone
+		}
+		return checkName
+	case KeyDenied:
+		if reads {
+			return "\n\nThe call needs " + e.Needs + ". KMS gives the same response for a deleted key: see " +
+				`"If the key is pending deletion" in the provider's guide "Stores and KMS keys"`
+		}
+		actions := cmp.Or(strings.Join(kmsAction.FindAllString(e.Needs, -1), ", "), "the call")
+		return checkName + ". If they are right, allow " + actions + " on that key, in the key's " +
+			"policy and the caller's"
 	default:
 		return ""
 	}

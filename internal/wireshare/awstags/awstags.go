@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -18,6 +19,10 @@ const (
 	keyLimit   = 128
 	valueLimit = 256
 )
+
+// characterRule is the pattern of a tag's key and value in the API model of Parameter Store. The
+// model of Secrets Manager has no pattern, but that service rejects other characters too.
+var characterRule = regexp.MustCompile(`^[\p{L}\p{Z}\p{N}_.:/=+\-@]*$`)
 
 // Resource is a secret or a parameter whose tags can be changed.
 type Resource struct {
@@ -116,6 +121,18 @@ func Validate(tags map[string]string) error {
 		}
 	}
 	return nil
+}
+
+// Suspects returns the sorted keys of the wanted tags that are not applied yet, and that have a
+// character which AWS is likely to reject.
+func Suspects(applied, wanted map[string]string) (keys []string) {
+	for key, value := range wanted {
+		if old, had := applied[key]; (!had || old != value) && !characterRule.MatchString(key+value) {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
 }
 
 func isReserved(key string) bool { return strings.HasPrefix(strings.ToLower(key), "aws:") }

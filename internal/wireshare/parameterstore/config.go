@@ -2,9 +2,7 @@ package parameterstore
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -36,8 +34,6 @@ const (
 var (
 	prefixRule   = regexp.MustCompile(`^/?[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*/?$`)
 	reservedRule = regexp.MustCompile(`^/?(?i:aws|ssm)`)
-	// tagRule is the pattern of TagKey and TagValue in the service's API model.
-	tagRule = regexp.MustCompile(`^[\p{L}\p{Z}\p{N}_.:/=+\-@]*$`)
 )
 
 // Name is the parameter's name. Like billet, Name ignores one final slash of the prefix.
@@ -89,12 +85,10 @@ func (c Config) Validate() error {
 // them. Validate leaves this check out, so that a tag never prevents a read.
 func (c Config) CheckTags(applied map[string]string) error {
 	tags := c.AllTags()
-	for _, key := range slices.Sorted(maps.Keys(tags)) {
-		if value, had := applied[key]; (!had || value != tags[key]) && !tagRule.MatchString(key+tags[key]) {
-			return awscall.InvalidSetting("tags",
-				fmt.Sprintf("the tag %q has a character that Parameter Store does not allow", key),
-				"Keys and values are made of letters, digits, spaces and _.:/=+-@")
-		}
+	if keys := awstags.Suspects(applied, tags); len(keys) > 0 {
+		return awscall.InvalidSetting("tags",
+			fmt.Sprintf("the tag %q has a character that Parameter Store does not allow", keys[0]),
+			"Keys and values are made of letters, digits, spaces and _.:/=+-@")
 	}
 	return awstags.Validate(tags)
 }

@@ -92,19 +92,28 @@ func (p *publication) publishFirst(ctx context.Context) error {
 		return fmt.Errorf("%w: %w", wireshare.ErrChanged, plain)
 	case err != nil:
 		return awscall.Undetermined(failed, err)
-	case found == nil && awscall.IsDenied(failed) && len(p.config.Tags) == 0:
-		return fmt.Errorf("%w. If a policy requires tags at creation, create the parameter with "+
-			"Terraform and set tags", failed)
-	case found == nil && awscall.IsDenied(failed) && !awscall.IsExplicitDeny(failed.Error()):
-		return fmt.Errorf("%w. Creating a parameter with tags also needs ssm:AddTagsToResource", failed)
 	case found == nil:
-		return failed
+		return p.withTagAdvice(failed)
 	case found.body == p.body:
 		return nil
 	}
 	return p.checkHistory(readCtx, 0, found, failed, fmt.Errorf(
 		"%w: %s was created since it was read, and is at version %d",
 		wireshare.ErrChanged, p.site.Subject, found.number))
+}
+
+// withTagAdvice adds to a failed creation what tags may have to do with a denial.
+func (p *publication) withTagAdvice(failed error) error {
+	const ifRequired = "%w. If a policy requires tags at creation, "
+	switch tagged := len(p.config.Tags) > 0; {
+	case !awscall.IsStoreDenied(failed), tagged && awscall.IsExplicitDeny(failed.Error()):
+		return failed
+	case tagged:
+		return fmt.Errorf("%w. Creating a parameter with tags also needs ssm:AddTagsToResource", failed)
+	case len(p.config.DefaultTags) > 0:
+		return fmt.Errorf(ifRequired+"set tags: default_tags are sent only together with tags", failed)
+	}
+	return fmt.Errorf(ifRequired+"set tags in Terraform. A host command sets no tags", failed)
 }
 
 // maxAttempts limits the attempts of an overwrite or a deletion. A write is retried only after a

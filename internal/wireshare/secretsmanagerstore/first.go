@@ -52,7 +52,7 @@ func (p *publication) create(ctx context.Context) (createdEmpty bool, err error)
 	input.Tags = tagList(p.config.tags())
 	for _, delay := range append(awscall.Delays(), -1) {
 		_, err = p.client.CreateSecret(ctx, input)
-		if awscall.Code(err) != codeInvalidRequest || delay < 0 {
+		if awscall.Code(err) != codeInvalidRequest || awscall.RejectsTags(err) || delay < 0 {
 			break
 		}
 		if found, readErr := p.describe(ctx); readErr != nil || found.exists {
@@ -76,7 +76,7 @@ func (p *publication) create(ctx context.Context) (createdEmpty bool, err error)
 		return false, nil
 	case found.exists && awscall.Code(failed) == codeExists && ctx.Err() == nil:
 		return true, nil
-	case awscall.IsDenied(failed) && len(input.Tags) == 0:
+	case awscall.IsStoreDenied(failed) && len(input.Tags) == 0:
 		return false, fmt.Errorf("%w. If a policy requires tags at creation, set tags in Terraform. "+
 			"For a host command, first create the secret with its tags and without a value", failed)
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
 
 // SizeLimit is the largest document in bytes, which is the service's limit for a value.
@@ -112,5 +113,6 @@ type state struct {
 func New(client API, config Config) *Store {
 	return &Store{client: client, config: config, sleep: wait.Sleep, site: awscall.Site{
 		Subject: subject(config), Needs: permissions, All: allPermissions,
+		SuspectTags: awstags.Suspects(nil, config.tags()),
 	}}
 }
