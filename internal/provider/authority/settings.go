@@ -65,11 +65,13 @@ func (op *operation) changesKey(t target) bool {
 	return op.appliedSettings(t).KMSKeyID != t.store.kmsKeyID
 }
 
-// checkTags refuses the tags that apply would send, if the store would reject them.
+// checkTags refuses the tags that apply would send, if the store would reject them, and warns if
+// the store may reject them.
 func (op *operation) checkTags(t target) error {
 	if err := t.store.config(op.defaultTags()).CheckTags(op.appliedSettings(t).Tags); err != nil {
 		return &tagsError{err}
 	}
+	op.warnOfTags(t)
 	return nil
 }
 
