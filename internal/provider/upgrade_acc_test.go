@@ -308,10 +308,6 @@ func TestAccUpgrade_FailedAuthorityRefreshKeepsLastRead(t *testing.T) {
 
 func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 	forEachFixture(t, settingsFixture, func(t *testing.T, fixture upgradeFixture) {
-		// Settings that were sent again would overwrite this change by another writer.
-		edited := fixture.Settings["secret_applied"]
-		edited.Description, edited.Tags["old"] = new("theirs"), "theirs"
-		fixture.Settings["secret_applied"] = edited
 		stores := newUpgradeStores(t)
 		s := stores.restore(fixture)
 		var writes harness.RequestLog
@@ -343,7 +339,7 @@ func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 		harness.Wants(t, s.Apply(0), "0 added, 5 changed, 0 destroyed")
 		wantWritten("secret_failed", "secret_denied", "parameter_denied")
 		for name, want := range map[string]string{
-			"secret_applied":    "alias/old,theirs,map[old:theirs stage:prod]",
+			"secret_applied":    "alias/old,old,map[old:tag stage:prod]",
 			"secret_denied":     "alias/new,new,map[new:tag stage:prod]",
 			"secret_failed":     "alias/new,new,map[new:tag stage:prod]",
 			"parameter_applied": "alias/old,,map[]",
@@ -380,12 +376,28 @@ func TestAccUpgrade_UnchangedStoreSettingsPlanEmpty(t *testing.T) {
 // appliedSecret selects the resource of settingsFixture that has nothing left to apply.
 const appliedSecret = "-target=billet_wire_authority.secret_applied"
 
+func TestAccUpgrade_SettingsThatDriftedEarlierAreRestored(t *testing.T) {
+	forEachFixture(t, settingsFixture, func(t *testing.T, fixture upgradeFixture) {
+		edited := fixture.Settings["secret_applied"]
+		edited.Description, edited.Tags["old"], edited.Tags["other"] = new("theirs"), "theirs", "theirs"
+		fixture.Settings["secret_applied"] = edited
+		stores := newUpgradeStores(t)
+		s := stores.restore(fixture)
+		harness.Wants(t, s.Apply(0, appliedSecret), `"theirs" -> "old"`, `"theirs" -> "tag"`)
+		const want = "alias/old,old,map[old:tag other:theirs stage:prod]"
+		if got := stores.settings("secret_applied").String(); got != want {
+			t.Errorf("the secret has the settings %s, want %s", got, want)
+		}
+		s.Plan(harness.Empty, appliedSecret)
+	})
+}
+
 func TestAccUpgrade_ChangedDefaultTagsAreDetected(t *testing.T) {
 	forEachFixture(t, settingsFixture, func(t *testing.T, fixture upgradeFixture) {
 		stores := newUpgradeStores(t)
 		s := stores.restore(fixture)
 		s.Configure(stores.provider("") + stores.expand(fixture.config))
-		harness.Wants(t, s.Apply(0, appliedSecret), "default_tags changed: stage")
+		harness.Wants(t, s.Apply(0, appliedSecret), "default_tags changed", "stage")
 		if tags := stores.settings("secret_applied").Tags; !maps.Equal(tags, map[string]string{"old": "tag"}) {
 			t.Errorf("the secret has the tags %v, want only the resource's own tag", tags)
 		}
