@@ -2,6 +2,7 @@ package provider_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path"
@@ -15,6 +16,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
+
+type policyStatement struct {
+	Effect           string
+	Action, Resource []string
+}
+
+func controllerPolicy(t *testing.T, s *harness.Session) []policyStatement {
+	t.Helper()
+	var policy struct{ Statement []policyStatement }
+	failOn(t, json.Unmarshal([]byte(terraformOutput(t, s, "-raw", "policy")), &policy))
+	return policy.Statement
+}
 
 // moto does not enforce the policy, so the test compares the policy with the recorded requests.
 func TestAccCompatControllersExample_PolicyMatchesHostCommandRequests(t *testing.T) {
@@ -41,19 +54,11 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 	s.Apply(0)
 	s.Plan(harness.Empty)
 
-	var policy struct {
-		Statement []struct {
-			Effect           string
-			Action, Resource []string
-		}
+	statements := controllerPolicy(t, s)
+	if len(statements) != 1 || statements[0].Effect != "Allow" {
+		t.Fatalf("the policy is %+v, want one statement that allows", statements)
 	}
-	if err := json.Unmarshal([]byte(terraformOutput(t, s, "-raw", "policy")), &policy); err != nil {
-		t.Fatal(err)
-	}
-	if len(policy.Statement) != 1 || policy.Statement[0].Effect != "Allow" {
-		t.Fatalf("the policy is %+v, want one statement that allows", policy)
-	}
-	statement := policy.Statement[0]
+	statement := statements[0]
 	secretARN := *c.Described().ARN
 	for arn, want := range map[string]bool{
 		secretARN: true,
@@ -69,11 +74,12 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 	}
 
 	dir, hostRoot := t.TempDir(), t.TempDir()
+	store := "secrets_manager=" + c.Name
 	authority := func(arguments ...string) {
 		t.Helper()
 		command := exec.CommandContext(t.Context(), providerBinary(t), append(arguments,
 			"--deployment", wirecerttest.Deployment, "--state-dir", dir,
-			"--store", "secrets_manager="+c.Name, "--region", harness.TestRegion)...)
+			"--store", store, "--region", harness.TestRegion)...)
 		command.Env = append(motoEnvironment(c), "PATH="+os.Getenv("PATH"), "HOME="+hostRoot,
 			wirecert.HostRootVariable+"="+hostRoot)
 		if output, err := command.CombinedOutput(); err != nil {
@@ -90,13 +96,50 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 	authority("publish", "--allow-replacing-published", old)
 	authority("status")
 
+	wantRequests(t, c, "secretsmanager", statement.Action)
+
+	// The policy follows the store.
+	s.Apply(0, "-target=billet_wire_authority.this") // accepts the rotation
+	store = "ssm_parameter=" + c.Prefix
+	authority("publish")
+	setExampleStore(s, fmt.Sprintf("store = { ssm_parameter = { prefix = %q } }", c.Prefix+"/"))
+	s.Apply(0)
+	c.Rotate(dir)
+	c.Proxy.Forget()
+	authority("publish")
+	statements = controllerPolicy(t, s)
+	wantRequests(t, c, "ssm", slices.Concat(statements[0].Action, statements[1].Action))
+	parameterARN := "arn:aws:ssm:" + harness.TestRegion + ":123456789012:parameter" + c.Prefix + "/node-wire-authority"
+	if got := statements[0].Resource; !slices.Equal(got, []string{parameterARN}) {
+		t.Errorf("the policy covers %v, want only %s", got, parameterARN)
+	}
+
+	store = "secrets_manager=" + secretARN
+	authority("publish")
+	s.Apply(0, "-target=billet_wire_authority.this")
+	setExampleStore(s, fmt.Sprintf("store = { secrets_manager = { secret_id = %q } }", secretARN))
+	s.Apply(0)
+	if got := controllerPolicy(t, s)[0].Resource; !slices.Equal(got, []string{secretARN}) {
+		t.Errorf("the policy covers %v, want only %s", got, secretARN)
+	}
+
+	c.Publish(dir)
+	setExampleStore(s, fmt.Sprintf("store = { file = { path = %q } }", c.Store))
+	harness.Wants(t, s.Plan(harness.Refused), "A file store needs no IAM policy")
+	s.Write("role.tf", "")
+	harness.Wants(t, s.Plan(harness.Changes, "-var=controller_role_names=[]"),
+		`aws_iam_role_policy.authority["controller"] will be destroyed`)
+}
+
+// wantRequests checks that the recorded requests used exactly the allowed actions.
+func wantRequests(t *testing.T, c *harness.Cloud, service string, allowed []string) {
+	t.Helper()
 	var sent []string
 	for _, call := range c.Proxy.Calls() {
-		sent = append(sent, "secretsmanager:"+call)
+		sent = append(sent, service+":"+call)
 	}
 	slices.Sort(sent)
-	slices.Sort(statement.Action)
-	if sent = slices.Compact(sent); !slices.Equal(sent, statement.Action) {
-		t.Errorf("the host commands sent %v, but the policy allows %v", sent, statement.Action)
+	if sent = slices.Compact(sent); !slices.Equal(sent, slices.Sorted(slices.Values(allowed))) {
+		t.Errorf("the host commands sent %v, but the policy allows %v", sent, allowed)
 	}
 }
