@@ -68,7 +68,7 @@ func TestAccAWSWords_PlanWarnsOnlyOfDefaultTagsThatAreSent(t *testing.T) {
 	s.Configure(withSettings(c, defaults, `description = "adopted"`))
 	harness.Wants(t, s.Plan(harness.Changes), tagWarning, `"team"`)
 	s.Configure(withSettings(c, defaults, ""))
-	s.Apply(0)
+	harness.WantsNot(t, s.Apply(0), tagWarning)
 	harness.WantsNot(t, s.Plan(harness.Empty), tagWarning)
 
 	s.Configure(withSettings(c, `{ team = "R&D", cost = "1 (EUR)" }`, ""))

@@ -50,7 +50,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return op.planUnknownCreate(ctx, t, claim, prior)
 	}
 
-	if err := op.checkTags(t); err != nil {
+	if err := op.checkTags(ctx, t); err != nil {
 		return err
 	}
 	op.plan.ID = op.plan.id()
@@ -141,7 +141,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 	if op.plansNoChange() {
 		return nil
 	}
-	return cmp.Or(op.checkLockable(), op.checkTags(t))
+	return cmp.Or(op.checkLockable(), op.checkTags(ctx, t))
 }
 
 // normalize sets the optional computed arguments and op.assumed, and names the unknown arguments.

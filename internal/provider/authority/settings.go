@@ -67,11 +67,11 @@ func (op *operation) changesKey(t target) bool {
 
 // checkTags refuses the tags that apply would send, if the store would reject them, and warns if
 // the store may reject them.
-func (op *operation) checkTags(t target) error {
+func (op *operation) checkTags(ctx context.Context, t target) error {
 	if err := t.store.config(op.defaultTags()).CheckTags(op.appliedSettings(t).Tags); err != nil {
 		return &tagsError{err}
 	}
-	op.warnOfTags(t)
+	op.warnOfTags(ctx, t)
 	return nil
 }
 
