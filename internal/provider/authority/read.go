@@ -48,7 +48,9 @@ func (op *operation) openApplied(ctx context.Context) wireshare.Deleter {
 }
 
 // observe reads the host and the store of the instance in state, and returns the opened store.
-func (op *operation) observe(ctx context.Context) (wireshare.Deleter, wireshare.Observation, error) {
+func (op *operation) observe(
+	ctx context.Context,
+) (wireshare.Deleter, wireshare.Observation, error) {
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
 	if metadataOnly(op.connections, op.state.store()) && op.state.comparesVersions() &&

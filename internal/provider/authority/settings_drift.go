@@ -98,7 +98,7 @@ func (r *settingsRecord) ownTags(s store) []string {
 }
 
 // refreshSettings reads the settings that the configuration manages, and shows any drift in the
-// store argument. A denial only warns, because a role that may read the authority could always plan.
+// store argument. A denial only warns, because a plan requires no more than reading the authority.
 func (op *operation) refreshSettings(ctx context.Context, opened wireshare.Deleter) error {
 	applied, record := op.state.store(), op.settingsInState()
 	store, hasSettings := opened.(awssettings.Store)
