@@ -268,7 +268,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 			settingsNotRead(store{kind: secretsManager, place: "billet/authority"}, errors.New("DescribeSecret was denied")),
 			keyChanges(target{store: store{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
 			keyDrifted(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
-			settingsRetried(inAccount),
+			settingsRetried(inAccount), foreignValuesStay(inAccount),
 			defaultTagsChanged(inAccount, map[string]string{"a": "1"}, map[string]string{"b": "2"}),
 			settingsDenied(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),

@@ -83,12 +83,12 @@ func (op *operation) planSettings(t target) {
 		return
 	}
 	op.warnOfKeyChange(t)
+	op.warnOfForeignValues(t)
 	record := op.private.Settings
 	if record == nil || op.connections == nil {
 		return
 	}
-	applied := op.state.store()
-	switch defaults := record.currentDefaults(applied); {
+	switch applied := op.state.store(); {
 	case record.Retry, len(record.unapplied(applied)) > 0: // after a refresh, the state shows a denial
 		op.diags.Append(lifecycle.Conditional(settingsRetried(t.storeID), op.assumedArguments()...))
 	case !applied.takesDefaultTags():
@@ -99,10 +99,10 @@ func (op *operation) planSettings(t target) {
 		if op.plansNoChange() {
 			return
 		}
-	case maps.Equal(defaults, op.defaultTags()):
+	case maps.Equal(record.DefaultTags, op.defaultTags()):
 		return
 	default:
-		warning := defaultTagsChanged(t.storeID, defaults, op.defaultTags())
+		warning := defaultTagsChanged(t.storeID, record.DefaultTags, op.defaultTags())
 		op.diags.Append(lifecycle.Conditional(warning, op.assumedArguments()...))
 	}
 	op.plan.PublishedAt = types.StringUnknown()
@@ -111,13 +111,23 @@ func (op *operation) planSettings(t target) {
 // warnOfKeyChange warns if kms_key_id no longer names the store's key, and that key can be deleted.
 func (op *operation) warnOfKeyChange(t target) {
 	record := op.settingsInState()
-	old, planned := record.current().KMSKeyID, t.store.kmsKeyID
+	old, planned := record.Applied.KMSKeyID, t.store.kmsKeyID
 	switch removed := planned == "" && !t.store.keyUnknown; {
 	case old == planned, awssettings.IsRespelled(old, planned), !awssettings.IsCustomerKey(old):
-	case removed && (t.store.kind == ssmParameter || record.Drift.KMSKeyID != nil):
+	case removed && (t.store.kind == ssmParameter || record.Foreign.KMSKeyID != ""):
 		op.diags.Append(keyStays(t, old))
 	default:
 		op.diags.Append(keyChanges(t, old))
+	}
+}
+
+// warnOfForeignValues corrects the plan, which shows the removal of values that apply leaves alone.
+func (op *operation) warnOfForeignValues(t target) {
+	record := op.settingsInState()
+	before := record.before(op.configuredSettings(t.store))
+	if attrs.Known(op.plan.Store) &&
+		(before.Description != record.Applied.Description || len(before.Tags) != len(record.Applied.Tags)) {
+		op.diags.Append(foreignValuesStay(t.storeID))
 	}
 }
 

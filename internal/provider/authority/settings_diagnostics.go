@@ -141,6 +141,12 @@ func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnost
 		strings.Join(keys, ", "), at))
 }
 
+func foreignValuesStay(at storeID) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Changed settings stay on the store", fmt.Sprintf(
+		"The configuration no longer names a tag or the description of %s whose value was set outside "+
+			"this resource. Applying leaves that value on the store. Remove it there if nobody needs it.", at))
+}
+
 func settingsNotRead(s store, err error) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Store settings were not checked for drift", fmt.Sprintf(
 		"The refresh could not read the settings of %s, so the state keeps their last known values."+

@@ -3,102 +3,17 @@ package authority
 import (
 	"context"
 	"maps"
-	"slices"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-// settingsDrift holds the values that someone else has given to applied settings. A nil field has
-// not drifted. The JSON names are a stored format.
-type settingsDrift struct {
-	KMSKeyID    *string `json:"kms_key_id,omitempty"`
-	Description *string `json:"description,omitempty"`
-	// Tags has a nil value for a tag that was removed.
-	Tags map[string]*string `json:"tags,omitempty"`
-}
-
-// over returns the settings with the drifted values in their place.
-func (d settingsDrift) over(settings awssettings.Settings) awssettings.Settings {
-	if d.KMSKeyID != nil {
-		settings.KMSKeyID = *d.KMSKeyID
-	}
-	if d.Description != nil {
-		settings.Description = *d.Description
-	}
-	tags := map[string]string{}
-	for key, value := range settings.Tags {
-		switch found, drifted := d.Tags[key]; {
-		case !drifted:
-			tags[key] = value
-		case found != nil:
-			tags[key] = *found
-		}
-	}
-	settings.Tags = tags
-	return settings
-}
-
-// driftOf compares the managed settings with the settings that were found. Every other tag is
-// someone else's. A KMS key that cannot be compared is no drift.
-func driftOf(managed, found awssettings.Settings, holdsSecret func(string) bool) settingsDrift {
-	safe := func(value string) *string { // the value goes into the state
-		if holdsSecret(value) {
-			value = "(redacted)"
-		}
-		return &value
-	}
-	drift := settingsDrift{Tags: map[string]*string{}}
-	if managed.KMSKeyID != "" && awssettings.DifferentKey ==
-		awssettings.CompareKeys(managed.KMSKeyID, found.KMSKeyID, secretsmanagerstore.DefaultKey) {
-		drift.KMSKeyID = &found.KMSKeyID
-	}
-	if managed.Description != "" && found.Description != managed.Description {
-		drift.Description = safe(found.Description)
-	}
-	for key, applied := range managed.Tags {
-		if value, present := found.Tags[key]; !present {
-			drift.Tags[key] = nil
-		} else if value != applied {
-			drift.Tags[key] = safe(value)
-		}
-	}
-	if len(drift.Tags) == 0 {
-		drift.Tags = nil
-	}
-	return drift
-}
-
-// managed returns the applied settings that a refresh compares with the store.
-func (r *settingsRecord) managed(s store) awssettings.Settings {
-	managed := r.Applied
-	if s.kind == ssmParameter {
-		managed.KMSKeyID = "" // left to refreshKey
-	}
-	// An adoption or an import that has only default_tags records those tags and writes nothing.
-	if !r.TagsWritten && managed.Description == "" && len(r.ownTags(s)) == 0 {
-		managed.Tags = nil
-	}
-	return managed
-}
-
-// ownTags returns the keys of the applied tags that come from the tags argument. The state lacks
-// such a tag once a refresh has found the tag removed.
-func (r *settingsRecord) ownTags(s store) []string {
-	return slices.DeleteFunc(slices.Collect(maps.Keys(r.Applied.Tags)), func(key string) bool {
-		_, inState := s.tags[key]
-		_, drifted := r.Drift.Tags[key]
-		fallback, isDefault := r.DefaultTags[key]
-		return !inState && !slices.Contains(r.Unremoved, key) &&
-			(!drifted || isDefault && fallback == r.Applied.Tags[key])
-	})
-}
-
-// refreshSettings reads the settings that the configuration manages, and shows any drift in the
-// store argument. A denial only warns, because a plan requires no more than reading the authority.
+// refreshSettings reads the settings that the state manages, and shows any drift in the store
+// argument. A denial only warns, because a plan requires no more than reading the authority.
 func (op *operation) refreshSettings(ctx context.Context, opened wireshare.Deleter) error {
 	applied, record := op.state.store(), op.settingsInState()
 	store, hasSettings := opened.(awssettings.Store)
@@ -116,13 +31,83 @@ func (op *operation) refreshSettings(ctx context.Context, opened wireshare.Delet
 	if err != nil {
 		return err
 	}
-	own := record.ownTags(applied) // includes a tag that someone has put back since the last refresh
-	record.Drift = driftOf(managed, found, op.connections.HoldsSecret)
-	if op.private.Settings != nil || !record.current().Equal(record.Applied) {
+	// Without drift the record stays as it is, because -refresh-only reports any change of private state.
+	if live := liveValues(managed, found, op.connections.HoldsSecret); !live.Equal(managed) {
+		record.follow(managed, live, applied.tags)
 		op.private.Settings = record
-		op.state.showSettings(ctx, record.differences(applied, own))
+		op.state.showApplied(ctx, record)
 	}
 	return nil
+}
+
+// managed returns the settings that a refresh compares with the store: those in the state, and the
+// default tags that were applied. Every other tag is someone else's.
+func (r *settingsRecord) managed(s store) awssettings.Settings {
+	managed := awssettings.Settings{Description: s.description, Tags: map[string]string{}}
+	if s.kind == secretsManager { // a parameter's key is left to refreshKey
+		managed.KMSKeyID = s.kmsKeyID
+	}
+	// An adoption or an import that has only default_tags records those tags and writes nothing.
+	if r.TagsWritten || s.description != "" || len(s.tags) > 0 {
+		for key, value := range r.DefaultTags {
+			if applied, present := r.Applied.Tags[key]; present && applied == value {
+				managed.Tags[key] = value
+			}
+		}
+	}
+	maps.Copy(managed.Tags, s.tags)
+	return managed
+}
+
+// liveValues returns the values that were found for the managed settings. A KMS key that cannot be
+// compared counts as unchanged.
+func liveValues(managed, found awssettings.Settings, holdsSecret func(string) bool) awssettings.Settings {
+	forState := func(known, value string) string {
+		if value != known && holdsSecret(value) {
+			return "(redacted)"
+		}
+		return value
+	}
+	live := awssettings.Settings{KMSKeyID: managed.KMSKeyID, Tags: map[string]string{}}
+	if managed.KMSKeyID != "" && awssettings.DifferentKey ==
+		awssettings.CompareKeys(managed.KMSKeyID, found.KMSKeyID, secretsmanagerstore.DefaultKey) {
+		live.KMSKeyID = found.KMSKeyID
+	}
+	if managed.Description != "" {
+		live.Description = forState(managed.Description, found.Description)
+	}
+	for key, known := range managed.Tags {
+		if value, present := found.Tags[key]; present {
+			live.Tags[key] = forState(known, value)
+		}
+	}
+	return live
+}
+
+// follow makes the live values those from which the next apply starts.
+func (r *settingsRecord) follow(managed, live awssettings.Settings, ownTags map[string]string) {
+	if live.KMSKeyID != managed.KMSKeyID {
+		r.Applied.KMSKeyID, r.Foreign.KMSKeyID = live.KMSKeyID, live.KMSKeyID
+	}
+	if live.Description != managed.Description {
+		r.Applied.Description, r.Foreign.Description = live.Description, live.Description
+	}
+	for key, known := range managed.Tags {
+		value, present := live.Tags[key]
+		if present && value == known {
+			continue
+		}
+		followers := []*map[string]string{&r.Applied.Tags, &r.Foreign.Tags}
+		if _, own := ownTags[key]; !own {
+			followers = append(followers, &r.DefaultTags) // the plan compares these with default_tags
+		}
+		for _, tags := range followers {
+			// The copy protects the provider's own map of default tags.
+			if *tags = awstags.Merge(*tags, map[string]string{key: value}); !present {
+				delete(*tags, key)
+			}
+		}
+	}
 }
 
 // refreshKey looks up the KMS key of a version that this resource has not seen. A different key

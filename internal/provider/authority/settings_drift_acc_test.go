@@ -44,13 +44,10 @@ func TestAccDrift_TagsAreShownAndPutBack(t *testing.T) {
 		wantTags(t, c, p, "map[access:ci backup:daily team:net]")
 		s.Plan(harness.Empty)
 
-		// The state has no tag left, and someone puts the tags back by hand.
-		c.Untag(p, "access")
-		c.Untag(p, "team")
+		c.Tag(p, "team", "other")
 		s.Apply(0, "-refresh-only")
 		s.Plan(harness.Empty, "-refresh-only")
 		s.Plan(harness.Changes, "-refresh=false")
-		c.Tag(p, "access", "ci")
 		c.Tag(p, "team", "net")
 		s.Plan(harness.Empty)
 		if versions := c.Versions(p); versions != 1 {
@@ -95,11 +92,44 @@ func TestAccDrift_ConfigurationMayFollowOrLetGo(t *testing.T) {
 	s.Configure(withSettings(c, "{}", ""))
 	output := s.Apply(0)
 	harness.Wants(t, output, "Secret keeps its KMS key", "alias/b")
+	harness.Wants(t, output, "Changed settings stay on the store")
 	harness.WantsNot(t, output, keyWillChange)
 	wantSettings(t, c, "alias/b", "theirs", "map[team:other]")
 	c.Proxy.Forget()
 	s.Plan(harness.Empty)
 	c.Asked("GetSecretValue")
+}
+
+// A second host's apply is empty, because the first host has already made the change.
+func TestAccDrift_EmptyApplyAcceptsTheStore(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	p := c.Secret()
+	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a", tags = { team = "net" }`))
+	s.Apply(0)
+	setSecretKey(t, c, "alias/b")
+	c.Untag(p, "team")
+	s.Configure(withSettings(c, "{}", `kms_key_id = "alias/b"`))
+	harness.Wants(t, s.Apply(0), "0 changed")
+
+	c.Tag(p, "team", "net")
+	setSecretKey(t, c, keyARN)
+	s.Plan(harness.Empty)
+}
+
+func TestAccDrift_DeniedRepairLeavesValuesForeign(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a", tags = { team = "net" }`))
+	s.Apply(0)
+	setSecretKey(t, c, "alias/b")
+	c.Tag(c.Secret(), "team", "other")
+	c.Proxy.Inject(moto.Deny("UpdateSecret"), moto.Deny("TagResource"))
+	s.Apply(1)
+	c.Proxy.Heal()
+	s.Configure(withSettings(c, "{}", ""))
+	s.Apply(0)
+	wantSettings(t, c, "alias/b", "", "map[team:other]")
 }
 
 func TestAccDrift_DefaultTagsArePutBackUnlessDenied(t *testing.T) {
@@ -119,6 +149,9 @@ func TestAccDrift_DefaultTagsArePutBackUnlessDenied(t *testing.T) {
 		c.Proxy.Inject(moto.Deny(callsOf(p).addTags))
 		harness.Wants(t, s.Apply(0), settingsDenied, "default_tags")
 		s.Plan(harness.Empty)
+		c.Tag(p, "access", "ci") // an administrator makes the denied change
+		s.Plan(harness.Empty)
+		s.Plan(harness.Empty, "-refresh-only")
 	})
 }
 

@@ -16,8 +16,8 @@ import (
 // settingsRecord holds what a refresh cannot learn from the store: which settings are this
 // resource's own, and what became of the last change if the role may not read the settings.
 type settingsRecord struct {
-	// Applied lags behind the configuration after a failure, so that the next update sends the change
-	// again. Its tags include the default tags.
+	// Applied differs from the configuration after a failure or drift, so that the next update sends
+	// the change. Its tags include the default tags.
 	Applied awssettings.Settings `json:"applied"`
 	// DefaultTags are the provider's default_tags as of that apply, which the state does not show.
 	DefaultTags map[string]string `json:"default_tags,omitempty"`
@@ -29,33 +29,22 @@ type settingsRecord struct {
 	Retry bool `json:"retry,omitempty"`
 	// TagsWritten means that an apply has put the tags of Applied on the store.
 	TagsWritten bool `json:"tags_written,omitempty"`
-	// Drift is what the last lookup found in place of Applied.
-	Drift settingsDrift `json:"drift,omitzero"`
+	// Foreign holds the values in Applied that a refresh found, and that no apply has set.
+	Foreign awssettings.Settings `json:"foreign,omitzero"`
 }
 
-// current returns the settings that the store is known to have.
-func (r *settingsRecord) current() awssettings.Settings { return r.Drift.over(r.Applied) }
-
-// currentDefaults returns the default tags that the store is known to have, or was meant to have.
-func (r *settingsRecord) currentDefaults(s store) map[string]string {
-	drift := settingsDrift{Tags: maps.Clone(r.Drift.Tags)}
-	for _, key := range r.ownTags(s) {
-		delete(drift.Tags, key)
-	}
-	return drift.over(awssettings.Settings{Tags: r.DefaultTags}).Tags
-}
-
-// before returns the settings from which an apply goes to the wanted settings. A drifted setting
-// that is no longer wanted is left out, because its value is someone else's.
+// before returns the settings from which an apply goes to the wanted settings. A foreign value of
+// a setting that is no longer wanted is left out, so that the value stays on the store.
 func (r *settingsRecord) before(wanted awssettings.Settings) awssettings.Settings {
-	before := r.current()
-	if r.Drift.KMSKeyID != nil && wanted.KMSKeyID == "" {
+	before := r.Applied
+	if r.Foreign.KMSKeyID != "" && wanted.KMSKeyID == "" {
 		before.KMSKeyID = ""
 	}
-	if r.Drift.Description != nil && wanted.Description == "" {
+	if r.Foreign.Description != "" && wanted.Description == "" {
 		before.Description = ""
 	}
-	for key := range r.Drift.Tags {
+	before.Tags = maps.Clone(before.Tags)
+	for key := range r.Foreign.Tags {
 		if _, kept := wanted.Tags[key]; !kept {
 			delete(before.Tags, key)
 		}
@@ -97,9 +86,15 @@ func (op *operation) recordInitialSettings() {
 func (op *operation) recordSettings(
 	t target, applied awssettings.Settings,
 ) *settingsRecord {
-	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags(),
-		TagsWritten: !t.newStore && op.settingsInState().TagsWritten}
-	wanted := op.configuredSettings(t.store).Tags
+	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags()}
+	configured := op.configuredSettings(t.store)
+	if last := op.settingsInState(); !t.newStore {
+		record.TagsWritten = last.TagsWritten
+		if !applied.Equal(configured) { // a failed change has left the foreign values in place
+			record.Foreign = last.Foreign.Common(applied)
+		}
+	}
+	wanted := configured.Tags
 	for _, key := range slices.Sorted(maps.Keys(op.state.store().tags)) {
 		_, kept := t.store.tags[key]
 		value, isApplied := applied.Tags[key]
@@ -111,26 +106,21 @@ func (op *operation) recordSettings(
 	return record
 }
 
-// unapplied returns the store's value of each argument that has a different value in s.
+// unapplied returns the applied value of each argument whose value in s was not applied.
 func (r *settingsRecord) unapplied(s store) map[string]attr.Value {
 	if r == nil {
 		return nil
 	}
-	return r.differences(s, r.ownTags(s))
-}
-
-// differences is unapplied, for the given keys of the tags argument.
-func (r *settingsRecord) differences(s store, ownTags []string) map[string]attr.Value {
-	arguments, current := map[string]attr.Value{}, r.current()
-	if current.KMSKeyID != s.kmsKeyID {
-		arguments["kms_key_id"] = attrs.OrNull(current.KMSKeyID)
+	arguments := map[string]attr.Value{}
+	if r.Applied.KMSKeyID != s.kmsKeyID {
+		arguments["kms_key_id"] = attrs.OrNull(r.Applied.KMSKeyID)
 	}
-	if current.Description != s.description {
-		arguments["description"] = attrs.OrNull(current.Description)
+	if r.Applied.Description != s.description {
+		arguments["description"] = attrs.OrNull(r.Applied.Description)
 	}
 	tags := map[string]attr.Value{}
-	for key, value := range current.Tags {
-		if slices.Contains(ownTags, key) {
+	for key, value := range r.Applied.Tags {
+		if _, own := s.tags[key]; own || slices.Contains(r.Unremoved, key) {
 			tags[key] = types.StringValue(value)
 		}
 	}
@@ -145,11 +135,8 @@ func (r *settingsRecord) differences(s store, ownTags []string) map[string]attr.
 // unapplied settings as an ordinary change. An apply that only warns must return the planned
 // values, so in that case the next refresh calls showApplied.
 func (m *model) showApplied(ctx context.Context, record *settingsRecord) {
-	m.showSettings(ctx, record.unapplied(m.store()))
-}
-
-func (m *model) showSettings(ctx context.Context, unapplied map[string]attr.Value) {
 	s := m.store()
+	unapplied := record.unapplied(s)
 	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
 	if !ok || len(unapplied) == 0 {
 		return
