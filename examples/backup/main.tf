@@ -55,7 +55,13 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    command = "umask 077; printf '%s' \"$DOCUMENT\" | ${var.encrypt}"
+    # The previous backup stays under a dated name, because undoing a rotation may need it.
+    command = <<-SHELL
+      umask 077
+      file=node-wire-authority.gpg
+      [ ! -e $file ] || cp -p $file "$file.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      printf '%s' "$DOCUMENT" | ${var.encrypt}
+    SHELL
 
     environment = {
       DOCUMENT = jsonencode({

@@ -42,7 +42,7 @@ resource "aws_iam_role_policy" "authority" {
   for_each = var.controller_role_names
 
   role   = each.value
-  name   = "billet-authority-${var.deployment}"
+  name   = "billet-authority-${billet_wire_authority.this.deployment}"
   policy = jsonencode({ Version = "2012-10-17", Statement = local.statements[local.store.kind] })
 
   lifecycle {

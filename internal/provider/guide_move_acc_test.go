@@ -21,15 +21,17 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// setExampleStore replaces the first line of the example's main.tf that sets a store.
+// storeArgument matches a store that is written on one line, or as in the README.
+var storeArgument = regexp.MustCompile(`(?m)^ *store += \{(?: \w+ = .*|\n(?:    .*\n)+  \})$`)
+
+// setExampleStore replaces the first store in the example's main.tf.
 func setExampleStore(s *harness.Session, argument string) {
 	s.T.Helper()
 	config, err := os.ReadFile(s.Path("main.tf"))
 	failOn(s.T, err)
-	line := regexp.MustCompile(`(?m)^ *store += \{ \w+ = .*$`).FindString(string(config))
+	line := storeArgument.FindString(string(config))
 	if line == "" {
 		s.T.Fatal("main.tf sets no store")
 	}
@@ -39,14 +41,20 @@ func setExampleStore(s *harness.Session, argument string) {
 // moveBlock returns the only block of the guide's move that contains text.
 func moveBlock(t *testing.T, text string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "stores.md.tmpl"))
+	return pageBlock(t, "templates/guides/stores.md.tmpl", "Move to a different store", text)
+}
+
+// pageBlock returns the only block under a page's heading that contains text.
+func pageBlock(t *testing.T, path, heading, text string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(acctest.Root(), filepath.FromSlash(path)))
 	failOn(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## Move to a different store\n")
+	_, section, _ := strings.Cut(string(page), "# "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	blocks := slices.DeleteFunc(regexp.MustCompile("(?s)```[a-z]+\n(.*?)```").FindAllStringSubmatch(section, -1),
 		func(block []string) bool { return !strings.Contains(block[1], text) })
 	if len(blocks) != 1 {
-		t.Fatalf("%d blocks of the move contain %q, want 1", len(blocks), text)
+		t.Fatalf("%s: %d blocks under %q contain %q, want 1", path, len(blocks), heading, text)
 	}
 	return blocks[0][1]
 }
@@ -110,16 +118,24 @@ func (d guideDeployment) play(runner *ansible.Runner, status int, block string) 
 	return result.Output
 }
 
-// writeInventory describes a controller on this machine whose billet is stopped.
-func (d guideDeployment) writeInventory() {
+// writeInventory describes a controller on this machine whose billet is stopped. binary is where the
+// controller has the provider.
+func (d guideDeployment) writeInventory(binary string) {
 	t, dir := d.T, d.T.TempDir()
 	account, err := user.Current()
 	failOn(t, err)
 	group, err := user.LookupGroupId(account.Gid)
 	failOn(t, err)
-	livebillet.ServeScript(t, filepath.Join(dir, "billet"), func([]string) (string, error) {
-		_, _, err := wirecerttest.Rotate(t.Context(), d.stateDir, d.id)
-		return "", err
+	livebillet.ServeScript(t, filepath.Join(dir, "billet"), func(arguments []string) (string, error) {
+		switch command := strings.Join(arguments, " "); {
+		case strings.HasPrefix(command, "ca rotate "):
+			_, _, err := hostsim.RotateUnnamed(t.Context(), d.stateDir)
+			return "", err
+		case strings.HasPrefix(command, "ca retire ") && slices.Contains(arguments, "--force"):
+			return "", hostsim.Retire(t.Context(), d.stateDir)
+		default:
+			return "", fmt.Errorf("unexpected command %q", command)
+		}
 	})
 	livebillet.ServeScript(t, filepath.Join(dir, "systemctl"), func([]string) (string, error) {
 		return "LoadState=loaded\nActiveState=inactive\nSubState=dead\nMainPID=0\nNRestarts=0\n", nil
@@ -143,7 +159,8 @@ func (d guideDeployment) writeInventory() {
       authority_billet_config: %q
       authority_environment: { PATH: %q }
       authority_settle_seconds: 0
-`, account.Username, group.Name, providerBinary(t), d.stateDir, filepath.Join(dir, "billet"),
+      authority_no_nodes: true
+`, account.Username, group.Name, binary, d.stateDir, filepath.Join(dir, "billet"),
 		filepath.Join(dir, "billet.yaml"), dir+":"+os.Getenv("PATH")))
 }
 
@@ -168,7 +185,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	t.Parallel()
 	requirePrograms(t, "aws")
 	runner, d := ansible.New(t), newGuideDeployment(t)
-	d.writeInventory()
+	d.writeInventory(providerBinary(t))
 	old := d.fingerprint()
 	d.run(0, "terraform output -json ansible_vars >stale.json")
 
@@ -200,7 +217,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 		t.Fatalf("the controller holds %s after a refused rotation, want %s", got, old)
 	}
 
-	d.play(runner, 0, strings.Replace(guideRecipe(t, "ca-rotation", "Rotate"), "-i inventory ", "-i inventory.yaml ", 1))
+	d.play(runner, 0, guideRecipe(t, "ca-rotation", "Rotate"))
 	d.status(0, "ssm_parameter=/billet/ID")
 	harness.Wants(t, d.Plan(harness.Changes), "Published authority was rotated", d.fingerprint(), old)
 }

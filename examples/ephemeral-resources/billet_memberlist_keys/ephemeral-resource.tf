@@ -11,7 +11,10 @@ resource "terraform_data" "escrow" {
   triggers_replace = data.billet_memberlist_secret.antrea.fingerprints
 
   provisioner "local-exec" {
-    command     = "printf '%s' \"$KEYS\" | gpg --batch --yes --encrypt --recipient-file ops.asc --output keys.gpg"
+    command     = <<-SHELL
+      [ ! -e keys.gpg ] || cp -p keys.gpg "keys.gpg.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      printf '%s' "$KEYS" | gpg --batch --yes --encrypt --recipient-file ops.asc --output keys.gpg
+    SHELL
     environment = { KEYS = ephemeral.billet_memberlist_keys.antrea.text }
   }
 }

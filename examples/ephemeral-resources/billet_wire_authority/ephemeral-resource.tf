@@ -15,7 +15,10 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    command = "printf '%s' \"$DOCUMENT\" | gpg --batch --yes --encrypt --recipient-file ops.asc --output authority.gpg"
+    command = <<-SHELL
+      [ ! -e authority.gpg ] || cp -p authority.gpg "authority.gpg.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      printf '%s' "$DOCUMENT" | gpg --batch --yes --encrypt --recipient-file ops.asc --output authority.gpg
+    SHELL
     environment = {
       # The format that the adopt command reads.
       DOCUMENT = jsonencode({

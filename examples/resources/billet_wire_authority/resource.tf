@@ -1,9 +1,15 @@
-# Controllers install this authority with `terraform-provider-billet adopt`.
-resource "billet_wire_authority" "this" {
-  deployment = "0123456789abcdef0123456789abcdef"
+variable "deployment" {
+  description = "Deployment ID: 32 hexadecimal characters."
+  type        = string
+}
 
+resource "billet_wire_authority" "this" {
+  deployment = var.deployment
   store = {
-    ssm_parameter = { prefix = "/billet/prod", region = "eu-west-1" }
+    secrets_manager = {
+      secret_id = "billet/${var.deployment}/node-wire-authority"
+      region    = "eu-west-1"
+    }
   }
 }
 

@@ -125,6 +125,7 @@ func TestGolden_ErrorsAreUnchanged(t *testing.T) {
 		deleteFailed(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
 			failure.Writes{{What: "deletion of the secret", Outcome: failure.Unknown}})}),
 		badImportID(""), badImportIdentity("deployment is missing."),
+		importNeedsRegion(errors.New("provider attribute aws.region: no region is configured")),
 		storeNotMovable("aws_ssm_parameter"),
 		documentNotMovable("aws_secretsmanager_secret_version", malformed),
 		sourceArgumentMissing("state_dir", sourceLocal), sourceArgumentUnused("store", sourceLocal),

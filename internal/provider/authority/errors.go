@@ -36,6 +36,7 @@ type (
 	notAcceptedError    struct{ state model }
 	spentConsentError   struct{ argument string }
 	deleteError         struct{ error }
+	importRegionError   struct{ error }
 )
 
 func (e *accountChangedError) Error() string { return "the AWS account is now " + e.now.account }
@@ -58,6 +59,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	}
 	if e, ok := errors.AsType[*deleteError](err); ok {
 		return report.One(deleteFailed(op.state, e))
+	}
+	if e, ok := errors.AsType[*importRegionError](err); ok {
+		return report.One(importNeedsRegion(e))
 	}
 	if e, ok := errors.AsType[*settingsError](err); ok {
 		return report.One(settingsFailed(op.plan.store(), e))

@@ -2,6 +2,7 @@ package authority
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -158,4 +160,17 @@ func badImportID(problem string) diag.Diagnostic {
 		"deployment=ID,state_dir=PATH,file=PATH",
 	)+"ID has 32 lowercase hex characters, and paths are absolute. Omit state_dir if the resource "+
 		"has none. "+problem)
+}
+
+// concernsRegion reports whether the provider's region is missing or invalid.
+func concernsRegion(err error) bool {
+	invalid, ok := errors.AsType[*setting.Error](err)
+	return ok && invalid.Attribute == "region"
+}
+
+// importNeedsRegion exists because Terraform does not pass the configuration to an import.
+func importNeedsRegion(cause error) diag.Diagnostic {
+	return diag.NewErrorDiagnostic("Invalid connection setting",
+		"Nothing was imported. An import cannot see the resource's store argument. If the region is set "+
+			"there, end the import ID with ,region=REGION or add region to the identity.\n\nCause: "+cause.Error())
 }

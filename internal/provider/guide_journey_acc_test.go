@@ -1,0 +1,253 @@
+package provider_test
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// readmeAuthority returns the README's configuration for billet, without the terraform block.
+func readmeAuthority(t *testing.T) string {
+	t.Helper()
+	return pageBlock(t, "README.md", "billet", "resource ")
+}
+
+func readmeSession(t *testing.T, variables ...string) *harness.Session {
+	t.Helper()
+	return harness.NewSession(t,
+		pageBlock(t, "README.md", "terraform-provider-billet", "required_providers")+readmeAuthority(t), variables...)
+}
+
+// printedBlock is pageBlock for a generated guide, in which the examples are filled in.
+func printedBlock(t *testing.T, guide, heading, text string) string {
+	t.Helper()
+	return pageBlock(t, "docs/guides/"+guide+".md", heading, text)
+}
+
+func TestReadme_AuthorityIsSameInIndexAndControllerExample(t *testing.T) {
+	t.Parallel()
+	for _, example := range []string{"resources/billet_wire_authority/resource.tf", "controllers/main.tf"} {
+		if !strings.HasSuffix(acctest.ExampleText(t, example), readmeAuthority(t)) {
+			t.Errorf("examples/%s does not end with the README's configuration", example)
+		}
+	}
+}
+
+// journey is a new user's deployment, with a backup directory and a controller.
+type journey struct {
+	guideDeployment
+
+	backups   *harness.Session
+	recipient recipient
+	// binary is where the playbook installs the provider on the controller.
+	binary string
+}
+
+// followReadme applies the README's configuration, with the deployment ID that its command chooses.
+func followReadme(t *testing.T) journey {
+	t.Helper()
+	c := harness.NewCloud(t)
+	j := journey{recipient: newRecipient(t), binary: filepath.Join(t.TempDir(), "terraform-provider-billet")}
+	j.guideDeployment = guideDeployment{
+		Session: readmeSession(t, append(motoEnvironment(c), harness.StartedByTerraform)...),
+		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
+	}
+	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
+	chooseID := pageBlock(t, "README.md", "billet", "terraform.tfvars")
+	runInSession(j.Session, 0, chooseID+"terraform init && terraform apply", motoEnvironment(c)...)
+	runInSession(j.Session, 0, chooseID) // a second paste must keep the ID
+	j.id = regexp.MustCompile(`[0-9a-f]{32}`).FindString(j.run(0, "cat terraform.tfvars"))
+	c.Name = "billet/" + j.id + "/node-wire-authority"
+
+	j.backups = harness.Example(t, "backup", "", nil)
+	j.backups.Write("ops.asc", j.recipient.publicKey)
+	setExampleStore(j.backups, storeArgument.FindString(readmeAuthority(t)))
+	return j
+}
+
+// followControllerGuide takes the route without access.tf, which needs hashicorp/aws.
+func (j journey) followControllerGuide(runner *ansible.Runner) {
+	t := j.T
+	j.Write("controllers.tf", printedBlock(t, "controllers", "1. Create the authority", "ansible_vars"))
+	harness.Wants(t, j.run(0, printedBlock(t, "controllers", "1. Create the authority", "terraform apply")),
+		"0 added", "0 destroyed")
+
+	// The test's own build stands in for make host-binaries, which compiles everything again.
+	checkout := t.TempDir()
+	binaries := filepath.Join(checkout, ".cache", "host-binaries")
+	failOn(t, os.MkdirAll(binaries, 0o755))
+	failOn(t, os.Symlink(providerBinary(t), filepath.Join(binaries, "terraform-provider-billet_linux_"+runtime.GOARCH)))
+	j.writeInventory(j.binary)
+	j.play(runner, 0, strings.ReplaceAll(
+		printedBlock(t, "controllers", "2. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
+}
+
+func (j journey) inBackups(block string) {
+	j.T.Helper()
+	runInSession(j.backups, 0, j.script(block), append(j.environment(), j.recipient.keyring)...)
+}
+
+func (j journey) backupFiles() []string {
+	files, err := filepath.Glob(j.backups.Path("*.gpg*"))
+	failOn(j.T, err)
+	return files
+}
+
+// restore runs the guide's restore for a new host, and returns the host's state directory.
+func (j journey) restore(file, fingerprint string) string {
+	j.T.Helper()
+	dir := filepath.Join(j.T.TempDir(), "server")
+	j.inBackups(strings.NewReplacer("node-wire-authority.gpg", paste.Quote(file), "FINGERPRINT", fingerprint,
+		"/var/lib/billet/server", paste.Quote(dir), "-o billet -g billet ", "").
+		Replace(printedBlock(j.T, "backup", "Restore the authority", "gpg --decrypt")))
+	return dir
+}
+
+// secrets returns the names of the deployment's secrets, also if their deletion is only scheduled.
+func (j journey) secrets() []string {
+	var names []string
+	pages := secretsmanager.NewListSecretsPaginator(j.cloud.Secrets,
+		&secretsmanager.ListSecretsInput{IncludePlannedDeletion: new(true)})
+	for pages.HasMorePages() {
+		page, err := pages.NextPage(j.T.Context())
+		failOn(j.T, err)
+		for _, secret := range page.SecretList {
+			if strings.Contains(*secret.Name, j.id) {
+				names = append(names, *secret.Name)
+			}
+		}
+	}
+	return names
+}
+
+// wantOnly checks that Terraform, the only secret and the controller hold the same authority.
+func (j journey) wantOnly(fingerprint string) {
+	j.T.Helper()
+	if got := terraformOutput(j.T, j.Session, "-raw", "fingerprint"); got != fingerprint {
+		j.T.Fatalf("Terraform accepts %s, want %s", got, fingerprint)
+	}
+	j.status(0, "secrets_manager="+j.cloud.Name+" --fingerprint "+fingerprint)
+	if got := j.secrets(); !slices.Equal(got, []string{j.cloud.Name}) {
+		j.T.Fatalf("the deployment's secrets are %v, want only %s", got, j.cloud.Name)
+	}
+}
+
+func (j journey) tearDown() {
+	t := j.T
+	j.run(0, "export TF_CLI_ARGS_destroy=-auto-approve\n"+printedBlock(t, "teardown", "Destroy", "terraform"))
+	if len(j.secrets()) != 1 || j.fingerprint() == "" {
+		t.Fatal("the destroy deleted the store or the controller's authority")
+	}
+	j.run(0, printedBlock(t, "teardown", "Delete the authority", "delete-secret"))
+	j.run(0, strings.Replace(printedBlock(t, "teardown", "Delete the authority", "find "),
+		"/usr/local/bin/terraform-provider-billet", paste.Quote(j.binary), 1))
+	j.inBackups(printedBlock(t, "teardown", "Delete the backups", "find "))
+
+	left := slices.Concat(j.secrets(), j.backupFiles(), strings.Fields(j.run(0, "terraform state list")))
+	for _, dir := range []string{j.stateDir, filepath.Dir(j.binary)} {
+		entries, err := os.ReadDir(dir)
+		failOn(t, err)
+		for _, entry := range entries {
+			left = append(left, filepath.Join(dir, entry.Name()))
+		}
+	}
+	if len(left) > 0 {
+		t.Errorf("the teardown left %v", left)
+	}
+}
+
+func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "aws", "openssl")
+	runner, j := ansible.New(t), followReadme(t)
+	backUp := printedBlock(t, "backup", "Back up the authority", "terraform apply")
+	old := terraformOutput(t, j.Session, "-raw", "fingerprint")
+
+	j.followControllerGuide(runner)
+	j.wantOnly(old)
+	j.Plan(harness.Empty)
+	j.inBackups(backUp)
+	keys := harness.KeyOf(t, j.stateDir)
+
+	j.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.rotate"))
+	harness.Wants(t, j.Apply(0), "Published authority was rotated")
+	rotated := j.fingerprint()
+	j.wantOnly(rotated)
+	j.inBackups(backUp)
+
+	j.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.retire\n"))
+	harness.Wants(t, j.Apply(0), "Previous authority was retired")
+	j.wantOnly(rotated)
+	j.inBackups(backUp)
+	keys = append(keys, harness.KeyOf(t, j.stateDir)...)
+
+	// The documented name sorts first, and the dated copies follow from the oldest.
+	files := j.backupFiles()
+	if len(files) != 3 {
+		t.Fatalf("the backups are %v, want the latest and two dated copies", files)
+	}
+	for _, want := range []struct {
+		file, fingerprint string
+		hasPrevious       bool
+	}{{"node-wire-authority.gpg", rotated, false}, {files[1], old, false}, {files[2], rotated, true}} {
+		dir := j.restore(want.file, want.fingerprint)
+		_, err := os.Stat(filepath.Join(dir, "ca", "ca-previous.key"))
+		if got := hostsim.Judge(dir).Fingerprint; got != want.fingerprint || (err == nil) != want.hasPrevious {
+			t.Errorf("the restored host holds %s (previous key: %v), want %+v", got, err, want)
+		}
+	}
+
+	j.tearDown()
+	j.LeaksNothing(keys...)
+	j.backups.LeaksNothing(keys...)
+}
+
+// The README sets the region in the store, which an import cannot see.
+func TestAccReadme_PrintedImportsFindTheSecret(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	id := upgradeDeployment(c.Name)
+	variables := append(motoEnvironment(c), "TF_VAR_deployment="+id)
+	s := readmeSession(t, append(variables, harness.StartedByTerraform)...)
+	s.Apply(0)
+	fingerprint := terraformOutput(t, s, "-raw", "fingerprint")
+	wantImported := func() {
+		s.T.Helper()
+		s.Plan(harness.Empty)
+		if got := s.Attributes("billet_wire_authority.this")["fingerprint"]; got != fingerprint {
+			s.T.Errorf("imported %v, want %s", got, fingerprint)
+		}
+	}
+	printed := func(text string) string { return strings.ReplaceAll(text, wirecerttest.Deployment, id) }
+
+	command, _, _ := strings.Cut(printed(acctest.ExampleText(t, "resources/billet_wire_authority/import.sh")), "\n\n")
+	failOn(t, os.Remove(s.Path("terraform.tfstate")))
+	withoutRegion := strings.Replace(command, ",region=eu-west-1", "", 1)
+	harness.Wants(t, runInSession(s, 1, withoutRegion, variables...), ",region=REGION", "no region is configured")
+	runInSession(s, 0, command, variables...)
+	wantImported()
+
+	t.Run("by identity", func(t *testing.T) {
+		s.T = t
+		s.SkipBelow(tfversion.Version1_12_0, "import by identity")
+		failOn(t, os.Remove(s.Path("terraform.tfstate")))
+		_, block, _ := strings.Cut(printedBlock(t, "import", "Import by ID or identity", "identity"), "\n\n")
+		s.Write("import.tf", printed(block))
+		harness.Wants(t, s.Apply(0), "1 imported, 0 added, 0 changed")
+		wantImported()
+	})
+}
