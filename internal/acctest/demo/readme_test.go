@@ -51,7 +51,8 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	cloud := harness.NewCloud(t)
 	cloud.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority" // as in the controller guide
 	terraform, err := acctest.NewTerraform(directory, mirror, "HOME="+home, "AWS_ENDPOINT_URL="+cloud.Proxy.URL,
-		"AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x")
+		"AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x",
+		"TF_VAR_deployment="+wirecerttest.Deployment)
 	if err != nil {
 		t.Fatal(err)
 	}
