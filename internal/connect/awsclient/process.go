@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -16,7 +15,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // replaceProcess replaces the SDK's credential_process provider, and returns any other unchanged.
@@ -27,26 +25,13 @@ func (o *opening) replaceProcess(provider aws.CredentialsProvider) aws.Credentia
 		return provider
 	}
 	source := o.sourceProfile()
+	restore := restoreQuotes
+	if runtime.GOOS == "windows" {
+		restore = restoreCmdQuotes
+	}
 	return aws.NewCredentialsCache(&process{
-		o: o, command: restoreQuotes(source.CredentialProcess), profile: source.Profile,
+		o: o, command: restore(source.CredentialProcess), profile: source.Profile,
 	})
-}
-
-// strippedQuotes matches a command whose first quote closes a word and whose last quote opens one.
-var strippedQuotes = regexp.MustCompile(`^[^"']*[^\s"'=\\](?:(")\s(?:.*[\s=])?"[^"]*|` +
-	`(')\s(?:.*[\s=])?'[^']*)$`)
-
-// restoreQuotes undoes the SDK's removal of a value's outer quotes where the command needs them, as
-// in "tool" "argument" and "/path with spaces/tool". The AWS CLI runs both.
-func restoreQuotes(command string) string {
-	if match := strippedQuotes.FindStringSubmatch(command); match != nil {
-		quote := match[1] + match[2]
-		return quote + command + quote
-	}
-	if _, err := exec.LookPath(command); err == nil && runtime.GOOS != "windows" {
-		return paste.Quote(command)
-	}
-	return command
 }
 
 var errOutputTooLarge = &setting.TooLargeError{Limit: credproc.MaxReply}
@@ -76,6 +61,7 @@ func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
 			if err != nil {
 				return nil, err
 			}
+			credproc.SetCommandLine(cmd, cmdLine(p.command))
 			output = credproc.Prepare(cmd)
 			cmd.Stdout = io.MultiWriter(cmd.Stdout, outputLimit{output})
 			return cmd, nil
