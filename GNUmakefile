@@ -33,10 +33,11 @@ TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
 build: ## the provider, into .cache/bin
 	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
 
+# The binary is replaced by a rename, because macOS may kill a program that was overwritten in place.
 install: build ## the provider, to where Terraform and OpenTofu find it
-	for host in $(HOSTS); do \
-		mkdir -p "$(PLUGINS)/$$host/$(PLUGIN)" && cp $(PROVIDER) \
-		"$(PLUGINS)/$$host/$(PLUGIN)/terraform-provider-billet_v$(VERSION)" || exit 1; done
+	for host in $(HOSTS); do dir="$(PLUGINS)/$$host/$(PLUGIN)"; \
+		mkdir -p "$$dir" && cp $(PROVIDER) "$$dir/.new" && \
+		mv -f "$$dir/.new" "$$dir/terraform-provider-billet_v$(VERSION)" || { rm -f "$$dir/.new"; exit 1; }; done
 
 host-binaries: ## the binary for Linux controllers of both architectures, into .cache/host-binaries
 	for arch in amd64 arm64; do CGO_ENABLED=0 GOOS=linux GOARCH=$$arch \
