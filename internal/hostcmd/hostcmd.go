@@ -209,6 +209,10 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 		return report{}, err
 	}
 	decision, refusal := wireshare.Decide(observation, "", wireshare.Settings{}, time.Now())
+	if wirecert.OnlyLinkChowned(c.stateDir) {
+		decision.Warnings = append(decision.Warnings,
+			wireshare.Warning{Kind: wireshare.WarnStateDirOfRoot, Names: []string{c.stateDir}})
+	}
 	r := c.newReport(observation, decision.Warnings)
 	r.Outcome = outcomeDiffer
 	switch {

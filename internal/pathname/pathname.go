@@ -5,6 +5,7 @@ package pathname
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -63,6 +64,13 @@ func isContent(text string) bool {
 		slices.ContainsFunc(strings.Split(filepath.ToSlash(text), "/"),
 			func(name string) bool { return len(name) > maxNameLength })
 }
+
+// windowsStart matches a drive letter, or a backslash after at most two dots. The drive letter needs
+// no separator, because a POSIX shell removes the backslashes from an unquoted path.
+var windowsStart = regexp.MustCompile(`^([A-Za-z]:|\.{0,2}\\)`)
+
+// IsWindows reports whether the text begins like a Windows path, whatever this system is.
+func IsWindows(text string) bool { return windowsStart.MatchString(text) }
 
 // Inside reports whether path is the directory itself or lies below it.
 func Inside(directory, path string) bool {

@@ -59,6 +59,14 @@ func FindInaccessible(stateDir string) Inaccessible {
 	return found
 }
 
+// OnlyLinkChowned reports whether stateDir is another user's symbolic link to a directory of root.
+// chown -R on the link leaves this state, in which billet can use the keys only if it runs as root.
+func OnlyLinkChowned(stateDir string) bool {
+	link, linkErr := safefile.LinkOwner(stateDir)
+	owner, _, err := safefile.Owner(stateDir)
+	return linkErr == nil && err == nil && link > 0 && owner == 0
+}
+
 // misowned returns the value of State.Misowned.
 func misowned(stateDir string) []string {
 	if os.Geteuid() != 0 {

@@ -8,11 +8,15 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 )
 
 // ServingController names the only host whose authority the nodes are known to trust. Any other
 // host may have missed a rotation.
 const ServingController = "the controller that serves the nodes"
+
+// DefaultStateDir is billet's default, for commands that run on a different host.
+const DefaultStateDir = "/var/lib/billet/server"
 
 // Wording is the part of a refusal's message that differs between Terraform and the host commands.
 type Wording struct {
@@ -62,8 +66,9 @@ func (r *Refusal) Explain(w Wording) string {
 // history can tell an overwrite from a rotation, so the command asks the serving controller.
 func (r *Refusal) firstCommand(w Wording) string {
 	command := func(name string, flags ...string) string {
+		location, note := onController(w.Location)
 		return paste.Block(paste.Command(
-			slices.Concat([]string{"terraform-provider-billet", name}, w.Location, flags)...))
+			slices.Concat([]string{"terraform-provider-billet", name}, location, flags)...)) + note
 	}
 	// A host that holds the accepted authority may have missed a rotation, and publish would succeed
 	// there.
@@ -81,6 +86,25 @@ func (r *Refusal) firstCommand(w Wording) string {
 		return compare + command("status")
 	}
 	return ""
+}
+
+// onController replaces the Windows paths among the flags, because billet does not run on Windows.
+// The note explains the placeholder for a file store. The placeholder's directory does not exist, so
+// a command that is pasted unchanged writes nothing.
+func onController(flags []string) (replaced []string, note string) {
+	const placeholder = "/PATH/TO/STORE"
+	replaced = slices.Clone(flags)
+	for i, value := range flags {
+		switch path, isStore := strings.CutPrefix(value, "file="); {
+		case !pathname.IsWindows(path):
+		case isStore:
+			replaced[i] = "file=" + placeholder
+			note = placeholder + " stands for the controller's path to the store's file."
+		default:
+			replaced[i] = DefaultStateDir
+		}
+	}
+	return replaced, note
 }
 
 // consentText gives each consent with its condition, because the wrong consent disconnects every

@@ -2,6 +2,7 @@ package wireshare
 
 import (
 	"os"
+	"strings"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -87,7 +88,8 @@ func (w Warning) Command(stateDir string) string {
 	case WarnMisowned:
 		words = []string{"chown", "--reference", stateDir}
 	case WarnStateDirCreated, WarnStateDirOfRoot:
-		words = []string{"chown", "-R", "billet:"}
+		// Without the slash, chown -R changes only the link if the directory is a symbolic link.
+		return paste.Block(paste.Command("chown", "-R", "billet:", strings.TrimSuffix(stateDir, "/")+"/"))
 	case WarnStoreExposed:
 		words = []string{"chmod", "600"}
 	default:

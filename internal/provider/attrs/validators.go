@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -51,12 +52,21 @@ func AbsolutePath() validator.String {
 		case wrong.Found():
 			return []string{wrong.Problem + ". " + wrong.Remedy}
 		case !filepath.IsAbs(expanded):
-			return []string{"it must be absolute or begin with ~/"}
+			return []string{notAbsolute(runtime.GOOS)}
 		case filepath.Dir(filepath.Clean(expanded)) == filepath.Clean(expanded):
 			return []string{"it is the root of the file system"}
 		}
 		return nil
 	}}
+}
+
+// notAbsolute names the drive letter on Windows, where /srv/billet looks absolute but is not.
+func notAbsolute(goos string) string {
+	if goos == "windows" {
+		return "it must be absolute, with a drive letter as in C:/billet or a share as in " +
+			"//server/share/billet, or begin with ~/"
+	}
+	return "it must be absolute or begin with ~/"
 }
 
 // NoNulls refuses a map with a null value. In a map such as tags, null has no meaning and would

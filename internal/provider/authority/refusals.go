@@ -47,9 +47,6 @@ var remedies = map[error]string{
 		"nodes trust. Then move ca/ aside on the other host and apply there.",
 }
 
-// defaultStateDir is billet's default, for commands that run on a different host.
-const defaultStateDir = "/var/lib/billet/server"
-
 // refusalWording words a refusal for Terraform. written says whether anything was written.
 func refusalWording(planned model, refusal *wireshare.Refusal, written string) wireshare.Wording {
 	found := " " + sentence(refusal.Finding()+report.Remedy(refusal)) + " "
@@ -62,7 +59,7 @@ func refusalWording(planned model, refusal *wireshare.Refusal, written string) w
 		Remedy:  remedies[refusal.Err], OtherCases: "a destroy or other cases",
 		Verb: "set", Spell: spellConsent,
 		Location: []string{"--deployment", planned.Deployment.ValueString(),
-			"--state-dir", cmp.Or(planned.dir(), defaultStateDir),
+			"--state-dir", cmp.Or(planned.dir(), wireshare.DefaultStateDir),
 			"--store", store.kind + "=" + store.place},
 	}
 	region := cmp.Or(store.ownRegion(), store.appliedScope.Region)

@@ -51,6 +51,15 @@ func Owner(path string) (uid, gid int, err error) {
 	return int(info.Uid), int(info.Gid), nil
 }
 
+// LinkOwner returns the user that path belongs to, without following a link at its end.
+func LinkOwner(path string) (uid int, err error) {
+	var info unix.Stat_t
+	if err := unix.Lstat(path, &info); err != nil {
+		return -1, pathErr(path, err)
+	}
+	return int(info.Uid), nil
+}
+
 // repairLockOwner gives a root-owned lock file to the directory's owner. Such a file remains if a
 // run as root was killed between creating the file and changing its owner. The file must be empty
 // and have a single link, because the directory's owner could have put a different file there.

@@ -65,6 +65,9 @@ func inheritOwner(*os.File) error { return nil }
 // Owner returns -1 for both IDs, because Windows has no numeric owners.
 func Owner(string) (uid, gid int, err error) { return -1, -1, nil }
 
+// LinkOwner returns -1, like Owner.
+func LinkOwner(string) (uid int, err error) { return -1, nil }
+
 func repairLockOwner(*os.File) {}
 
 func leased(error) bool { return false }

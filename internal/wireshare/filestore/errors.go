@@ -2,6 +2,9 @@ package filestore
 
 import (
 	"errors"
+
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 var (
@@ -13,6 +16,22 @@ var (
 	ErrNoParent = errors.New("its directory does not exist; create or mount the directory")
 	// ErrWritable says that group or others may write the file or its directory.
 	ErrWritable = errors.New("writable by other users")
+	// ErrWindowsName says that a new file would be named after a whole Windows path.
+	ErrWindowsName = errors.New("the file's name is a Windows path; give the path at which this " +
+		"host mounts the store")
 	// ErrNotWritten says that the file does not hold what was just written.
 	ErrNotWritten = errors.New("the file's content differs from what was written")
 )
+
+// linkError says that the store's file is a symbolic link, as every file in the volume of a
+// Kubernetes Secret is. The link cannot be replaced there, and its target changes with each update.
+type linkError struct{ path string }
+
+func (e *linkError) Error() string {
+	return e.path + ": it is a symbolic link; give the path of its target. For a mounted Kubernetes " +
+		"Secret, run adopt or status with:" + paste.Block("--store file=- < "+paste.Quote(e.path))
+}
+
+func (e *linkError) Unwrap() error {
+	return &safefile.PathError{Path: e.path, Err: safefile.ErrSymlink}
+}

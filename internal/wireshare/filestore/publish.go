@@ -18,6 +18,9 @@ func (s *Store) publish(
 	ctx context.Context, body []byte, rename func(temp, path string) error, precondition func() error,
 ) error {
 	outcome, err := await(ctx, s.path, func() (outcome failure.Outcome, _ error) {
+		if err := s.checkNewName(); err != nil {
+			return outcome, err
+		}
 		err := s.locked(ctx, func() error {
 			if err := precondition(); err != nil {
 				return err

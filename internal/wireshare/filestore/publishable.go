@@ -9,14 +9,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
-// CheckPublish reports, without writing, why a publish would fail: the directory is not writable,
-// the file cannot be replaced, or the lock cannot be opened. It does not check the size.
+// CheckPublish reports, without writing, why a publish would fail: the name is refused, the
+// directory is not writable, the file cannot be replaced, or the lock cannot be opened. It does not
+// check the size.
 func (s *Store) CheckPublish(ctx context.Context, _ int) error {
 	_, err := await(ctx, s.path, func() (struct{}, error) { return struct{}{}, s.publishable() })
 	return err
 }
 
 func (s *Store) publishable() error {
+	if err := s.checkNewName(); err != nil {
+		return fmt.Errorf("cannot publish to %w", err)
+	}
 	dir := filepath.Dir(s.path)
 	if err := safefile.CheckWritable(dir); err != nil {
 		return fmt.Errorf("cannot publish to %s: %w", dir, err)

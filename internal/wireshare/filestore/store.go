@@ -94,6 +94,9 @@ func (s *Store) read() ([]byte, wireshare.Version, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, "", s.absenceError()
 	}
+	if errors.Is(err, safefile.ErrSymlink) {
+		err = &linkError{s.path}
+	}
 	if err != nil {
 		return nil, "", fmt.Errorf("read the published authority: %w", err)
 	}

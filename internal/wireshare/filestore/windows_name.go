@@ -1,0 +1,24 @@
+package filestore
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/billetdev/terraform-provider-billet/internal/pathname"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+)
+
+// checkNewName refuses to create a file whose name is a whole Windows path. Other systems take such
+// a path for one name, so the private keys would land in the working directory. An existing file
+// stays usable, because the file may hold the only copy of the authority.
+func (s *Store) checkNewName() error {
+	if !pathname.IsWindows(filepath.Base(s.path)) {
+		return nil
+	}
+	if _, err := os.Lstat(s.path); !errors.Is(err, fs.ErrNotExist) {
+		return nil // the read reports any error
+	}
+	return &safefile.PathError{Path: s.path, Err: ErrWindowsName}
+}
