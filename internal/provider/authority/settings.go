@@ -125,8 +125,8 @@ func (op *operation) warnOfKeyChange(t target) {
 func (op *operation) warnOfForeignValues(t target) {
 	record := op.settingsInState()
 	before := record.before(op.configuredSettings(t.store))
-	if attrs.Known(op.plan.Store) &&
-		(before.Description != record.Applied.Description || len(before.Tags) != len(record.Applied.Tags)) {
+	before.KMSKeyID = record.Applied.KMSKeyID // the key has its own warning
+	if attrs.Known(op.plan.Store) && !before.Equal(record.Applied) {
 		op.diags.Append(foreignValuesStay(t.storeID))
 	}
 }

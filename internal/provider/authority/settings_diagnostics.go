@@ -144,7 +144,8 @@ func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnost
 func foreignValuesStay(at storeID) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Changed settings stay on the store", fmt.Sprintf(
 		"The configuration no longer names a tag or the description of %s whose value was set outside "+
-			"this resource. Applying leaves that value on the store. Remove it there if nobody needs it.", at))
+			"this resource. Applying leaves that value on the store. Remove it there if nobody "+
+			"needs it.", at))
 }
 
 func settingsNotRead(s store, err error) diag.Diagnostic {

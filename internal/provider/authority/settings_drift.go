@@ -31,7 +31,7 @@ func (op *operation) refreshSettings(ctx context.Context, opened wireshare.Delet
 	if err != nil {
 		return err
 	}
-	// Without drift the record stays as it is, because -refresh-only reports any change of private state.
+	// Only drift may change the record, because -refresh-only reports any change of private state.
 	if live := liveValues(managed, found, op.connections.HoldsSecret); !live.Equal(managed) {
 		record.follow(managed, live, applied.tags)
 		op.private.Settings = record
@@ -61,7 +61,9 @@ func (r *settingsRecord) managed(s store) awssettings.Settings {
 
 // liveValues returns the values that were found for the managed settings. A KMS key that cannot be
 // compared counts as unchanged.
-func liveValues(managed, found awssettings.Settings, holdsSecret func(string) bool) awssettings.Settings {
+func liveValues(
+	managed, found awssettings.Settings, holdsSecret func(string) bool,
+) awssettings.Settings {
 	forState := func(known, value string) string {
 		if value != known && holdsSecret(value) {
 			return "(redacted)"
