@@ -172,5 +172,6 @@ func concernsRegion(err error) bool {
 func importNeedsRegion(cause error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid connection setting",
 		"Nothing was imported. An import cannot see the resource's store argument. If the region is set "+
-			"there, end the import ID with ,region=REGION or add region to the identity.\n\nCause: "+cause.Error())
+			"there, end the import ID with ,region=REGION or add region to the identity."+
+			"\n\nCause: "+cause.Error())
 }
