@@ -17,7 +17,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars_files: [vars/settings.yml]
+  vars_files: [vars/settings.yml, vars/nodes.yml]
   environment: "{{ _environment }}"
   vars:
     _playbook: retire
@@ -25,8 +25,26 @@
     - name: Inspect the controllers
       ansible.builtin.import_tasks: tasks/inspect_controllers.yml
 
+    - name: Find the hosts that may be nodes # noqa: run-once[task]
+      billetdev.authority.find_nodes:
+        groups: "{{ _node_groups + _controller_groups }}"
+      register: _candidates
+      run_once: true
+
+    # Unless the server runs, billet would create or migrate its ledger, also under --check.
+    - name: List the admitted nodes
+      billetdev.authority.admission_info:
+        binary: "{{ _billet_binary }}"
+        config: "{{ _billet_config_file }}"
+        user: "{{ _user }}"
+        group: "{{ _group }}"
+      register: _admissions
+      when: _plan.restarts | length > 0 and (_controller.unit_state == 'running' or _controller.presented is truthy)
+      # The check of the nodes reports a failure, as a warning.
+      failed_when: false
+
 - name: Inspect the nodes
-  hosts: "{{ _node_groups + _controller_groups }}"
+  hosts: all
   gather_facts: false
   # billet runs under the login account on a Mac.
   become: "{{ 'macos' not in group_names }}"
@@ -38,9 +56,11 @@
       billetdev.authority.node_info:
         authority: "{{ _shared_plan.signer_certificate if _shared_plan.restarts else '' }}"
         config: "{{ _billet_config_file }}"
+        binary: "{{ _billet_binary }}"
         node_groups: "{{ _node_groups }}"
         abandoned: "{{ _abandoned }}"
       register: _node
+      when: inventory_hostname in _candidate_hosts
       ignore_errors: true
       ignore_unreachable: true
 
@@ -58,7 +78,7 @@
     - name: Check that every node has renewed # noqa: run-once[task]
       billetdev.authority.check_nodes:
         plan: "{{ _plan }}"
-        hosts: "{{ (_node_groups + _controller_groups) | map('extract', groups) | flatten }}"
+        hosts: "{{ _candidate_hosts }}"
         abandoned: "{{ _abandoned }}"
       register: _renewals
       run_once: true

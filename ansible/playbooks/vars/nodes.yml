@@ -2,6 +2,7 @@
 _node_groups: "{{ ['linux', 'macos'] | select('in', groups) | list }}"
 # The controllers' plan, for a play that also has nodes.
 _shared_plan: "{{ hostvars[_controllers[0]]._plan }}"
+_candidate_hosts: "{{ hostvars[_controllers[0]]._candidates.hosts }}"
 
 # All hosts must agree, so the active controller's value wins. hostvars lacks the variables of
 # import_playbook.

@@ -4,7 +4,7 @@ from dataclasses import asdict
 
 from ..module_utils.errors import Refusal, Result
 from ..plugin_utils.action import Check
-from ..plugin_utils.controllers import Controller, require_a_server
+from ..plugin_utils.controllers import Controller, require_a_server, require_distinct
 from ..plugin_utils.listeners import require_signer
 from ..plugin_utils.plans import must_answer, order_restarts, plan_retirement, plan_rotation
 
@@ -20,6 +20,7 @@ class ActionModule(Check):
                 "when it takes over. Remove --limit."
             )
         controllers = [Controller.from_result(host, self.host_variable(host, "_controller")) for host in hosts]
+        require_distinct(controllers)
         require_a_server(controllers)
         plan = PLANNERS[playbook](controllers, fingerprint, self.named_active(hosts))
         restarts = order_restarts(plan)
@@ -33,5 +34,5 @@ class ActionModule(Check):
     def named_active(self, hosts: list[str]) -> set[str]:
         name = "authority_active_controller"
         # hostvars lacks the variables of import_playbook.
-        values = [self.lookup(name), *(self.host_variable(host, name) for host in hosts)]
+        values = [self.host.lookup(name), *(self.host_variable(host, name) for host in hosts)]
         return {str(value) for value in values if value}

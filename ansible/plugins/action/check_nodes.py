@@ -1,16 +1,17 @@
 """Checks that the retirement would disconnect no node."""
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.utils.display import Display
 
 from ..module_utils.errors import Refusal, Result
-from ..plugin_utils import renewal
+from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.renewal import Progress, State
 
 
 class ActionModule(Check):
     def perform(self, plan: Result, hosts: list[str], abandoned: list[str]) -> Result:
-        """hosts holds every controller and every host in a node group."""
+        """hosts is the result of find_nodes."""
         unknown = [name for name in abandoned if name not in hosts]
         if unknown:
             raise Refusal(
@@ -20,7 +21,9 @@ class ActionModule(Check):
         results = {host: self.host_variable(host, "_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
         # A node that was found on a controller does not show that the inventory lists the fleet.
-        listed = [host for host, result in results.items() if (result or {}).get("listed", True)]
+        listed = [
+            host for host, result in results.items() if host not in plan["steps"] or (result or {}).get("listed", True)
+        ]
         has_nodes = any(progress[host].state is not State.NOT_A_NODE for host in listed)
         if not has_nodes and not self.is_true(plan, "authority_no_nodes"):
             raise Refusal(
@@ -32,6 +35,9 @@ class ActionModule(Check):
 
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         report = renewal.summarize(progress)
+        for warning in self.compare_admissions(plan, progress):
+            Display().warning(warning)
+            report.append(f"Warning: {warning}")
         reasons = []
         if any(p.state in renewal.REMEDIES for p in progress.values()):
             reasons.append(
@@ -50,6 +56,11 @@ class ActionModule(Check):
             return {"failed": True, "msg": message, "report": report, "_ansible_verbose_always": True}
         return {"report": report}
 
+    def compare_admissions(self, plan: Result, progress: dict[str, Progress]) -> list[str]:
+        results = {host: self.host_variable(host, "_admissions") for host in plan["steps"]}
+        lists = {host: result for host, result in results.items() if result and not result.get("skipped")}
+        return admissions.compare(lists, {name for verdict in progress.values() for name in verdict.names})
+
     def has_pool(self, controller: str) -> bool:
         """The inventory and the controller's own file can each name a pool."""
         return any((self.host_variable(controller, name) or {}).get("has_pool") for name in ("_controller", "_node"))
@@ -57,7 +68,7 @@ class ActionModule(Check):
     def is_true(self, plan: Result, name: str) -> bool:
         # hostvars lacks the variables of import_playbook.
         value = self.host_variable(plan["active"], name)
-        return bool(boolean(self.lookup(name) if value is None else value, strict=False))
+        return bool(boolean(self.host.lookup(name) if value is None else value, strict=False))
 
     def read_progress(self, result: Result | None) -> Progress:
         if result is None:
@@ -66,4 +77,4 @@ class ActionModule(Check):
             return Progress(State.UNREACHABLE, describe_failure(result))
         if result.get("failed") or "state" not in result:
             return Progress(State.FAILED, describe_failure(result))
-        return Progress(State(result["state"]), result["detail"])
+        return Progress.from_result(result)

@@ -1,7 +1,8 @@
 """Checks the variables that a playbook reads on a controller, and returns the state directory."""
 
 from ..module_utils.errors import Refusal, Result
-from ..plugin_utils.action import Check, Unresolved
+from ..plugin_utils.action import Check
+from ..plugin_utils.variables import Unresolved
 
 REQUIRED = ("authority_deployment", "authority_store", "authority_fingerprint")
 ALWAYS_READ = (
@@ -33,7 +34,7 @@ DEFAULT_STATE_DIR = "/var/lib/billet/server"
 class ActionModule(Check):
     def perform(self, playbook: str) -> Result:
         # The playbooks would use the default in place of a value that refers to an undefined variable.
-        values = {name: self.resolve(self.variables.get(name), name) for name in REQUIRED + OPTIONAL[playbook]}
+        values = {name: self.host.resolve(self.variables.get(name), name) for name in REQUIRED + OPTIONAL[playbook]}
         for name in REQUIRED:
             if values[name] is None or not str(values[name]).strip():
                 raise Refusal(
@@ -52,9 +53,9 @@ class ActionModule(Check):
         """If the authority went to the wrong directory, billet would mint its own in the real directory."""
         try:
             return (
-                self.text("authority_dir")
-                or self.text("billet_config", "server", "identity_dir")
-                or self.text("billet_config", "server", "state_dir")
+                self.host.text("authority_dir")
+                or self.host.text("billet_config", "server", "identity_dir")
+                or self.host.text("billet_config", "server", "state_dir")
                 or DEFAULT_STATE_DIR
             )
         except Unresolved as error:

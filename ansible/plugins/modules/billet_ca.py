@@ -10,13 +10,12 @@ author: The terraform-provider-billet maintainers
 
 import fcntl
 import os
-import pwd
-from typing import List
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
+from ..module_utils.service_account import as_billet
 
 # Without --force, "billet ca retire" changes nothing and exits with status 0.
 WORDS = {"rotate": ["rotate"], "retire": ["retire", "--force"]}
@@ -51,18 +50,6 @@ def run(module: AnsibleModule) -> Result:
             "authority_billet_config names the same directory as billet_config. Nothing was published or restarted."
         )
     return {"changed": True, "fingerprint": local["fingerprint"]}
-
-
-def as_billet(module: AnsibleModule) -> List[str]:
-    """billet cannot open keys that root wrote.
-
-    become_user is not enough: Ansible ignores it when the inventory sets ansible_become to false,
-    and needs setfacl to use it.
-    """
-    user = module.params["user"]
-    if pwd.getpwnam(user).pw_uid == os.geteuid():
-        return []
-    return [module.get_bin_path("runuser", required=True), "-u", user, "-g", module.params["group"], "--"]
 
 
 if __name__ == "__main__":

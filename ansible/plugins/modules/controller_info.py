@@ -16,7 +16,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ..module_utils.certificates import read_certificates
 from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
-from ..module_utils.state_directory import require_owner
+from ..module_utils.state_directory import identify, require_owner
 from ..module_utils.unit import UNIT_ARGUMENT, Unit
 
 
@@ -35,6 +35,7 @@ def inspect(module: AnsibleModule) -> Result:
         previous = read_certificates(os.path.join(state_dir, "ca/ca-previous.crt"))[0]
         certificates[status["local"]["previous_fingerprint"]] = previous
     return {
+        "identity": identify(state_dir),
         "local": status["local"],
         "published": status["published"],
         "certificates": certificates,

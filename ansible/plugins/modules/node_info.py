@@ -2,43 +2,39 @@
 
 DOCUMENTATION = """
 module: node_info
-short_description: Read a host's configuration, its node certificate and the certificates that it trusts
+short_description: Read the configuration of each running node, and the files that a stopped node may use
 description:
   - Internal to this collection's playbooks. The arguments can change in any release.
 author: The terraform-provider-billet maintainers
 """
 
-from typing import Callable
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.certificates import read_certificates
 from ..module_utils.errors import Result, run_module
+from ..module_utils.node_sources import Source, running_nodes, unit_config
 
 
 def read(module: AnsibleModule) -> Result:
+    named, packaged = module.params["named"], module.params["packaged"]
+    # The package's own unit names the packaged file on every host, so only a changed unit says more.
+    in_unit = unit_config(module)
+    paths = [named, packaged] if in_unit in ("", packaged) else [in_unit, named, packaged]
     return {
-        "configs": {path: attempt(read_text, path) for path in module.params["configs"]},
-        "certificates": {path: attempt(read_pem, path) for path in module.params["certificates"]},
+        "running": [read_config(source) for source in running_nodes(module, module.params["binary"])],
+        "files": [read_config(Source(path)) for path in sorted(set(paths), key=paths.index)],
     }
 
 
-def attempt(read_file: Callable[[str], str], path: str) -> Result:
+def read_config(source: Source) -> Result:
+    path = source.root + source.config
+    found = {"path": path, "root": source.root}
     try:
-        return {"text": read_file(path)}
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return {**found, "text": file.read()}
     except OSError as error:
-        return {"error": f"{path}: {error.strerror}", "absent": isinstance(error, FileNotFoundError)}
-
-
-def read_text(path: str) -> str:
-    with open(path, encoding="utf-8", errors="replace") as file:
-        return file.read()
-
-
-def read_pem(path: str) -> str:
-    return "\n".join(read_certificates(path))
+        return {**found, "error": error.strerror, "absent": isinstance(error, FileNotFoundError)}
 
 
 if __name__ == "__main__":
-    PATHS = {"type": "list", "elements": "str", "required": True}
-    run_module(AnsibleModule({"configs": PATHS, "certificates": PATHS}, supports_check_mode=True), read)
+    ARGUMENTS = {name: {"required": True} for name in ("named", "packaged", "binary")}
+    run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), read)

@@ -1,23 +1,12 @@
 """What this collection's action plugins share."""
 
-import re
 from collections.abc import Mapping
-from contextlib import suppress
-from functools import reduce
 from typing import Any
 
-from ansible import template
-from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.errors import Refusal, Result
-
-# From 2.19 on, ansible-core computes only the templates that are marked as trusted.
-trust = getattr(template, "trust_as_template", str)
-
-
-class Unresolved(Refusal):
-    """A variable is set, but its value cannot be computed."""
+from .variables import Variables
 
 
 def describe_failure(result: Result) -> str:
@@ -35,6 +24,7 @@ class Action(ActionBase):
     def run(self, tmp: None = None, task_vars: Mapping[str, Any] | None = None) -> Result:
         super().run(tmp, task_vars)
         self.variables = task_vars or {}
+        self.host = Variables(self.variables, self._templar)
         try:
             return {"changed": False, **self.perform(**self._task.args)}
         except Refusal as refusal:
@@ -55,42 +45,9 @@ class Action(ActionBase):
         """Returns a variable of any host, or None."""
         return self.variables["hostvars"][host].get(name)
 
-    def lookup(self, variable: str, *keys: str) -> object:
-        """Returns this host's value at a path such as ("billet_config", "node"), or None.
-
-        The default filter would take a value that uses an undefined variable for a missing value.
-        Only the values along the path are computed, so a fact elsewhere in the variable does no harm.
-        For the same reason, a section may be returned empty.
-        """
-        name = ".".join((variable, *keys))
-        value, remaining = self.variables.get(variable), list(keys)
-        while remaining and isinstance(value, Mapping):
-            value = value.get(remaining.pop(0))
-        if isinstance(value, Mapping):
-            return {}
-        if not isinstance(value, str):
-            return None if remaining else value
-        if not remaining:
-            with suppress(Unresolved):
-                return self.resolve(value, name)
-        # A template may compute a whole section. From 2.19 on, ansible-core computes only the parts
-        # of that section that an expression uses.
-        expression = reduce(lambda parent, key: f"({parent} or {{}}).get({key!r})", keys, variable)
-        result = self.resolve(trust("{% set v = " + expression + " %}{{ {} if v is mapping else v or '' }}"), name)
-        return None if result == "" else result
-
-    def text(self, variable: str, *keys: str) -> str:
-        """Is lookup for a scalar, which is not a str if it comes from a vault. A missing value is empty."""
-        return str(self.lookup(variable, *keys) or "")
-
-    def resolve(self, value: object, name: str) -> object:
-        try:
-            return self._templar.template(value)
-        except AnsibleError as error:
-            # The whole error can quote the variable's content.
-            undefined = re.search(r"'\w+' is undefined|no attribute '\w+'", str(error))
-            reason = undefined.group() if undefined else "its template has an error"
-            raise Unresolved(f"{name} cannot be computed: {reason}.") from error
+    def other_host(self, host: str) -> Variables:
+        values = self.variables["hostvars"].raw_get(host)
+        return Variables(values, self._templar.copy_with_new_env(available_variables=values))
 
 
 class Check(Action):

@@ -37,3 +37,7 @@ def validity(certificate: x509.Certificate) -> tuple[datetime, datetime]:
         return certificate.not_valid_before_utc, certificate.not_valid_after_utc
     start, end = certificate.not_valid_before, certificate.not_valid_after
     return start.replace(tzinfo=timezone.utc), end.replace(tzinfo=timezone.utc)
+
+
+def subject_values(certificate: x509.Certificate, attribute: x509.ObjectIdentifier) -> tuple[str, ...]:
+    return tuple(str(found.value) for found in certificate.subject.get_attributes_for_oid(attribute))

@@ -24,6 +24,11 @@ class NodeTLS:
 
     cert: str
     ca: str
+    # Empty if it is not named.
+    key: str
+
+    def under(self, root: str) -> NodeTLS:
+        return NodeTLS(root + self.cert, root + self.ca, self.key and root + self.key)
 
 
 @dataclass(frozen=True)
@@ -43,7 +48,7 @@ def parse_config(text: str) -> Config | None:
     return Config(
         server=None if server is None else parse_server(server),
         has_node=node is not None,
-        node_tls=None if tls is None else NodeTLS(str(tls.get("cert")), str(tls.get("ca"))),
+        node_tls=None if tls is None else NodeTLS(*(str(tls.get(name) or "") for name in ("cert", "ca", "key"))),
     )
 
 

@@ -40,6 +40,8 @@ class Controller:
     listen: str | None
     # The PEM certificate on the node port, or None if nothing answered.
     presented: str | None
+    # Identifies the machine and its state directory.
+    identity: str
 
     @classmethod
     def from_result(cls, name: str, result: Result | None) -> Controller:
@@ -52,7 +54,7 @@ class Controller:
             )
         if "local" not in result:
             raise Refusal(f"The controller {name} has failed the previous task. Correct that failure.")
-        plain = ("certificates", "loaded_overlap", "unit_name", "unit_state", "listen", "presented")
+        plain = ("certificates", "loaded_overlap", "unit_name", "unit_state", "listen", "presented", "identity")
         local, published = Copy.from_status(result["local"]), Copy.from_status(result["published"])
         return cls(name, local, published, **{field: result[field] for field in plain})
 
@@ -67,6 +69,18 @@ def describe_copies(controllers: Sequence[Controller]) -> str:
 
 def certificate_of(controllers: Sequence[Controller], fingerprint: str) -> str:
     return next(c.certificates[fingerprint] for c in controllers if fingerprint in c.certificates)
+
+
+def require_distinct(controllers: Sequence[Controller]) -> None:
+    """If two names lead to one controller, the controller that the second name meant keeps the old authority."""
+    names: dict[str, str] = {}
+    for controller in controllers:
+        first = names.setdefault(controller.identity, controller.name)
+        if first != controller.name:
+            raise Refusal(
+                f"The controllers {first} and {controller.name} are the same machine and state directory. Give each "
+                "controller its own fixed address in ansible_host, or remove the second name from the inventory."
+            )
 
 
 def require_a_server(controllers: Sequence[Controller]) -> None:

@@ -1,69 +1,84 @@
 """Decides whether a host is a node, and which certificate the node uses.
 
-The host's own configuration and files decide. The inventory only says where else to look, and what
-to expect of a host that has neither a configuration nor a certificate.
+The configuration with which a node runs decides, or else the first of the host's files that has a
+node section. Without such a file, the inventory says what to expect.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
 
-from .config import Config, NodeTLS, parse_config
-from .renewal import Progress, State
+from .config import NodeTLS, parse_config
+from .renewal import Progress, State, combine
 
 
 @dataclass(frozen=True)
 class File:
-    """A file as the module node_info found it."""
+    """A billet.yaml as the module node_info found it."""
 
+    path: str
+    # The prefix of the paths in the file, if its node runs in a container.
+    root: str
     text: str = ""
-    # The path, and why the file could not be read.
+    # Why the file could not be read.
     error: str = ""
     absent: bool = False
 
 
 @dataclass(frozen=True)
-class Hint:
+class Expectation:
     """What the inventory says about a host."""
 
     # The inventory's paths, or else the default paths.
     tls: NodeTLS
-    # The result for a host without a configuration or a certificate. None if the inventory expects a certificate.
-    if_bare: Progress | None
+    # The verdict if there is no certificate at those paths. None if the inventory expects a certificate.
+    without_certificate: Progress | None
+    # True if billet_config has a node section, which no file of the host can overrule.
+    has_node: bool = False
 
 
-def inspect(
-    config_files: Mapping[str, File], hint: Hint, hinted_cert: File, judge: Callable[[NodeTLS], Progress]
-) -> Progress:
-    """judge reads and judges the certificates at two paths."""
-    configs, unreadable = parse_configs(config_files)
-    if named := [judge(config.node_tls) for config in configs if config.node_tls]:
-        return next((progress for progress in named if progress.state is not State.READY), named[0])
-
-    # billet starts a node without node.tls only if the node dials a loopback address.
-    dials_loopback = any(config.has_node for config in configs)
-    if hinted_cert.absent:
-        if unreadable:
-            return Progress(State.NO_CONFIG, unreadable)
-        if configs:
-            return Progress(State.READY if dials_loopback else State.NOT_A_NODE)
-        return hint.if_bare or judge(hint.tls)
-    if dials_loopback and hint.if_bare and not unreadable:
-        return Progress(State.READY)
-
-    progress = judge(hint.tls)
-    if configs and not progress.detail:
-        return Progress(progress.state, f"{hint.tls.cert}, which the host's billet.yaml does not name")
-    return progress
+# Reads and judges a node's files.
+Judge = Callable[[NodeTLS], Progress]
 
 
-def parse_configs(files: Mapping[str, File]) -> tuple[list[Config], str]:
-    """Returns the configurations that the host has, and why one of them could not be read."""
-    configs, unreadable = [], ""
-    for path, file in files.items():
-        if config := parse_config(file.text):
-            configs.append(config)
-        elif not file.absent:
-            unreadable = file.error or f"{path} is not valid YAML with a server or node section"
-    return configs, unreadable
+def inspect(running: Sequence[File], files: Sequence[File], expected: Expectation, judge: Judge) -> Progress:
+    """running holds the configuration of each node process, and files the other candidates, the likeliest first."""
+    verdicts = [judge_config(file, judge) or unusable(file) for file in running]
+    # The retirement does not affect a node of a different deployment that runs on the same host.
+    if own := [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]:
+        return combine(own)
+    present = [file for file in files if not file.absent]
+    for file in present:
+        if verdict := judge_config(file, judge):
+            return verdict
+    return judge_expectation(present, expected, judge)
+
+
+def judge_config(file: File, judge: Judge) -> Progress | None:
+    """Returns None unless the file has a node section."""
+    config = parse_config(file.text)
+    if config is None or not config.has_node:
+        return None
+    if config.node_tls is None:
+        # billet starts a node without node.tls only if the node dials a loopback address.
+        return Progress(State.READY, "needs no certificate", read=(file.path,))
+    verdict = judge(config.node_tls.under(file.root))
+    return replace(verdict, read=(file.path, *verdict.read))
+
+
+def judge_expectation(present: Sequence[File], expected: Expectation, judge: Judge) -> Progress:
+    """Judges a host on which no node runs, and none of whose files has a node section."""
+    verdict = judge(expected.tls)
+    if verdict.state is State.NO_CERTIFICATE:
+        if broken := [file for file in present if parse_config(file.text) is None]:
+            return unusable(broken[0])
+        if present and not expected.has_node:
+            verdict = Progress(State.NOT_A_NODE)
+        elif expected.without_certificate:
+            verdict = expected.without_certificate
+    return replace(verdict, read=(*(file.path for file in present), *verdict.read))
+
+
+def unusable(file: File) -> Progress:
+    return Progress(State.NO_CONFIG, file.error or "not valid YAML with the node's section", read=(file.path,))

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import Enum
 
-from .certificates import is_issued_by, parse, parse_all, validity
+from cryptography import x509
+from cryptography.x509.oid import NameOID
+
+from ..module_utils.errors import Result
+from .certificates import is_issued_by, parse, parse_all, subject_values, validity
 
 
 class State(Enum):
@@ -21,6 +25,9 @@ class State(Enum):
     EXPIRED = "has an expired certificate"
     NOT_YET_VALID = "has a certificate that is not yet valid"
     DISTRUSTS = "does not trust the new authority"
+    WRONG_KEY = "lacks the private key of its certificate"
+    OTHER_DEPLOYMENT = "has a certificate of a different deployment"
+    NO_CERTIFICATE = "has no certificate"
     UNREADABLE = "has a certificate file that cannot be read"
     NO_CONFIG = "has a billet.yaml that cannot be read"
     UNRESOLVED = "has a billet_config that cannot be computed"
@@ -36,6 +43,9 @@ REMEDIES = {
     State.EXPIRED: "An expired certificate cannot be renewed. Issue a new certificate.",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
     State.DISTRUSTS: "Issue a new certificate, and install the ca.crt that comes with it.",
+    State.WRONG_KEY: "Install the node.key that comes with the certificate, and let Ansible's account read it.",
+    State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
+    State.NO_CERTIFICATE: "Start the node, or set authority_billet_config to the node's billet.yaml.",
     State.UNREADABLE: "Check the files, and that authority_billet_config names the node's billet.yaml.",
     State.NO_CONFIG: "Repair the file, or let Ansible's account read the file.",
     State.UNRESOLVED: "Set authority_billet_config to the host's billet.yaml, or define the variable.",
@@ -53,15 +63,64 @@ SHOWN_DETAIL_LENGTH = 200
 class Progress:
     state: State
     detail: str = ""
+    # The paths of the configuration and the certificate on which the verdict rests.
+    read: tuple[str, ...] = ()
+    # The node names in the certificates that the host showed.
+    names: tuple[str, ...] = ()
+
+    def as_result(self) -> Result:
+        return {"state": self.state.value, "detail": self.detail, "read": list(self.read), "names": list(self.names)}
+
+    @classmethod
+    def from_result(cls, result: Result) -> Progress:
+        return cls(State(result["state"]), result["detail"], tuple(result["read"]), tuple(result["names"]))
 
 
-def judge(cert: str, ca: str, authority: str, now: datetime) -> Progress:
-    """Judges a node by the PEM text of its cert and ca files."""
-    new = parse(authority)
+@dataclass(frozen=True)
+class NodeFiles:
+    """The files of node.tls, as the module certificate_info found them."""
+
+    # The certificate's path.
+    path: str
+    # The PEM texts.
+    cert: str = ""
+    ca: str = ""
+    # Why the key is not the certificate's key.
+    key_error: str = ""
+    # Why cert or ca could not be read, and whether the certificate does not exist.
+    error: str = ""
+    absent: bool = False
+
+    @classmethod
+    def from_result(cls, path: str, result: Result) -> NodeFiles:
+        fields = ("cert", "ca", "key_error", "error", "absent")
+        return cls(path, **{field: result[field] for field in fields if field in result})
+
+
+def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
+    """authority is the new authority's PEM certificate."""
+    read = (files.path,)
+    if files.error:
+        return (
+            Progress(State.NO_CERTIFICATE, read=read) if files.absent else Progress(State.UNREADABLE, files.error, read)
+        )
     try:
-        leaf, bundle = parse_all(cert)[0], parse_all(ca)
+        leaf, bundle = parse_all(files.cert)[0], parse_all(files.ca)
     except (IndexError, ValueError):
-        return Progress(State.UNREADABLE, "node.tls.cert or node.tls.ca holds no valid certificate")
+        return Progress(State.UNREADABLE, "node.tls.cert or node.tls.ca holds no valid certificate", read)
+    new = parse(authority)
+    # billet puts the deployment ID in the organization.
+    if subject_values(leaf, NameOID.ORGANIZATION_NAME) not in ((), subject_values(new, NameOID.ORGANIZATION_NAME)):
+        return Progress(State.OTHER_DEPLOYMENT, read=read)
+    verdict = judge_certificate(leaf, bundle, new, now)
+    if verdict.state is State.READY and files.key_error:
+        verdict = Progress(State.WRONG_KEY, files.key_error)
+    return replace(verdict, read=read, names=subject_values(leaf, NameOID.COMMON_NAME))
+
+
+def judge_certificate(
+    leaf: x509.Certificate, bundle: list[x509.Certificate], new: x509.Certificate, now: datetime
+) -> Progress:
     start, end = validity(leaf)
     if end <= now:
         return Progress(State.EXPIRED, f"since {end:%Y-%m-%d}")
@@ -72,11 +131,19 @@ def judge(cert: str, ca: str, authority: str, now: datetime) -> Progress:
     return Progress(State.READY if new in bundle else State.DISTRUSTS)
 
 
+def combine(verdicts: Sequence[Progress]) -> Progress:
+    """A host with several nodes is ready only if every node is ready."""
+    names = tuple(name for verdict in verdicts for name in verdict.names)
+    if blocking := [verdict for verdict in verdicts if verdict.state is not State.READY]:
+        return replace(blocking[0], names=names)
+    return replace(verdicts[0], read=tuple(path for verdict in verdicts for path in verdict.read), names=names)
+
+
 def summarize(progress: Mapping[str, Progress]) -> list[str]:
     """Returns a few lines for a fleet of any size. progress is keyed by host."""
     counted = [p.state for p in progress.values() if p.state is State.READY or p.state in REMEDIES]
     lines = [f"{counted.count(State.READY)} of {len(counted)} nodes are ready."]
-    for state in (*REMEDIES, State.GIVEN_UP, State.NOT_A_NODE):
+    for state in (*REMEDIES, State.GIVEN_UP, State.NOT_A_NODE, State.READY):
         hosts = sorted(host for host, p in progress.items() if p.state is state)
         if hosts:
             names = ", ".join(describe(host, progress[host]) for host in hosts[:SHOWN_NAMES])
@@ -86,5 +153,9 @@ def summarize(progress: Mapping[str, Progress]) -> list[str]:
 
 
 def describe(host: str, progress: Progress) -> str:
-    detail = " ".join(progress.detail.split())[:SHOWN_DETAIL_LENGTH]
-    return f"{host} ({detail})" if detail else host
+    notes = "; ".join(filter(None, [shorten(progress.detail), ", ".join(progress.read)]))
+    return f"{host} ({notes})" if notes else host
+
+
+def shorten(detail: str) -> str:
+    return " ".join(detail.split())[:SHOWN_DETAIL_LENGTH]

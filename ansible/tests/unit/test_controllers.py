@@ -2,8 +2,9 @@ import pytest
 from support import NEW, OLD, controller, run_action
 
 from plugins.module_utils.errors import Refusal
+from plugins.module_utils.state_directory import identify
 from plugins.module_utils.unit import RUNNING, STOPPED
-from plugins.plugin_utils.controllers import choose_active, require_a_server
+from plugins.plugin_utils.controllers import choose_active, require_a_server, require_distinct
 
 
 def fleet(names, answering):
@@ -101,3 +102,13 @@ def test_a_controller_must_present_a_new_certificate_after_a_restart(a, b, expec
         restart={"host": "a", "role": "active controller", "later": [], "failure_advice": ""},
     )
     assert expected in result["summary" if expected.startswith("Answering") else "msg"]
+
+
+def test_two_names_for_one_state_directory_are_refused(tmp_path):
+    for name in ("first", "second"):
+        (tmp_path / name).mkdir()
+    (tmp_path / "link").symlink_to("first")
+    a, b, c = (controller(name, identity=identify(str(tmp_path / name))) for name in ("first", "second", "link"))
+    require_distinct([a, b])
+    with pytest.raises(Refusal, match="first and link are the same machine"):
+        require_distinct([a, b, c])

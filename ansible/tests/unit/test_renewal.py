@@ -1,7 +1,7 @@
 import pytest
 from support import DAY, NEW, NOW, OLD, run_action
 
-from plugins.plugin_utils.renewal import REMEDIES, Progress, State, judge, summarize
+from plugins.plugin_utils.renewal import REMEDIES, NodeFiles, Progress, State, judge, summarize
 
 BOTH = NEW.pem + OLD.pem
 GARBLED = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
@@ -17,6 +17,8 @@ NODES = {
     "expired": (NEW.issue(NOW - 2 * DAY, NOW - DAY), BOTH, State.EXPIRED),
     "old and expired": (OLD.issue(NOW - 2 * DAY, NOW - DAY), BOTH, State.EXPIRED),
     "not yet valid": (NEW.issue(NOW + DAY, NOW + 2 * DAY), BOTH, State.NOT_YET_VALID),
+    "other deployment": (OLD.issue(subject="CN=n1,O=theirs"), BOTH, State.OTHER_DEPLOYMENT),
+    "no deployment": (OLD.issue(subject="CN=n1"), BOTH, State.NOT_RENEWED),
     "empty certificate": ("", BOTH, State.UNREADABLE),
     "garbled certificate": (GARBLED, BOTH, State.UNREADABLE),
     "garbled bundle": (NEW.issue(), GARBLED, State.UNREADABLE),
@@ -25,7 +27,7 @@ NODES = {
 
 @pytest.mark.parametrize(("cert", "ca", "state"), NODES.values(), ids=NODES)
 def test_a_node_is_ready_if_it_holds_and_trusts_the_new_authority(cert, ca, state):
-    assert judge(cert, ca, NEW.pem, NOW).state is state
+    assert judge(NodeFiles("node.crt", cert, ca), NEW.pem, NOW).state is state
 
 
 def test_every_other_state_blocks_the_retirement():
@@ -34,27 +36,29 @@ def test_every_other_state_blocks_the_retirement():
 
 def test_a_large_fleet_takes_one_line_for_each_state():
     progress = {f"n{i:03}": Progress(State.NOT_CHECKED) for i in range(492)}
-    progress |= {"a": Progress(State.NOT_A_NODE), "b": Progress(State.READY), "c": Progress(State.FAILED, "x\n" * 999)}
+    progress |= {"a": Progress(State.NOT_A_NODE), "c": Progress(State.FAILED, "x\n" * 999)}
+    progress["b"] = Progress(State.READY, read=("billet.yaml", "node.crt"))
     assert summarize(progress) == [
         "1 of 494 nodes are ready.",
         f"failed (1): c ({'x ' * 100}). Correct the failure.",
         "was not checked (492): n000, n001, n002, n003, n004 and 487 more. Remove --limit.",
         "not a node (1): a.",
+        "ready (1): b (billet.yaml, node.crt).",
     ]
 
 
 def found(state, **fields):
-    return {"state": state.value, "detail": "", "listed": True} | fields
+    return Progress(state).as_result() | {"listed": True} | fields
 
 
 READY, SERVER = found(State.READY), found(State.NOT_A_NODE, listed=False)
 POOL = SERVER | {"has_pool": True}
 
 
-def check_nodes(a, n1, abandoned=(), **variables):
+def check_nodes(a, n1, abandoned=(), admissions=None, **variables):
     return run_action(
         "check_nodes",
-        {"hostvars": {"a": {"_node": a}, "n1": {"_node": n1}}, **variables},
+        {"hostvars": {"a": {"_node": a, "_admissions": admissions}, "n1": {"_node": n1}}, **variables},
         plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},
         hosts=["a", "n1"],
         abandoned=abandoned,
@@ -87,6 +91,7 @@ def test_the_retirement_is_refused_with_the_reason(a, n1, variables, reason):
     ("a", "n1", "variables"),
     [
         (SERVER, READY, {}),
+        (SERVER, found(State.READY, listed=False), {}),
         (SERVER, None, {"abandoned": ["n1"]}),
         (SERVER, SERVER, {"authority_no_nodes": "true"}),
         (POOL, READY, {"authority_pool_ready": "true"}),
@@ -94,3 +99,23 @@ def test_the_retirement_is_refused_with_the_reason(a, n1, variables, reason):
 )
 def test_the_retirement_passes_if_every_node_is_accounted_for(a, n1, variables):
     assert check_nodes(a, n1, **variables)["passed"]
+
+
+@pytest.mark.parametrize(
+    ("admissions", "warning"),
+    [
+        ({"admitted": ["node-1", "gone", "by-hand"]}, "no host showed a certificate (2): by-hand, gone."),
+        ({"failed": False, "msg": "no DSN"}, "could not be read (a: no DSN)"),
+        ({"skipped": True}, "could not be read (billet runs on no controller)"),
+    ],
+)
+def test_an_admitted_node_that_no_host_showed_only_warns(admissions, warning):
+    result = check_nodes(SERVER, found(State.READY, names=["node-1"]), admissions=admissions)
+    assert result["passed"]
+    assert warning in result["report"][-1]
+
+
+@pytest.mark.parametrize("state", [State.READY, State.NOT_RENEWED])
+def test_a_node_is_known_by_the_name_in_its_certificate(state):
+    result = check_nodes(SERVER, found(state, names=["node-1"]), admissions={"admitted": ["node-1"]})
+    assert "Warning" not in str(result["report"])

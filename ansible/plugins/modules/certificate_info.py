@@ -1,0 +1,46 @@
+#!/usr/bin/python
+
+DOCUMENTATION = """
+module: certificate_info
+short_description: Read a node's certificate and the certificates that it trusts, and check its key
+description:
+  - Internal to this collection's playbooks. The arguments can change in any release.
+author: The terraform-provider-billet maintainers
+"""
+
+import os
+import ssl
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ..module_utils.certificates import read_certificates
+from ..module_utils.errors import Result, run_module
+
+
+def read(module: AnsibleModule) -> Result:
+    cert, ca, key = (module.params[name] for name in ("cert", "ca", "key"))
+    try:
+        found = {"cert": "\n".join(read_certificates(cert)), "ca": "\n".join(read_certificates(ca))}
+    except OSError as error:
+        return {"error": f"{error.filename}: {error.strerror}", "absent": not os.path.lexists(cert)}
+    # billet.yaml must name the key, but an inventory need not. "billet ca issue" puts it here.
+    beside = os.path.splitext(cert)[0] + ".key"
+    key = key or (beside if os.path.lexists(beside) else "")
+    return {**found, "key_error": compare_key(cert, key) if key else ""}
+
+
+def compare_key(cert: str, key: str) -> str:
+    """Returns why the key is not the certificate's key. OpenSSL compares them, so no key leaves the host."""
+    try:
+        # Without a password, OpenSSL would ask for the password of an encrypted key.
+        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(cert, key, password=lambda: b"")
+    except ssl.SSLError:
+        return f"{key} is not the certificate's private key"
+    except OSError as error:
+        return f"{key}: {error.strerror}"
+    return ""
+
+
+if __name__ == "__main__":
+    ARGUMENTS = {"cert": {"required": True}, "ca": {"required": True}, "key": {"required": True, "no_log": False}}
+    run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), read)

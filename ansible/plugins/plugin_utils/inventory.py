@@ -1,0 +1,51 @@
+"""What billet_config says about a host's node."""
+
+from __future__ import annotations
+
+from .config import DEFAULT_LISTEN, NodeTLS, is_loopback
+from .nodes import Expectation
+from .renewal import Progress, State
+from .variables import Unresolved, Variables
+
+
+def may_be_node(host: Variables) -> bool:
+    """A billet_config that cannot be computed may have a node section, so the host must be asked."""
+    try:
+        return host.lookup("billet_config", "node") is not None
+    except Unresolved:
+        return True
+
+
+def is_set(host: Variables, *path: str) -> bool:
+    """The host's own file is checked too, so a value that cannot be computed counts as missing."""
+    try:
+        return host.lookup("billet_config", *path) is not None
+    except Unresolved:
+        return False
+
+
+def expectation(host: Variables, directory: str, *, in_node_group: bool) -> Expectation:
+    """directory is where billet's package keeps billet.yaml."""
+    # billet has no default for node.tls. These are the paths that "billet ca issue" suggests.
+    default = NodeTLS(cert=f"{directory}/tls/node.crt", ca=f"{directory}/tls/ca.crt", key="")
+    has_node = is_set(host, "node")
+    try:
+        if host.lookup("billet_config", "node", "tls") is not None:
+            cert, ca, key = (host.text("billet_config", "node", "tls", name) for name in ("cert", "ca", "key"))
+            return Expectation(NodeTLS(cert or default.cert, ca or default.ca, key), None, has_node)
+        if has_node:
+            dials_loopback = is_loopback(server_address(host))
+            verdict = Progress(State.READY, "needs no certificate") if dials_loopback else None
+        else:
+            verdict = None if in_node_group and not is_set(host, "server") else Progress(State.NOT_A_NODE)
+    except Unresolved as error:
+        verdict = Progress(State.UNRESOLVED, str(error)) if in_node_group or has_node else Progress(State.NOT_A_NODE)
+    return Expectation(default, verdict, has_node)
+
+
+def server_address(host: Variables) -> str:
+    """A node beside a server dials that server by default."""
+    address = host.text("billet_config", "node", "server_addr")
+    if address or host.lookup("billet_config", "server") is None:
+        return address
+    return host.text("billet_config", "server", "listen") or DEFAULT_LISTEN
