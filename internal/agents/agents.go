@@ -36,15 +36,12 @@ const (
 // Check returns a *SilentError if a gossiping agent has not reported for MaxSilence. Any other error
 // means that the heartbeats could not be read. A cluster without Antrea passes, and a node that is
 // off does not count.
-//
-// unmonitored holds the gossiping nodes without an AntreaAgentInfo. An agent never creates that
-// object, so neither Check nor Await can tell whether such a node's agent is cut off.
-func Check(ctx context.Context, cluster *kube.Cluster) (unmonitored Nodes, err error) {
+func Check(ctx context.Context, cluster *kube.Cluster) (Unchecked, error) {
 	found, err := takeSurvey(ctx, cluster, func(now time.Time) time.Time { return now.Add(-MaxSilence) })
 	if err != nil {
-		return Nodes{}, err
+		return Unchecked{}, err
 	}
-	return found.unmonitored, found.err()
+	return found.unchecked, found.err()
 }
 
 // Await waits until every gossiping agent has reported after the call. A node that is deleted or
@@ -74,6 +71,15 @@ func Await(ctx context.Context, cluster *kube.Cluster) error {
 			return last
 		}
 	}
+}
+
+// Unchecked holds the gossiping nodes whose agents neither Check nor Await covers.
+type Unchecked struct {
+	// Off holds the nodes that are tainted as switched off, and are not ready.
+	Off Nodes
+	// Unmonitored holds the other nodes without an AntreaAgentInfo. An agent never creates that
+	// object, so nothing shows whether such a node's agent is cut off.
+	Unmonitored Nodes
 }
 
 // SilentError lists the gossiping agents whose heartbeat is overdue.

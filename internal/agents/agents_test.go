@@ -160,10 +160,26 @@ func TestCheck_IgnoresOnlyNodesThatAreOff(t *testing.T) {
 	wantSilent(t, s.check(t), SilentError{Agents: 5, Silent: named("node-3", "node-4", "node-5", "node-6", "node-7")})
 }
 
+func TestCheck_CountsTaintedNodeOnlyIfReady(t *testing.T) {
+	with := func(kind, status string) string {
+		return taints("node.kubernetes.io/out-of-service") +
+			fmt.Sprintf(`,"status":{"conditions":[{"type":%q,"status":%q,"reason":"any"}]}`, kind, status)
+	}
+	s := &server{agents: 4, reported: ago(time.Hour), nodeFields: map[int]string{
+		0: with("Ready", "True"), 1: with("Ready", "False"), 2: with("Ready", "Unknown"), 3: with("DiskPressure", "True"),
+	}}
+	unchecked, err := Check(t.Context(), s.cluster(t))
+	wantSilent(t, err, SilentError{Agents: 1, Silent: named("node-0")})
+	if got, want := unchecked.Off.String(), "node-1, node-2, node-3"; got != want {
+		t.Errorf("skipped %q, want %q", got, want)
+	}
+}
+
 func TestCheck_ReportsRunningNodesWithoutAgentInfo(t *testing.T) {
 	s := &server{agents: 600, reported: ago(0), withoutInfo: []int{1, 2, 3, 4, 5, 6, 599},
 		nodeFields: map[int]string{2: taints("node.kubernetes.io/out-of-service")}}
-	unmonitored, err := Check(t.Context(), s.cluster(t))
+	unchecked, err := Check(t.Context(), s.cluster(t))
+	unmonitored := unchecked.Unmonitored
 	if want := "node-1, node-3, node-4, node-5, node-599 and 1 more"; err != nil || unmonitored.String() != want {
 		t.Errorf("got %q and %v, want %q", unmonitored.String(), err, want)
 	}

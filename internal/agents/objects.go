@@ -13,6 +13,11 @@ type taint struct {
 	Key string `json:"key"`
 }
 
+type condition struct {
+	Type   string `json:"type"`
+	Status string `json:"status"`
+}
+
 // node is the decoded part of a Node.
 type node struct {
 	Metadata struct {
@@ -21,13 +26,20 @@ type node struct {
 	Spec struct {
 		Taints []taint `json:"taints"`
 	} `json:"spec"`
+	Status struct {
+		Conditions []condition `json:"conditions"`
+	} `json:"status"`
 }
 
 // isOff reports whether the cloud or an operator has declared the machine off. Its agent reads the
 // current key when the machine starts. A Node that is only not ready, unreachable or being deleted
 // may still run an agent that keeps the old key.
+//
+// A ready Node is running, whatever its taints say: people must remove the out-of-service taint by
+// hand, and antrea-agent tolerates both taints.
 func (n node) isOff() bool {
-	return slices.ContainsFunc(n.Spec.Taints, func(t taint) bool { return slices.Contains(offTaints, t.Key) })
+	return !slices.Contains(n.Status.Conditions, condition{Type: "Ready", Status: "True"}) &&
+		slices.ContainsFunc(n.Spec.Taints, func(t taint) bool { return slices.Contains(offTaints, t.Key) })
 }
 
 // agentInfo is the decoded part of an AntreaAgentInfo, which has the name of its node.

@@ -37,9 +37,8 @@ type cutoffFunc func(now time.Time) time.Time
 
 // survey is the result of reading every heartbeat once.
 type survey struct {
-	overdue SilentError
-	// unmonitored holds the gossiping nodes that have no AntreaAgentInfo.
-	unmonitored Nodes
+	overdue   SilentError
+	unchecked Unchecked
 }
 
 func (s survey) err() error {
@@ -60,10 +59,13 @@ func takeSurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (
 }
 
 func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (survey, error) {
+	var found survey
 	gossips := map[string]bool{}
 	err := kube.List(ctx, cluster, gossipNodes, func(page kube.Page[node]) {
 		for _, node := range page.Items {
-			if !node.isOff() {
+			if node.isOff() {
+				found.unchecked.Off.add(node.Metadata.Name)
+			} else {
 				gossips[node.Metadata.Name] = true
 			}
 		}
@@ -71,7 +73,6 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 	if err != nil {
 		return survey{}, err
 	}
-	var found survey
 	var oldest time.Time
 	undated := false
 	err = kube.List(ctx, cluster, agentInfos, func(page kube.Page[agentInfo]) {
@@ -96,7 +97,7 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 		err = errNoDate
 	}
 	for _, name := range slices.Sorted(maps.Keys(gossips)) {
-		found.unmonitored.add(name)
+		found.unchecked.Unmonitored.add(name)
 	}
 	return found, err
 }

@@ -26,9 +26,12 @@ func (r *secret) checkAgents(
 	if err != nil {
 		return err
 	}
-	unmonitored, err := agents.Check(ctx, cluster)
-	if unmonitored.Count > 0 {
-		warnings.Append(agentsUnmonitored(in.subject(), unmonitored))
+	unchecked, err := agents.Check(ctx, cluster)
+	if unchecked.Off.Count > 0 {
+		warnings.Append(agentsOff(in.subject(), unchecked.Off))
+	}
+	if unchecked.Unmonitored.Count > 0 {
+		warnings.Append(agentsUnmonitored(in.subject(), unchecked.Unmonitored))
 	}
 	if err != nil {
 		return &agentsRefusal{error: err}

@@ -36,6 +36,7 @@ func TestAccRequireHealthyAgents_GuardsKeyChanges(t *testing.T) {
 	t.Run("RefusesRotationWhileAgentIsSilent", refusesRotationWhileAgentIsSilent)
 	t.Run("ChecksUnknownValuesAtApply", checksUnknownValuesAtApply)
 	t.Run("WaitsOnlyForGossipingAgents", waitsOnlyForGossipingAgents)
+	t.Run("CountsReadyNodeDespiteTaint", countsReadyNodeDespiteTaint)
 	t.Run("FailedWaitKeepsKeyAndPrintsUndo", failedWaitKeepsKeyAndPrintsUndo)
 	t.Run("WaitsAfterRotationThatIsAlreadyWritten", waitsAfterRotationThatIsAlreadyWritten)
 	t.Run("InterruptedWaitKeepsKey", interruptedWaitKeepsKey)
@@ -108,6 +109,21 @@ func checksUnknownValuesAtApply(t *testing.T) {
 	f.env.Unchanged(before)
 }
 
+// The machine is back, and nobody has removed its taint.
+func countsReadyNodeDespiteTaint(t *testing.T) {
+	f := newAgentFleet(t)
+	f.join("back", "linux")
+	f.silence("back")
+	_, err := f.env.Cluster.Admin.CoreV1().Nodes().PatchStatus(t.Context(), "back",
+		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`))
+	must(t, err)
+	f.set(rotationToB())
+	for _, taint := range []string{corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown"} {
+		f.taint("back", taint)
+		harness.Wants(t, f.Plan(harness.Refused), "Antrea agents are silent", ": back.")
+	}
+}
+
 func waitsOnlyForGossipingAgents(t *testing.T) {
 	f := newAgentFleet(t)
 	f.join("no-agent-yet", "linux")
@@ -131,7 +147,9 @@ func waitsOnlyForGossipingAgents(t *testing.T) {
 		}
 	})
 	f.set(rotationToB())
-	harness.Wants(t, f.Plan(harness.Changes), "Nodes have no AntreaAgentInfo", ": unmonitored.")
+	output := f.Plan(harness.Changes)
+	harness.Wants(t, output, "Nodes have no AntreaAgentInfo", ": unmonitored.")
+	harness.Wants(t, output, "Nodes are skipped as switched off", ": off.")
 	f.ApplySaved(0)
 	f.holds("ba")
 }

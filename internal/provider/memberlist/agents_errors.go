@@ -59,6 +59,14 @@ func (in instance) agentsUnconfirmed(err *unconfirmedError) diag.Diagnostic {
 		written, ending, whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), undo)
 }
 
+func agentsOff(a subject, nodes agents.Nodes) diag.Diagnostic {
+	return warningAt(agentsAttribute, "Nodes are skipped as switched off",
+		"Before the key change of %s, these Nodes were not ready and had the taint shutdown or "+
+			"out-of-service, so require_healthy_agents skips them: %s.\n\nAn agent that still runs on "+
+			"such a Node may keep the old key. If the machine is not off, remove the taint.",
+		a.inCluster(), nodes.String())
+}
+
 // agentsUnmonitored is only a warning, because antrea-controller may not be installed yet, or may
 // not have seen a new Node yet.
 func agentsUnmonitored(a subject, nodes agents.Nodes) diag.Diagnostic {

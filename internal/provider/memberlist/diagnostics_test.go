@@ -240,7 +240,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		destroyWarning(state, a.target), destroyWarning(deleting, a.target), keyNotCopied(renamed, state),
 		beingDeleted(a, keys.Observation{Deleting: sampleTime, Finalizers: finalizers}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
-		agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
+		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
 	},
 		deletionWarnings(a, keys.Deleted{Successor: "UID-2"}), deletionWarnings(a, keys.Deleted{Outcome: keys.WasGone}),
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
