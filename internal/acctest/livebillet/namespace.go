@@ -191,10 +191,10 @@ func lookUpAccount(name string) (Account, error) {
 
 // command prepares billet to run as the service account, without the caller's environment. billet
 // dies with the test binary, even after a panic or a timeout.
-func (s *sandbox) command(args ...string) *exec.Cmd {
+func (s *sandbox) command(program string, args ...string) *exec.Cmd {
 	command := exec.Command("setpriv", append([]string{
 		"--reuid", strconv.Itoa(s.account.UID), "--regid", strconv.Itoa(s.account.GID),
-		"--clear-groups", "--pdeathsig", "KILL", s.billet,
+		"--clear-groups", "--pdeathsig", "KILL", program,
 	}, args...)...)
 	command.Dir = s.dir
 	command.Env = []string{

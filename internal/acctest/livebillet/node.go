@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// registered is what a node logs once the server has accepted the node.
+const registered = "registered with the control"
+
 const nodeConfig = `node:
   name: %q
   server_addr: %q
@@ -20,12 +23,21 @@ const nodeConfig = `node:
   tls: {cert: %q, key: %q, ca: %q}
 `
 
-// Node is a host that runs billet's node. The process runs only during a method call, so each call
-// sees the files as after a restart.
+// NodeProgram is the file name under which a test's node runs.
+//
+// All hosts of all tests share one process table. retire recognizes a node by a program whose name
+// starts with "billet", or by the host's authority_billet_binary. With this name in a directory of
+// its own, a node is therefore visible only to a host that names the node's program.
+const NodeProgram = "runner"
+
+// Node is a host that runs billet's node. Except after Start, the process runs only during a method
+// call, so each call sees the files as after a restart.
 type Node struct {
 	Name string
 	// Config is the path of billet.yaml.
 	Config string
+	// Program is this host's link to billet. See NodeProgram.
+	Program string
 	// TLSDir holds Cert, Key and CA, which are the paths in node.tls.
 	TLSDir, Cert, Key, CA string
 
@@ -40,10 +52,11 @@ func (d *Deployment) AddNode(name string) *Node {
 	n := &Node{
 		Name: name, Config: filepath.Join(dir, "billet.yaml"), TLSDir: tls, deployment: d,
 		Cert: filepath.Join(tls, "node.crt"), Key: filepath.Join(tls, "node.key"),
-		CA: filepath.Join(tls, "ca.crt"),
+		CA: filepath.Join(tls, "ca.crt"), Program: filepath.Join(dir, NodeProgram),
 	}
 	d.makeOwnedDir(dir)
 	d.makeOwnedDir(tls)
+	d.must(os.Symlink(d.Billet, n.Program))
 	d.must(os.WriteFile(n.Config, fmt.Appendf(nil, nodeConfig, name, d.address,
 		filepath.Join(dir, "state"), filepath.Join(dir, "lock"), n.Cert, n.Key, n.CA), 0o644))
 	return n
@@ -74,8 +87,7 @@ func (n *Node) Enroll(fingerprint string) error {
 	if token == nil {
 		return fmt.Errorf("billet printed no join token:\n%s", printed)
 	}
-	p, err := startBillet("node", "--config", n.Config, "--enroll",
-		"--ca-fingerprint", fingerprint, "--join-token", token[1])
+	p, err := n.launch("--enroll", "--ca-fingerprint", fingerprint, "--join-token", token[1])
 	if err != nil {
 		return err
 	}
@@ -112,12 +124,27 @@ func (c *Controller) awaitRequest(key string, node *process) error {
 
 // Probe starts the node and stops it again. It returns nil if the node registered with the server.
 func (n *Node) Probe() error {
-	return n.runUntil("registered with the control", "could not register")
+	return n.runUntil(registered, "could not register")
+}
+
+// Start runs the node until the test ends, and returns once the node has registered.
+func (n *Node) Start() {
+	d := n.deployment
+	d.t.Helper()
+	p, err := n.launch()
+	d.must(err)
+	d.t.Cleanup(p.stop)
+	_, err = p.await(registered)
+	d.must(err)
+}
+
+func (n *Node) launch(flags ...string) (*process, error) {
+	return start(shared.command(n.Program, append([]string{"node", "--config", n.Config}, flags...)...))
 }
 
 // runUntil runs the node until it logs the text success or a line that matches failure.
 func (n *Node) runUntil(success, failure string) error {
-	p, err := startBillet("node", "--config", n.Config)
+	p, err := n.launch()
 	if err != nil {
 		return err
 	}

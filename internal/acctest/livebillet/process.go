@@ -23,7 +23,9 @@ type process struct {
 	log bytes.Buffer
 }
 
-func startBillet(args ...string) (*process, error) { return start(shared.command(args...)) }
+func startBillet(args ...string) (*process, error) {
+	return start(shared.command(shared.billet, args...))
+}
 
 func start(command *exec.Cmd) (*process, error) {
 	p := &process{exited: make(chan struct{})}

@@ -34,7 +34,11 @@ type controller struct {
 }
 
 type node struct {
-	name, config, certificate, trustBundle string
+	name, config, certificate, key, trustBundle string
+	// start runs the node until the test ends. Only a host whose authority_billet_binary is program
+	// sees the process.
+	start   func()
+	program string
 	// connect returns nil if the node and the serving controller accept each other.
 	connect func() error
 	renew   func()
@@ -65,8 +69,8 @@ func (b realBillet) addController(name string) *controller {
 		ca: func(arguments ...string) { c.MustRun(append([]string{"ca"}, arguments...)...) },
 		issue: func(name string) *node {
 			n := c.Issue(name)
-			return &node{name: name, config: n.Config, certificate: n.Cert, trustBundle: n.CA,
-				connect: n.Probe, renew: n.Renew}
+			return &node{name: name, config: n.Config, certificate: n.Cert, key: n.Key, trustBundle: n.CA,
+				start: n.Start, program: n.Program, connect: n.Probe, renew: n.Renew}
 		},
 	}
 }

@@ -41,7 +41,7 @@ func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
 	mirror, err := harness.BuiltProvider()
 	must(t, err)
 	f.variables = extraVariables{Deployment: wirecerttest.Deployment, Store: "file=" + f.store,
-		Binary: acctest.ProviderBinary(mirror), BilletBinary: f.billet.binary(), SettleSeconds: new(0)}
+		Binary: acctest.ProviderBinary(mirror), SettleSeconds: new(0)}
 	if len(controllers) > 1 {
 		f.variables.ActiveController = controllers[0]
 	}
@@ -51,7 +51,7 @@ func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
 		f.inventory.add("control_plane", name, &hostVariables{
 			Config: billetConfig{Server: serverConfig{StateDir: c.stateDir}}, BilletConfigFile: c.config,
 			User: f.billet.account().User, Group: f.billet.account().Group,
-			Environment: map[string]string{"PATH": f.systemd.add(c)},
+			BilletBinary: f.billet.binary(), Environment: map[string]string{"PATH": f.systemd.add(c)},
 		})
 	}
 	f.terraform = harness.NewSession(t, `
@@ -136,8 +136,21 @@ func (f *fleet) mintUnrelated(c *controller) {
 func (f *fleet) makeUnreachable(name string) (restore func()) {
 	host := f.inventory.host(name)
 	host.Connection, host.SSHExecutable = "ssh", filepath.Join(f.t.TempDir(), "ssh")
-	must(f.t, os.WriteFile(host.SSHExecutable, []byte("#!/bin/sh\necho 'No route to host' >&2\nexit 255\n"), 0o755))
+	script := "#!/bin/sh\n: >\"$0.ran\"\necho 'No route to host' >&2\nexit 255\n"
+	must(f.t, os.WriteFile(host.SSHExecutable, []byte(script), 0o755))
 	return func() { host.Connection = "local" }
+}
+
+// wasDialled reports whether Ansible has tried to connect to a host after makeUnreachable.
+func (f *fleet) wasDialled(name string) bool {
+	_, err := os.Stat(f.inventory.host(name).SSHExecutable + ".ran")
+	return err == nil
+}
+
+// addSecondName lists a controller again, as when two addresses lead to one machine.
+func (f *fleet) addSecondName(controller, name string) (remove func()) {
+	f.inventory.add("control_plane", name, f.inventory.host(controller))
+	return func() { delete(f.inventory["control_plane"].Hosts, name) }
 }
 
 func (f *fleet) arguments(playbook string, more ...string) []string {

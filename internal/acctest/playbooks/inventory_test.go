@@ -11,6 +11,7 @@ type hostVariables struct {
 	Connection    string `json:"ansible_connection"`
 	Become        bool   `json:"ansible_become"`
 	BecomeCommand string `json:"ansible_become_exe,omitempty"`
+	Python        string `json:"ansible_python_interpreter,omitempty"`
 	SSHExecutable string `json:"ansible_ssh_executable,omitempty"`
 
 	Config       billetConfig `json:"billet_config,omitzero"`
@@ -19,6 +20,7 @@ type hostVariables struct {
 	Home         string       `json:"billet_service_home,omitempty"`
 	LedgerVolume string       `json:"billet_ledger_volume_id,omitempty"`
 
+	BilletBinary     string            `json:"authority_billet_binary,omitempty"`
 	BilletConfigFile string            `json:"authority_billet_config,omitempty"`
 	RestartCommand   string            `json:"authority_restart_command,omitempty"`
 	Environment      map[string]string `json:"authority_environment,omitempty"`
@@ -45,13 +47,13 @@ type nodeTLS struct {
 
 // extraVariables is the file that is passed with -e.
 type extraVariables struct {
-	Deployment       string `json:"authority_deployment,omitempty"`
-	Store            string `json:"authority_store"`
-	Fingerprint      string `json:"authority_fingerprint"`
-	Binary           string `json:"authority_binary"`
-	BinaryDir        string `json:"authority_binary_dir,omitempty"`
-	BilletBinary     string `json:"authority_billet_binary"`
-	ActiveController string `json:"authority_active_controller,omitempty"`
+	Deployment       string   `json:"authority_deployment,omitempty"`
+	Store            string   `json:"authority_store"`
+	Fingerprint      string   `json:"authority_fingerprint"`
+	Binary           string   `json:"authority_binary"`
+	BinaryDir        string   `json:"authority_binary_dir,omitempty"`
+	Abandoned        []string `json:"authority_abandoned_nodes,omitempty"`
+	ActiveController string   `json:"authority_active_controller,omitempty"`
 	// The simulated systemd units change state immediately, so the playbooks need not wait.
 	SettleSeconds *int `json:"authority_settle_seconds,omitempty"`
 	StartSeconds  int  `json:"authority_start_seconds"`

@@ -17,7 +17,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	if name := filepath.Base(os.Args[0]); name == augustStandIn || name == laterStandIn {
+	if name := filepath.Base(os.Args[0]); name == augustStandIn || name == laterStandIn || name == livebillet.NodeProgram {
 		if err := runStandIn(name, os.Args[1:]); err != nil {
 			fmt.Fprintln(os.Stderr, "billet:", err)
 			os.Exit(1)

@@ -60,13 +60,15 @@ func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) 
 	f.breakSudo("no-sudo")
 	restore := f.makeUnreachable("away")
 	wantsAll(t, f.refuses("retire", "The retirement would disconnect"), "1 of 6 nodes",
-		"has not renewed (2): a, n1. Wait", "is unreachable (1): away (", "cannot be read (1): mistyped",
+		"has not renewed (2): "+verdict("a", f.controllers[0].config, colocated.certificate)+", "+lazy.verdict()+". Wait",
+		"is unreachable (1): away (", "cannot be read (1): mistyped",
 		"failed (1): no-sudo (", "sudo: account has expired). Correct")
 	restore()
 
 	colocated.renew()
 	const others = "authority_abandoned_nodes=mistyped,no-sudo,"
-	wantsAll(t, f.refuses("retire", "has not renewed (1): n1.", "-e", others+"n10", "--limit", "!away", "--check"),
+	wantsAll(t, f.refuses("retire", "has not renewed (1): "+lazy.verdict()+".", "-e", others+"n10",
+		"--limit", "!away", "--check"),
 		"was not checked (1): away. Remove --limit")
 	f.nodes = []*node{renewed, away, colocated}
 	harness.Wants(t, f.changesNothing("retire", "-e", others+"n1", "--check"), "Would retire", "changed=1")

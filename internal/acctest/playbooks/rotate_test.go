@@ -75,6 +75,9 @@ func TestRotate_Refusals(t *testing.T) {
 	restore := f.makeUnreachable("b")
 	f.refuses("rotate", "The controller b is unreachable")
 	restore()
+	remove := f.addSecondName("a", "twin")
+	f.refuses("rotate", "The controllers a and twin are the same machine and state directory")
+	remove()
 	f.refuses("rotate", "--limit excludes b", "--limit", "a")
 	f.refuses("rotate", "not to other", "-e", "billet_service_user=other")
 

@@ -8,6 +8,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
@@ -15,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -24,7 +26,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// The test binary acts as billet ca when it runs under one of these names. Each name stands for one
+// The test binary acts as billet when it runs under one of these names. Each name stands for one
 // version of billet. Only the later version names the previous authority in a rotated certificate.
 const (
 	augustStandIn = "billet-august"
@@ -34,11 +36,17 @@ const (
 // standInConfig is how a stand-in's billet.yaml begins.
 const standInConfig = "server:\n  listen: %q\n  state_dir: %q\n"
 
-// runStandIn is "billet ca rotate" or "billet ca retire".
+// runStandIn is "billet ca rotate", "billet ca retire", "billet nodes pending --all" or "billet node".
 func runStandIn(name string, arguments []string) error {
 	config := slices.Index(arguments, "--config")
-	if len(arguments) < 4 || arguments[0] != "ca" || config != len(arguments)-2 {
+	if config < 1 || config != len(arguments)-2 {
 		return fmt.Errorf("unexpected arguments %q", arguments)
+	}
+	command := strings.Join(arguments[:config], " ")
+	if command == "node" {
+		// The test holds the other end of the pipe, so the node cannot outlive the test.
+		_, err := io.Copy(io.Discard, os.Stdin)
+		return err
 	}
 	text, err := os.ReadFile(arguments[config+1])
 	if err != nil {
@@ -52,14 +60,39 @@ func runStandIn(name string, arguments []string) error {
 		return errors.New("the service account could not open keys that root wrote")
 	}
 	switch ctx := context.Background(); {
-	case arguments[1] == "rotate" && name == augustStandIn:
+	case command == "ca rotate" && name == augustStandIn:
 		_, _, err = hostsim.RotateUnnamed(ctx, dir)
-	case arguments[1] == "rotate":
+	case command == "ca rotate":
 		_, _, err = hostsim.Rotate(ctx, dir)
-	case slices.Contains(arguments, "--force"): // without the flag, billet only prints advice
+	case command == "ca retire --force":
 		err = hostsim.Retire(ctx, dir)
+	case command == "ca retire": // without the flag, billet only prints advice
+	case command == "nodes pending --all":
+		err = printAdmitted(dir)
+	default:
+		err = fmt.Errorf("unexpected arguments %q", arguments)
 	}
 	return err
+}
+
+// admittedDir returns the stand-in's ledger, which has an empty file for each admitted node.
+func admittedDir(stateDir string) string { return filepath.Join(filepath.Dir(stateDir), "admitted") }
+
+func printAdmitted(stateDir string) error {
+	nodes, err := os.ReadDir(admittedDir(stateDir))
+	if err != nil {
+		return err
+	}
+	if len(nodes) == 0 {
+		fmt.Println("No nodes are waiting to be approved.")
+		return nil
+	}
+	fmt.Println("NODE  FINGERPRINT  STATE  HOW  ASKED")
+	for _, n := range nodes {
+		fmt.Println(n.Name(), " SHA256:any  approved  issued  2026-08-01T00:00:00Z")
+	}
+	fmt.Println("\nCompare a fingerprint against what the node printed on its own console.")
+	return nil
 }
 
 // standIn models a running server as the authorities that it loaded, and a listener.
@@ -129,9 +162,14 @@ func (s *standIn) account() livebillet.Account { return s.service }
 func (s *standIn) addController(name string) *controller {
 	// A shell or the command module would expand $HOME.
 	c := &controller{name: name, stateDir: filepath.Join(s.dir, name, "it's a dir"),
-		config: filepath.Join(s.dir, name+" $HOME.yaml"), issue: s.issue, exited: func() bool { return false }}
+		config: filepath.Join(s.dir, name+" $HOME.yaml"), exited: func() bool { return false }}
 	must(s.t, os.MkdirAll(c.stateDir, 0o755))
 	must(s.t, os.Chown(c.stateDir, s.service.UID, s.service.GID))
+	must(s.t, os.Mkdir(admittedDir(c.stateDir), 0o755))
+	c.issue = func(name string) *node {
+		must(s.t, os.WriteFile(filepath.Join(admittedDir(c.stateDir), name), nil, 0o644))
+		return s.issue(name)
+	}
 	c.appKey = filepath.Join(s.dir, name, "app.pem")
 	must(s.t, os.WriteFile(c.appKey, nil, 0o600))
 	c.port = s.listen(name)
@@ -235,14 +273,16 @@ func loadServer(c *controller) (server *standInServer, err error) {
 
 func (s *standIn) issue(name string) *node {
 	n := &node{name: name, certificate: filepath.Join(s.dir, name+" $HOME.crt"),
-		trustBundle: filepath.Join(s.dir, name+"-ca.crt"), config: filepath.Join(s.dir, name+".yaml")}
+		trustBundle: filepath.Join(s.dir, name+"-ca.crt"), config: filepath.Join(s.dir, name+".yaml"),
+		key: filepath.Join(s.dir, name+"-key.pem"), program: filepath.Join(s.t.TempDir(), livebillet.NodeProgram)}
 	must(s.t, os.WriteFile(n.config,
-		fmt.Appendf(nil, "node:\n  tls: {cert: %q, ca: %q}\n", n.certificate, n.trustBundle), 0o644))
+		fmt.Appendf(nil, "node:\n  tls: {cert: %q, key: %q, ca: %q}\n", n.certificate, n.key, n.trustBundle), 0o644))
+	n.start = func() { s.startNode(n) }
 	n.renew = func() {
 		server := s.serving.Load()
 		leaf, err := newLeaf(name, server.authorities[0])
 		must(s.t, errors.Join(err, os.WriteFile(n.certificate, leaf.CertificatePEM, 0o644),
-			os.WriteFile(n.trustBundle, server.bundle, 0o644)))
+			os.WriteFile(n.key, leaf.KeyPEM, 0o600), os.WriteFile(n.trustBundle, server.bundle, 0o644)))
 	}
 	n.connect = func() error {
 		server := s.serving.Load()
@@ -256,6 +296,14 @@ func (s *standIn) issue(name string) *node {
 	}
 	n.renew()
 	return n
+}
+
+func (s *standIn) startNode(n *node) {
+	must(s.t, os.Symlink(s.binary(), n.program))
+	process := exec.Command(n.program, "node", "--config", n.config)
+	input, err := process.StdinPipe()
+	must(s.t, errors.Join(err, process.Start()))
+	s.t.Cleanup(func() { must(s.t, errors.Join(input.Close(), process.Wait())) })
 }
 
 func newLeaf(name string, authority tls.Certificate) (wirecerttest.Pair, error) {

@@ -1,0 +1,5 @@
+# "billet nodes pending" fails on the controller.
+all:
+  hosts:
+    a:
+      authority_billet_binary: "false"

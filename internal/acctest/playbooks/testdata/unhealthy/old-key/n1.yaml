@@ -1,0 +1,2 @@
+node:
+  tls: {cert: "CERT", key: "OLD_KEY", ca: "BUNDLE"}
