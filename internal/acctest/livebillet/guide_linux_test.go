@@ -30,11 +30,14 @@ func newSite(t *testing.T, controllers int) *site {
 	t.Parallel()
 	d := New(t)
 	s := &site{operator: newOperator(t, d.Dir), deployment: d}
+	// The guide also starts a node, which the hosts of other tests must not see.
+	program := filepath.Join(d.Dir, NodeProgram)
+	must(t, os.Symlink(d.Billet, program))
 	// Nodes run as the service account here, so that account stands in for root on a node.
 	s.prelude = fmt.Sprintf(`
 billet() { setpriv --reuid %d --regid %d --clear-groups %s "$@"; }
 sudo() { [ "$1 $2 $3" = "-u billet billet" ] && shift 2 && "$@"; }
-`, d.Account.UID, d.Account.GID, paste.Command(d.Billet))
+`, d.Account.UID, d.Account.GID, paste.Command(program))
 	for i := range controllers {
 		c := d.AddController(fmt.Sprint("controller", i))
 		s.controllers, s.hosts = append(s.controllers, c), append(s.hosts, c.host())

@@ -73,8 +73,11 @@ func TestPlaybooks_CutOffNoNodeWhenAHostFails(t *testing.T) {
 			if os.Getenv(matrixVariable) != "" {
 				injections = nil
 				for _, step := range s.steps(t) {
-					injections = append(injections, ansible.Injection{Step: step, Failure: ansible.Failed},
-						ansible.Injection{Step: step, Failure: ansible.Unreachable})
+					// An unreadable list is only a warning.
+					if !strings.HasSuffix(step, ": List the admitted nodes") {
+						injections = append(injections, ansible.Injection{Step: step, Failure: ansible.Failed})
+					}
+					injections = append(injections, ansible.Injection{Step: step, Failure: ansible.Unreachable})
 				}
 			}
 			if len(injections) == 0 {
