@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/go-version"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
@@ -61,8 +63,8 @@ const installGuide = "docs/guides/install.md"
 
 func TestVersionTable_MatchesMakefileVersions(t *testing.T) {
 	var listed []string
-	row := regexp.MustCompile(`(?m)^\| (Terraform|OpenTofu) ([\d.]+) \|`)
-	for _, match := range row.FindAllStringSubmatch(topLevelFile(t, installGuide), -1) {
+	sentence := regexp.MustCompile("(?m)^`make test-compat` checks .*").FindString(topLevelFile(t, installGuide))
+	for _, match := range regexp.MustCompile(`(Terraform|OpenTofu) (\d+\.\d+\.\d+)`).FindAllStringSubmatch(sentence, -1) {
 		listed = append(listed, strings.ToLower(match[1])+"-"+match[2])
 	}
 	want := "\nVERSIONS := " + strings.Join(listed, " ") + "\n"
@@ -80,30 +82,37 @@ func topLevelFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// make test-compat runs this test once for each row of the install guide's version table.
+// make test-compat runs this test once for each version that the install guide lists.
 func TestAccThisVersion_SupportsFeaturesListedInGuide(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	// Traced makes Terraform install and start the provider itself.
 	s := harness.Traced(t, w.Kube())
-	version := "| " + cliVersion(s) + " |"
-	head, row := "| |", version
+	running := cliVersion(s)
 	for _, one := range features(w) {
-		head += " " + one.name + " |"
-		row += " " + supports(s, w.Kube(), one) + " |"
-	}
-	t.Log("\n" + head + "\n" + row)
-	guide := topLevelFile(t, installGuide)
-	if !strings.Contains(guide, head+"\n") {
-		t.Error("the table in the install guide has another head")
-	}
-	if strings.Contains(guide, version) && !strings.Contains(guide, row+"\n") {
-		t.Error("the install guide says otherwise")
+		want := running.GreaterThanOrEqual(documentedMinimum(t, one))
+		if got := supports(s, w.Kube(), one); got != want {
+			t.Errorf("%s in version %s: supported is %t, and the install guide says otherwise", one.name, running, got)
+		}
 	}
 }
 
-// supports applies the feature. It returns "yes" on success, and "no" after the expected error.
-func supports(s *harness.Session, provider string, one feature) string {
+// documentedMinimum returns the install guide's oldest version with the feature, for the CLI under test.
+func documentedMinimum(t *testing.T, one feature) *version.Version {
+	t.Helper()
+	row := regexp.MustCompile(`(?mi)^\| (?:[^|]*, )?` + regexp.QuoteMeta(one.name) + `[^|]*\| ([\d.]+) \| ([\d.]+)`).
+		FindStringSubmatch(topLevelFile(t, installGuide))
+	if row == nil {
+		t.Fatalf("the install guide has no row for %s", one.name)
+	}
+	if acctest.UnderOpenTofu() {
+		return version.Must(version.NewVersion(row[2]))
+	}
+	return version.Must(version.NewVersion(row[1]))
+}
+
+// supports applies the feature. It returns true on success, and false after the expected error.
+func supports(s *harness.Session, provider string, one feature) bool {
 	s.T.Helper()
 	if one.before != "" {
 		s.Configure(provider + one.before)
@@ -116,26 +125,23 @@ func supports(s *harness.Session, provider string, one feature) string {
 	}
 	if run.ExitCode == 0 {
 		s.Plan(harness.Empty)
-		return "yes"
+		return true
 	}
 	if one.lacking == nil {
 		s.T.Fatalf("%s: %s%s", one.name, run.Stdout, run.Stderr)
 	}
 	harness.Wants(s.T, string(run.Stderr), one.lacking...)
-	return "no"
+	return false
 }
 
-// cliVersion returns the name and version of the CLI under test.
-func cliVersion(s *harness.Session) string {
+// cliVersion returns the version of the CLI under test.
+func cliVersion(s *harness.Session) *version.Version {
 	s.T.Helper()
-	var version struct {
-		Terraform string `json:"terraform_version"`
+	var cli struct {
+		Version version.Version `json:"terraform_version"`
 	}
-	if err := json.Unmarshal([]byte(s.Run(0, "version", "-json")), &version); err != nil {
+	if err := json.Unmarshal([]byte(s.Run(0, "version", "-json")), &cli); err != nil {
 		s.T.Fatal(err)
 	}
-	if acctest.UnderOpenTofu() {
-		return "OpenTofu " + version.Terraform
-	}
-	return "Terraform " + version.Terraform
+	return cli.Version.Core()
 }

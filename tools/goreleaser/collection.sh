@@ -8,6 +8,6 @@ set -euo pipefail
 root=$(dirname "$0")/../..
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-cp -R "$root/ansible/." "$root/LICENSE" "$root/CHANGELOG.md" "$copy"
+cp -R "$root/ansible/." "$root/LICENSE" "$root/CHANGELOG.md" "$root/UPGRADING.md" "$copy"
 sed "s/^version: .*/version: $1/" "$root/ansible/galaxy.yml" >"$copy/galaxy.yml"
 ansible-galaxy collection build --output-path "$2" "$copy"

@@ -53,7 +53,11 @@ func TestAccCompatRecipe_OpenTofuMockProvider(t *testing.T) {
 	w.run(0, "init")
 	harness.Wants(t, w.run(1, "test"), "Invalid value")
 
-	w.write("check.tf", harness.GuideCheck(t, "gossip_key"))
+	w.write("check.tf", harness.GuideCheck(t, "gossip_key")+harness.GuideCheck(t, "authority")+`
+resource "billet_wire_authority" "this" {
+  deployment = "0123456789abcdef0123456789abcdef"
+  store      = { secrets_manager = { secret_id = "billet/authority", region = "eu-west-1" } }
+}`)
 	w.write("main.tftest.hcl", replace(t, blocks[1], "refresh_failed_at ", "# "))
 	harness.Wants(t, w.run(1, "test"), "could not be read")
 
