@@ -92,7 +92,7 @@ control_plane:
 		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, ca: %q}}}}\n",
 			n.Name, n.Cert, n.CA)
 	}
-	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory"), []byte(inventory.String()), 0o644))
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory.yaml"), []byte(inventory.String()), 0o644))
 }
 
 func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T) {
