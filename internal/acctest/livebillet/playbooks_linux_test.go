@@ -57,7 +57,7 @@ func (s *site) useTerraform() (apply func(flags ...string) string) {
 	return apply
 }
 
-// useAnsible installs the collection and writes the file that the guide calls inventory.
+// useAnsible installs the collection and writes the file that the guide calls inventory.yaml.
 func (s *site) useAnsible(nodes ...*Node) {
 	s.t.Helper()
 	runner := ansible.New(s.t)
