@@ -32,7 +32,7 @@ locals {
 
 # Do not name the recipient by address: gpg may encrypt to a key that it finds on the network.
 variable "encrypt" {
-  description = "Command that encrypts its standard input and saves the result."
+  description = "Command that encrypts its standard input and saves the result as node-wire-authority.gpg."
   type        = string
   default     = "gpg --batch --yes --recipient-file ops.asc --output node-wire-authority.gpg --encrypt"
 }
@@ -59,7 +59,7 @@ resource "terraform_data" "backup" {
     command = <<-SHELL
       umask 077
       file=node-wire-authority.gpg
-      [ ! -e $file ] || cp -p $file "$file.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      [ ! -e $file ] || cp -p $file "$(mktemp "$file.$(date -u +%Y%m%dT%H%M%SZ).XXXXXX")" || exit
       printf '%s' "$DOCUMENT" | ${var.encrypt}
     SHELL
 

@@ -16,7 +16,9 @@ import (
 )
 
 func TestPublish_CreatesNoFileNamedAfterAWindowsPath(t *testing.T) {
-	for _, name := range []string{`C:\share\ca.json`, `\\server\share\ca.json`, `.\ca.json`, "d:shareca.json"} {
+	for _, name := range []string{
+		`C:\share\ca.json`, `\\server\share\ca.json`, `.\ca.json`, "d:shareca.json", `share\ca.json`, `%APPDATA%\ca.json`,
+	} {
 		f, work := harness.NewFleet(t), t.TempDir()
 		dir, _ := f.Publisher()
 		h := &hosts{t: t, store: "file=" + name}
@@ -36,6 +38,15 @@ func TestPublish_CreatesNoFileNamedAfterAWindowsPath(t *testing.T) {
 		run(0, "status")
 		_, rotated := f.Rotate(dir)
 		harness.Wants(t, run(0, "publish"), "Published: "+rotated)
+	}
+}
+
+func TestPublish_CreatesUnusualNameInAChosenDirectory(t *testing.T) {
+	for _, name := range []string{"a:prod.json", `a\b.json`} {
+		f := harness.NewFleet(t)
+		dir, fingerprint := f.Publisher()
+		h := &hosts{t: t, store: "file=" + filepath.Join(filepath.Dir(f.Store), name)}
+		harness.Wants(t, exitsWith(t, 0, h.command("publish", dir)), "Published: "+fingerprint)
 	}
 }
 

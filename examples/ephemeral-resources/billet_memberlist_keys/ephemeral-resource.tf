@@ -12,7 +12,7 @@ resource "terraform_data" "escrow" {
 
   provisioner "local-exec" {
     command     = <<-SHELL
-      [ ! -e keys.gpg ] || cp -p keys.gpg "keys.gpg.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      [ ! -e keys.gpg ] || cp -p keys.gpg "$(mktemp "keys.gpg.$(date -u +%Y%m%dT%H%M%SZ).XXXXXX")" || exit
       printf '%s' "$KEYS" | gpg --batch --yes --encrypt --recipient-file ops.asc --output keys.gpg
     SHELL
     environment = { KEYS = ephemeral.billet_memberlist_keys.antrea.text }

@@ -16,7 +16,7 @@ resource "terraform_data" "backup" {
 
   provisioner "local-exec" {
     command = <<-SHELL
-      [ ! -e authority.gpg ] || cp -p authority.gpg "authority.gpg.$(date -u +%Y%m%dT%H%M%SZ)" || exit
+      [ ! -e authority.gpg ] || cp -p authority.gpg "$(mktemp "authority.gpg.$(date -u +%Y%m%dT%H%M%SZ).XXXXXX")" || exit
       printf '%s' "$DOCUMENT" | gpg --batch --yes --encrypt --recipient-file ops.asc --output authority.gpg
     SHELL
     environment = {
