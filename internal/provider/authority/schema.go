@@ -144,7 +144,7 @@ func storeField(description string) attrs.Field {
 							"is set here. Other tags are preserved."},
 					"region": region,
 				}},
-			inFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600.",
+			inFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600 on Unix.",
 				Fields: map[string]attrs.Field{
 					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath(), namesFile{}},
 						Description: "Absolute, or starting with `~/`."},

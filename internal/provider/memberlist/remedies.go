@@ -19,10 +19,11 @@ var howToForget = "To stop managing the Secret, run this before you remove the r
 	paste.Block("terraform state rm ADDRESS")
 
 // howToRecoverLost gives the remedies for a lost key that keys_wo can restore, the safest first.
-var howToRecoverLost = "A running antrea-controller restores the Secret: do not restart it, wait a " +
-	"minute, and plan again. Otherwise decrypt your backup to " + backupFile + ", one key per line, " +
-	"add this to the resource and apply. A backup without that key is refused. Afterwards, remove " +
-	"the line and the file:" + paste.Block(`keys_wo = [file("`+backupFile+`")]`)
+var howToRecoverLost = "A running antrea-controller restores the Secret: do not restart it, " +
+	"wait a minute, and plan again. Otherwise decrypt your backup to " + backupFile + ", one key " +
+	"per line, add this to the resource and apply. A backup without that key is refused. " +
+	"Afterwards, remove the line and the file:" +
+	paste.Block(`keys_wo = [file("`+backupFile+`")]`)
 
 // restoreCommand runs the script for the cases that keys_wo does not cover. uid is the Secret whose
 // keys the script may overwrite, or "" for none. The command is one line without shell syntax, so

@@ -175,7 +175,8 @@ func (in instance) afterRecreation(uid ktypes.UID) instance {
 // would know of no key and generate a new key.
 func (in instance) afterFailedCreate(prior priorRecord, ids claims.IDs) instance {
 	history := prior.State.history
-	history.Sighted = cmp.Or(in.private.History.Sighted, history.Sighted) // the key that stopped the create
+	// The create may have stopped at a key that the destroyed instance never saw.
+	history.Sighted = cmp.Or(in.private.History.Sighted, history.Sighted)
 	in = in.inheriting(prior)
 	in.private.History = history.AfterRead(keys.Observation{}) // no live key is shown
 	in.private.IDs, in.private.Refresh = ids, in.config.refreshOnceApplied()
