@@ -79,6 +79,7 @@
       billetdev.authority.check_nodes:
         plan: "{{ _plan }}"
         hosts: "{{ _candidate_hosts }}"
+        doubtful: "{{ _candidates.doubtful }}"
         abandoned: "{{ _abandoned }}"
       register: _renewals
       run_once: true

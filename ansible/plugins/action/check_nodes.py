@@ -8,10 +8,12 @@ from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.renewal import Progress, State
 
+NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
+
 
 class ActionModule(Check):
-    def perform(self, plan: Result, hosts: list[str], abandoned: list[str]) -> Result:
-        """hosts is the result of find_nodes."""
+    def perform(self, plan: Result, hosts: list[str], doubtful: list[str], abandoned: list[str]) -> Result:
+        """hosts and doubtful are the result of find_nodes."""
         unknown = [name for name in abandoned if name not in hosts]
         if unknown:
             raise Refusal(
@@ -20,6 +22,9 @@ class ActionModule(Check):
             )
         results = {host: self.host_variable(host, "_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
+        # Nothing says that these hosts are nodes, so they must not stop the run.
+        unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
+        progress.update({host: Progress(State.NOT_A_NODE, "not inspected") for host in unasked})
         # A node that was found on a controller does not show that the inventory lists the fleet.
         listed = [
             host for host, result in results.items() if host not in plan["steps"] or (result or {}).get("listed", True)
@@ -35,7 +40,13 @@ class ActionModule(Check):
 
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         report = renewal.summarize(progress)
-        for warning in self.compare_admissions(plan, progress):
+        warnings = self.compare_admissions(plan, progress)
+        if unasked:
+            warnings.append(
+                f"These hosts were not inspected, and their billet_config cannot be computed: {', '.join(unasked)}. "
+                "Add those that are nodes to the group linux or macos."
+            )
+        for warning in warnings:
             Display().warning(warning)
             report.append(f"Warning: {warning}")
         reasons = []

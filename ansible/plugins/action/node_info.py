@@ -24,12 +24,11 @@ class ActionModule(Action):
         if authority and self.variables["inventory_hostname"] not in abandoned:
             directory = MACOS_DIRECTORY if "macos" in groups else LINUX_DIRECTORY
             found = self.run_module("node_info", named=config, packaged=f"{directory}/billet.yaml", binary=binary)
-            progress = nodes.inspect(
-                running=[nodes.File(**file) for file in found["running"]],
-                files=[nodes.File(**file) for file in found["files"]],
-                expected=inventory.expectation(self.host, directory, in_node_group=in_node_group),
-                judge=lambda tls: self.judge(tls, authority),
-            )
+            expected = inventory.expectation(self.host, directory, in_node_group=in_node_group)
+            progress = nodes.inspect(nodes.Host.from_result(found), expected, lambda tls: self.judge(tls, authority))
+        # One inventory may hold several deployments, each in its own groups.
+        if progress.state is State.OTHER_DEPLOYMENT and not in_node_group:
+            progress = Progress(State.NOT_A_NODE, progress.state.value, progress.read)
         return {
             **progress.as_result(),
             "listed": in_node_group or inventory.is_set(self.host, "node", "tls"),

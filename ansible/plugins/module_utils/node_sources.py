@@ -18,6 +18,13 @@ class Source(NamedTuple):
     root: str = ""
 
 
+class NodeUnit(NamedTuple):
+    # Empty if the command does not name the file.
+    config: str
+    # An enabled unit starts its node at the next boot.
+    enabled: bool
+
+
 def running_nodes(module: AnsibleModule, binary: str) -> List[Source]:
     """Returns the configuration of each "billet node" process, whatever started the process."""
     if not os.path.isdir(f"{PROC}/self"):
@@ -33,7 +40,8 @@ def running_nodes(module: AnsibleModule, binary: str) -> List[Source]:
 
 def inspect_process(directory: str, binary: str) -> Optional[Source]:
     words = read_words(f"{directory}/cmdline")
-    if not is_node(words, binary):
+    # The program may have been started through a link with a different name.
+    if words[1:2] != ["node"] or not (is_node(words, binary) or is_billet(program_of(directory), binary)):
         return None
     config = config_flag(words) or default_config(directory)
     if not os.path.isabs(config):
@@ -43,8 +51,19 @@ def inspect_process(directory: str, binary: str) -> Optional[Source]:
     return Source(config, root if os.path.exists(root) and not os.path.samefile(root, "/") else "")
 
 
+def program_of(directory: str) -> str:
+    try:
+        return os.readlink(f"{directory}/exe")
+    except (FileNotFoundError, PermissionError):
+        return ""
+
+
 def is_node(words: List[str], binary: str) -> bool:
-    return words[1:2] == ["node"] and (words[0] == binary or os.path.basename(words[0]).startswith("billet"))
+    return words[1:2] == ["node"] and is_billet(words[0], binary)
+
+
+def is_billet(program: str, binary: str) -> bool:
+    return program == binary or os.path.basename(program).startswith("billet")
 
 
 def config_flag(words: List[str]) -> str:
@@ -81,22 +100,26 @@ def listed_by_ps(module: AnsibleModule, binary: str) -> List[Source]:
     return sorted({Source(config_flag(words) or default) for words in commands if is_node(words, binary)})
 
 
-def unit_config(module: AnsibleModule) -> str:
-    """Returns the file with which systemd would start the node, drop-ins included, or an empty text."""
+def node_unit(module: AnsibleModule) -> Optional[NodeUnit]:
+    """Returns how systemd would start the node, drop-ins included, or None if there is no such unit."""
     systemctl = module.get_bin_path("systemctl")
     if not systemctl:
-        return ""
-    status, stdout, stderr = module.run_command([systemctl, "show", "--property=ExecStart", "--", NODE_UNIT])
+        return None
+    status, stdout, stderr = module.run_command(
+        [systemctl, "show", "--property=ExecStart,UnitFileState", "--", NODE_UNIT]
+    )
     # This directory is how sd_booted(3) tells whether systemd runs.
     if status != 0 and os.path.isdir("/run/systemd/system"):
         raise Refusal(f"Cannot read {NODE_UNIT}: {stderr.strip()}")
     command = re.search(r"argv\[\]=(.*?) ; ", stdout)
-    return config_flag(split_command(command.group(1))) if command else ""
+    if not command:
+        return None
+    return NodeUnit(config_flag(split_command(command.group(1))), enabled="UnitFileState=enabled" in stdout)
 
 
 def split_command(line: str) -> List[str]:
-    """ps and systemctl print arguments without quotes, so a flag's value runs up to the next flag."""
-    command, *flags = re.split(r" (?=-)", line)
+    """ps and systemctl print arguments without quotes, so a flag's value runs up to the next flag or variable."""
+    command, *flags = re.split(r" (?=[-$])", line)
     words = command.split()
     for flag in flags:
         words += re.split(r"[= ]", flag, maxsplit=1)

@@ -11,18 +11,22 @@ author: The terraform-provider-billet maintainers
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Result, run_module
-from ..module_utils.node_sources import Source, running_nodes, unit_config
+from ..module_utils.node_sources import NODE_UNIT, Source, node_unit, running_nodes
 
 
 def read(module: AnsibleModule) -> Result:
     named, packaged = module.params["named"], module.params["packaged"]
-    # The package's own unit names the packaged file on every host, so only a changed unit says more.
-    in_unit = unit_config(module)
-    paths = [named, packaged] if in_unit in ("", packaged) else [in_unit, named, packaged]
-    return {
-        "running": [read_config(source) for source in running_nodes(module, module.params["binary"])],
-        "files": [read_config(Source(path)) for path in sorted(set(paths), key=paths.index)],
-    }
+    files = [read_config(Source(path)) for path in ([named] if named == packaged else [named, packaged])]
+    unit, enabled = node_unit(module), []
+    # The package's own unit names the packaged file on every host, so it says nothing until it is enabled.
+    if unit and (unit.enabled or unit.config != packaged):
+        in_unit = read_config(Source(unit.config))
+        if in_unit.get("absent") and unit.config != packaged:
+            in_unit = {"path": NODE_UNIT, "root": "", "error": "its command names no file that exists"}
+        files = [in_unit, *(file for file in files if file != in_unit)]
+        enabled = [in_unit] if unit.enabled else []
+    running = [read_config(source) for source in running_nodes(module, module.params["binary"])]
+    return {"running": running, "enabled": [file for file in enabled if file not in running], "files": files}
 
 
 def read_config(source: Source) -> Result:

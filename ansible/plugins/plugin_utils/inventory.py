@@ -8,12 +8,12 @@ from .renewal import Progress, State
 from .variables import Unresolved, Variables
 
 
-def may_be_node(host: Variables) -> bool:
-    """A billet_config that cannot be computed may have a node section, so the host must be asked."""
+def has_node(host: Variables) -> bool | None:
+    """Returns None if billet_config cannot be computed."""
     try:
         return host.lookup("billet_config", "node") is not None
     except Unresolved:
-        return True
+        return None
 
 
 def is_set(host: Variables, *path: str) -> bool:
@@ -28,19 +28,19 @@ def expectation(host: Variables, directory: str, *, in_node_group: bool) -> Expe
     """directory is where billet's package keeps billet.yaml."""
     # billet has no default for node.tls. These are the paths that "billet ca issue" suggests.
     default = NodeTLS(cert=f"{directory}/tls/node.crt", ca=f"{directory}/tls/ca.crt", key="")
-    has_node = is_set(host, "node")
+    is_node = bool(has_node(host))
     try:
         if host.lookup("billet_config", "node", "tls") is not None:
             cert, ca, key = (host.text("billet_config", "node", "tls", name) for name in ("cert", "ca", "key"))
-            return Expectation(NodeTLS(cert or default.cert, ca or default.ca, key), None, has_node)
-        if has_node:
+            return Expectation(NodeTLS(cert or default.cert, ca or default.ca, key), None, is_node)
+        if is_node:
             dials_loopback = is_loopback(server_address(host))
             verdict = Progress(State.READY, "needs no certificate") if dials_loopback else None
         else:
             verdict = None if in_node_group and not is_set(host, "server") else Progress(State.NOT_A_NODE)
     except Unresolved as error:
-        verdict = Progress(State.UNRESOLVED, str(error)) if in_node_group or has_node else Progress(State.NOT_A_NODE)
-    return Expectation(default, verdict, has_node)
+        verdict = Progress(State.UNRESOLVED, str(error)) if in_node_group or is_node else Progress(State.NOT_A_NODE)
+    return Expectation(default, verdict, is_node)
 
 
 def server_address(host: Variables) -> str:

@@ -1,7 +1,7 @@
 """Decides whether a host is a node, and which certificate the node uses.
 
-The configuration with which a node runs decides, or else the first of the host's files that has a
-node section. Without such a file, the inventory says what to expect.
+The configuration with which a node runs, or will run after a boot, decides, or else the first of the
+host's files that has a node section. Without such a file, the inventory says what to expect.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 
+from ..module_utils.errors import Result
 from .config import NodeTLS, parse_config
 from .renewal import Progress, State, combine
 
@@ -42,13 +43,29 @@ class Expectation:
 Judge = Callable[[NodeTLS], Progress]
 
 
-def inspect(running: Sequence[File], files: Sequence[File], expected: Expectation, judge: Judge) -> Progress:
-    """running holds the configuration of each node process, and files the other candidates, the likeliest first."""
-    verdicts = [judge_config(file, judge) or unusable(file) for file in running]
+@dataclass(frozen=True)
+class Host:
+    """The configurations that the module node_info found."""
+
+    # The file of each node process.
+    running: Sequence[File]
+    # The file of an enabled unit, unless a process uses that file.
+    enabled: Sequence[File]
+    # The files that a stopped node may use, the likeliest first.
+    files: Sequence[File]
+
+    @classmethod
+    def from_result(cls, result: Result) -> Host:
+        return cls(*([File(**file) for file in result[name]] for name in ("running", "enabled", "files")))
+
+
+def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
+    verdicts = [judge_config(file, judge) or unusable(file) for file in host.running]
+    verdicts += filter(None, (judge_config(file, judge) for file in host.enabled))
     # The retirement does not affect a node of a different deployment that runs on the same host.
     if own := [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]:
         return combine(own)
-    present = [file for file in files if not file.absent]
+    present = [file for file in host.files if not file.absent]
     for file in present:
         if verdict := judge_config(file, judge):
             return verdict
@@ -71,13 +88,17 @@ def judge_expectation(present: Sequence[File], expected: Expectation, judge: Jud
     """Judges a host on which no node runs, and none of whose files has a node section."""
     verdict = judge(expected.tls)
     if verdict.state is State.NO_CERTIFICATE:
-        if broken := [file for file in present if parse_config(file.text) is None]:
-            return unusable(broken[0])
-        if present and not expected.has_node:
-            verdict = Progress(State.NOT_A_NODE)
-        elif expected.without_certificate:
-            verdict = expected.without_certificate
-    return replace(verdict, read=(*(file.path for file in present), *verdict.read))
+        verdict = judge_without_certificate(present, expected) or verdict
+    return replace(verdict, read=tuple(dict.fromkeys((*(file.path for file in present), *verdict.read))))
+
+
+def judge_without_certificate(present: Sequence[File], expected: Expectation) -> Progress | None:
+    """Returns None if the host should have a certificate."""
+    if broken := [file for file in present if parse_config(file.text) is None]:
+        return unusable(broken[0])
+    if present and not expected.has_node:
+        return Progress(State.NOT_A_NODE)
+    return expected.without_certificate
 
 
 def unusable(file: File) -> Progress:

@@ -25,7 +25,7 @@ class State(Enum):
     EXPIRED = "has an expired certificate"
     NOT_YET_VALID = "has a certificate that is not yet valid"
     DISTRUSTS = "does not trust the new authority"
-    WRONG_KEY = "lacks the private key of its certificate"
+    WRONG_KEY = "has a key that cannot be read or does not match its certificate"
     OTHER_DEPLOYMENT = "has a certificate of a different deployment"
     NO_CERTIFICATE = "has no certificate"
     UNREADABLE = "has a certificate file that cannot be read"
@@ -43,11 +43,14 @@ REMEDIES = {
     State.EXPIRED: "An expired certificate cannot be renewed. Issue a new certificate.",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
     State.DISTRUSTS: "Issue a new certificate, and install the ca.crt that comes with it.",
-    State.WRONG_KEY: "Install the node.key that comes with the certificate, and let Ansible's account read it.",
+    State.WRONG_KEY: "Install the node.key that comes with the certificate, or let Ansible's account read the key.",
     State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
     State.NO_CERTIFICATE: "Start the node, or set authority_billet_config to the node's billet.yaml.",
     State.UNREADABLE: "Check the files, and that authority_billet_config names the node's billet.yaml.",
-    State.NO_CONFIG: "Repair the file, or let Ansible's account read the file.",
+    State.NO_CONFIG: (
+        "Repair the file, or let Ansible's account read the file. If the file has moved, restart the node. "
+        "For a stopped node, set authority_billet_config."
+    ),
     State.UNRESOLVED: "Set authority_billet_config to the host's billet.yaml, or define the variable.",
     State.UNREACHABLE: "Restore access.",
     State.FAILED: "Correct the failure.",

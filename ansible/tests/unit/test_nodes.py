@@ -39,19 +39,20 @@ def _host(tmp_path, monkeypatch):
     Path("proc/self").mkdir(parents=True)
 
 
-def install_systemctl(command):
+def install_systemctl(command, state="disabled"):
     script = Path("bin/systemctl")
     script.parent.mkdir(exist_ok=True)
     line = f"ExecStart={{ path=/usr/bin/billet ; argv[]={command} ; ignore_errors=no ; pid=0 }}" if command else ""
-    script.write_text(f"#!/bin/sh\necho '{line}'\n")
+    script.write_text(f"#!/bin/sh\necho '{line}'\necho UnitFileState={state}\n")
     script.chmod(0o755)
 
 
-def start(*words, root="/", environment=()):
+def start(*words, root="/", environment=(), program="/bin/other"):
     process = Path("proc", str(len(os.listdir("proc"))))
     process.mkdir()
     (process / "cmdline").write_text("".join(f"{word}\0" for word in words))
     (process / "environ").write_text("\0".join(environment))
+    (process / "exe").symlink_to(program)
     (process / "cwd").symlink_to(Path.cwd())
     (process / "root").symlink_to(Path(root).absolute())
 
@@ -159,6 +160,8 @@ STARTS = {
     "authority_billet_binary": lambda: start("/opt/runner", "node", "--config", "node.yaml"),
     "HOME": lambda: start("billet", "node", environment=[f"HOME={Path.cwd()}"]),
     "XDG_CONFIG_HOME": lambda: start("billet", "node", environment=["HOME=/", f"XDG_CONFIG_HOME={Path.cwd()}/.config"]),
+    "link with a different name": lambda: start("current", "node", "--config=node.yaml", program="/usr/bin/billet"),
+    "stopped unit with a variable": lambda: install_systemctl("billet node --config node.yaml $EXTRA_ARGS"),
     "stopped unit": lambda: install_systemctl("/usr/bin/billet node --config node.yaml"),
     "stopped unit, space in the path": lambda: install_systemctl("billet node --config=my node.yaml --upgrade-probe"),
 }
@@ -175,7 +178,36 @@ def test_the_configuration_with_which_the_node_runs_decides(start_node, packaged
     assert inspect("linux", None, files)["state"] == state.value
 
 
-def test_the_packages_own_unit_says_nothing():
+@pytest.mark.parametrize("other", [NODE, LOOPBACK])
+@pytest.mark.parametrize("running", [False, True])
+def test_the_stopped_node_of_an_enabled_unit_counts(other, running):
+    install_systemctl(f"/usr/bin/billet node --config {PACKAGED}", "enabled")
+    if running:
+        start("billet", "node", "--config", "custom.yaml")
+    files = {"custom.yaml": other, "own/node.crt": RENEWED, PACKAGED: OTHER_NODE, "other/node.crt": UNRENEWED}
+    assert inspect("linux", None, files)["state"] == State.NOT_RENEWED.value
+
+
+def test_an_enabled_unit_without_a_node_section_starts_no_node():
+    install_systemctl(f"/usr/bin/billet node --config {PACKAGED}", "enabled")
+    assert inspect("control_plane", None, {PACKAGED: SERVER})["state"] == State.NOT_A_NODE.value
+
+
+@pytest.mark.parametrize("command", ["billet node --config ${CONFIG}", "billet node --config gone.yaml", "start-node"])
+def test_a_changed_unit_that_names_no_file_needs_authority_billet_config(command):
+    install_systemctl(command)
+    assert inspect("linux", None, {PACKAGED: SERVER})["state"] == State.NO_CONFIG.value
+    assert inspect("linux", None, {"custom.yaml": NODE, "own/node.crt": RENEWED})["state"] == State.READY.value
+
+
+@pytest.mark.parametrize(("group", "state"), [("staging", State.NOT_A_NODE), ("linux", State.OTHER_DEPLOYMENT)])
+def test_a_node_of_a_different_deployment_is_refused_only_in_a_node_group(group, state):
+    start("billet", "node", "--config", PACKAGED)
+    files = {PACKAGED: NODE, "own/node.crt": OLD.issue(subject="CN=n1,O=theirs")}
+    assert inspect(group, NODE, files)["state"] == state.value
+
+
+def test_the_packages_disabled_unit_says_nothing():
     install_systemctl(f"/usr/bin/billet node --config {PACKAGED}")
     files = {"custom.yaml": NODE, "own/node.crt": RENEWED, PACKAGED: OTHER_NODE, "other/node.crt": UNRENEWED}
     assert inspect("linux", None, files)["state"] == State.READY.value
@@ -257,7 +289,8 @@ def test_a_host_with_a_node_in_billet_config_is_inspected_in_any_group():
         "server": {"billet_config": SERVER},
     }
     variables = {"hostvars": hosts, "groups": {"all": list(hosts), "linux": ["n1"]}}
-    assert run_action("find_nodes", variables, groups=["linux"])["hosts"] == ["n1", "gpu", "computed", "unknown"]
+    found = run_action("find_nodes", variables, groups=["linux"])
+    assert (found["hosts"], found["doubtful"]) == (["n1", "gpu", "computed", "unknown"], ["unknown"])
 
 
 @pytest.mark.parametrize("arguments", [{"authority": ""}, {"abandoned": ["h"]}])

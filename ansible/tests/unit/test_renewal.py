@@ -55,12 +55,13 @@ READY, SERVER = found(State.READY), found(State.NOT_A_NODE, listed=False)
 POOL = SERVER | {"has_pool": True}
 
 
-def check_nodes(a, n1, abandoned=(), admissions=None, **variables):
+def check_nodes(a, n1, abandoned=(), admissions=None, doubtful=(), **variables):
     return run_action(
         "check_nodes",
         {"hostvars": {"a": {"_node": a, "_admissions": admissions}, "n1": {"_node": n1}}, **variables},
         plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},
         hosts=["a", "n1"],
+        doubtful=doubtful,
         abandoned=abandoned,
     )
 
@@ -119,3 +120,12 @@ def test_an_admitted_node_that_no_host_showed_only_warns(admissions, warning):
 def test_a_node_is_known_by_the_name_in_its_certificate(state):
     result = check_nodes(SERVER, found(state, names=["node-1"]), admissions={"admitted": ["node-1"]})
     assert "Warning" not in str(result["report"])
+
+
+@pytest.mark.parametrize(
+    ("n1", "passed"), [(None, True), ({"unreachable": True}, True), (found(State.NOT_RENEWED), False)]
+)
+def test_a_host_that_may_not_be_a_node_stops_the_run_only_on_evidence(n1, passed):
+    result = check_nodes(READY, n1, doubtful=["n1"])
+    assert result["passed"] is passed
+    assert ("cannot be computed: n1." in result["report"][-1]) is passed

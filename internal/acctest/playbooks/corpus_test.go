@@ -51,7 +51,7 @@ var corpus = map[string][]corpusFleet{
 		{name: "drop-in", playbook: "retire", today: "has not renewed (1): n2", refusedBy: []string{"37d996a", "f886c25"}},
 		{name: "gpu", playbook: "retire", today: "has not renewed (1): n2"},
 		{name: "gpu", playbook: "retire", flags: []string{"--limit", "!n2"}, today: "was not checked (1): n2"},
-		{name: "old-key", playbook: "retire", today: "lacks the private key of its certificate (1): n1"},
+		{name: "old-key", playbook: "retire", today: "does not match its certificate (1): n1"},
 		{name: "two-names", playbook: "rotate", today: "are the same machine and state directory"},
 		{name: "two-names", playbook: "retire", today: "are the same machine and state directory"},
 	},

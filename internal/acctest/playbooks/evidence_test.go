@@ -71,7 +71,7 @@ func TestRetire_AccountsForEveryNodeThatAHostOrAControllerShows(t *testing.T) {
 
 	output := f.refuses("retire", "The retirement would disconnect", "--limit", "!away")
 	wantsAll(t, output, "has not renewed (2): "+hidden.verdict()+", "+lazy.verdict()+".",
-		"lacks the private key of its certificate (1): rekeyed ("+rekeyed.key+" is not the certificate's private key",
+		"does not match its certificate (1): rekeyed ("+rekeyed.key+" is not the certificate's private key",
 		"was not checked (1): away. Remove --limit", "ready (1): "+renewed.verdict()+".",
 		"no host showed a certificate (2): away, by-hand.")
 	harness.WantsNot(t, output, "could not be read")
