@@ -32,7 +32,7 @@ func newSite(t *testing.T, controllers int) *site {
 	s := &site{operator: newOperator(t, d.Dir), deployment: d}
 	// The guide also starts a node, which the hosts of other tests must not see.
 	program := filepath.Join(d.Dir, NodeProgram)
-	must(t, os.Symlink(d.Billet, program))
+	must(t, os.Link(d.Billet, program))
 	// Nodes run as the service account here, so that account stands in for root on a node.
 	s.prelude = fmt.Sprintf(`
 billet() { setpriv --reuid %d --regid %d --clear-groups %s "$@"; }

@@ -28,6 +28,7 @@ const nodeConfig = `node:
 // All hosts of all tests share one process table. retire recognizes a node by a program whose name
 // starts with "billet", or by the host's authority_billet_binary. With this name in a directory of
 // its own, a node is therefore visible only to a host that names the node's program.
+// The program must be a hard link, because retire follows a symbolic link.
 const NodeProgram = "runner"
 
 // Node is a host that runs billet's node. Except after Start, the process runs only during a method
@@ -56,7 +57,7 @@ func (d *Deployment) AddNode(name string) *Node {
 	}
 	d.makeOwnedDir(dir)
 	d.makeOwnedDir(tls)
-	d.must(os.Symlink(d.Billet, n.Program))
+	d.must(os.Link(d.Billet, n.Program))
 	d.must(os.WriteFile(n.Config, fmt.Appendf(nil, nodeConfig, name, d.address,
 		filepath.Join(dir, "state"), filepath.Join(dir, "lock"), n.Cert, n.Key, n.CA), 0o644))
 	return n

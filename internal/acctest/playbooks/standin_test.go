@@ -299,7 +299,7 @@ func (s *standIn) issue(name string) *node {
 }
 
 func (s *standIn) startNode(n *node) {
-	must(s.t, os.Symlink(s.binary(), n.program))
+	must(s.t, os.Link(s.binary(), n.program))
 	process := exec.Command(n.program, "node", "--config", n.config)
 	input, err := process.StdinPipe()
 	must(s.t, errors.Join(err, process.Start()))
