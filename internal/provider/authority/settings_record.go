@@ -19,7 +19,8 @@ type settingsRecord struct {
 	// Applied differs from the configuration after a failure or drift, so that the next update sends
 	// the change. Its tags include the default tags.
 	Applied awssettings.Settings `json:"applied"`
-	// DefaultTags are the provider's default_tags as of that apply, which the state does not show.
+	// DefaultTags are the provider's default_tags as of the last apply, which the state does not
+	// show. A refresh puts a drifted value here, so that the plan finds a difference.
 	DefaultTags map[string]string `json:"default_tags,omitempty"`
 	// Unremoved lists the tags that were removed from the tags argument but are still on the store.
 	// Applied alone cannot distinguish those tags from default tags whose removal was denied.
