@@ -1,13 +1,14 @@
 ---
 # plugins/plugin_utils/plans.py decides the steps.
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ _controller_groups + ['localhost', 'all'] }}"
+  strategy: linear
   gather_facts: false
   run_once: true # noqa: run-once[play]
   any_errors_fatal: true
   tags: [always]
   vars_files: [vars/settings.yml]
-  tasks:
+  pre_tasks:
     - name: Check the inventory
       ansible.builtin.import_tasks: tasks/check_inventory.yml
 
@@ -44,7 +45,8 @@
       failed_when: false
 
 - name: Inspect the nodes
-  hosts: all
+  # The default serves --list-hosts and --syntax-check, which run no task.
+  hosts: "{{ _candidate_hosts | default(_node_groups + _controller_groups) }}"
   gather_facts: false
   # billet runs under the login account on a Mac.
   become: "{{ 'macos' not in group_names }}"
@@ -60,7 +62,6 @@
         node_groups: "{{ _node_groups }}"
         abandoned: "{{ _abandoned }}"
       register: _node
-      when: inventory_hostname in _candidate_hosts
       ignore_errors: true
       ignore_unreachable: true
 
@@ -80,6 +81,7 @@
         plan: "{{ _plan }}"
         hosts: "{{ _candidate_hosts }}"
         doubtful: "{{ _candidates.doubtful }}"
+        unloadable: "{{ _candidates.unloadable }}"
         abandoned: "{{ _abandoned }}"
       register: _renewals
       run_once: true
@@ -130,7 +132,7 @@
 
     - name: Show the next steps
       ansible.builtin.debug:
-        msg: "{{ [_publication.report.warnings | default([]), _next_steps, _failover_advice] | flatten }}"
+        msg: "{{ [_publication.report.warnings | default([]), _next_steps, _failover_advice, _renewals.reminders] | flatten }}"
       vars:
         _next_steps:
           - "The previous authority was retired, and only {{ _plan.new }} remains. Update the trust bundle:"

@@ -1,13 +1,14 @@
 ---
 # plugins/plugin_utils/plans.py decides the steps.
 - name: Check the inventory
-  hosts: localhost:all
+  hosts: "{{ _controller_groups + ['localhost', 'all'] }}"
+  strategy: linear
   gather_facts: false
   run_once: true # noqa: run-once[play]
   any_errors_fatal: true
   tags: [always]
   vars_files: [vars/settings.yml]
-  tasks:
+  pre_tasks:
     - name: Check the inventory
       ansible.builtin.import_tasks: tasks/check_inventory.yml
 

@@ -1,5 +1,8 @@
 """Checks that the retirement would disconnect no node."""
 
+from collections.abc import Iterable
+from contextlib import suppress
+
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.display import Display
 
@@ -7,14 +10,39 @@ from ..module_utils.errors import Refusal, Result
 from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.renewal import Progress, State
+from ..plugin_utils.variables import Unresolved
 
 NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
 
 
+def warn_of_uninspected(unasked: list[str], unloadable: list[str]) -> list[str]:
+    """Returns the warnings about hosts that may or may not be nodes."""
+    warnings = []
+    if unloadable:
+        warnings.append(
+            f"These hosts were not inspected, because their variables cannot be loaded ({len(unloadable)}): "
+            f"{admissions.abbreviate(unloadable)}. If any of them is a node, pass its vault password or repair its "
+            'variable files; "ansible-inventory --host NAME" shows the error.'
+        )
+    if unasked:
+        warnings.append(
+            f"These hosts were not inspected, and their billet_config cannot be computed: {', '.join(unasked)}. "
+            "Add those that are nodes to the group linux or macos."
+        )
+    return warnings
+
+
+def host_names(hosts: Iterable[str]) -> set[str]:
+    """A node is often named after its host without the domain."""
+    return {name for host in hosts for name in (host, host.partition(".")[0])}
+
+
 class ActionModule(Check):
-    def perform(self, plan: Result, hosts: list[str], doubtful: list[str], abandoned: list[str]) -> Result:
-        """hosts and doubtful are the result of find_nodes."""
-        unknown = [name for name in abandoned if name not in hosts]
+    def perform(
+        self, plan: Result, hosts: list[str], doubtful: list[str], unloadable: list[str], abandoned: list[str]
+    ) -> Result:
+        """hosts, doubtful and unloadable are the result of find_nodes."""
+        unknown = [name for name in abandoned if name not in hosts and name not in unloadable]
         if unknown:
             raise Refusal(
                 f"authority_abandoned_nodes names {', '.join(unknown)}, which is not a node. Use the nodes' "
@@ -25,27 +53,26 @@ class ActionModule(Check):
         # Nothing says that these hosts are nodes, so they must not stop the run.
         unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
         progress.update({host: Progress(State.NOT_A_NODE, "not inspected") for host in unasked})
+        uninspected = warn_of_uninspected(unasked, [host for host in unloadable if host not in abandoned])
         # A node that was found on a controller does not show that the inventory lists the fleet.
         listed = [
             host for host, result in results.items() if host not in plan["steps"] or (result or {}).get("listed", True)
         ]
         has_nodes = any(progress[host].state is not State.NOT_A_NODE for host in listed)
         if not has_nodes and not self.is_true(plan, "authority_no_nodes"):
-            raise Refusal(
+            reason = (
                 "The inventory has no nodes in the groups linux and macos, so no renewal can be checked. Add the "
                 "nodes. If only controllers hold a node certificate, or no host does, set authority_no_nodes=true."
             )
+            raise Refusal(" ".join([reason, *uninspected]))
         if not plan["restarts"]:
             return {"report": [f"Every controller and the store hold only {plan['new']}. There is nothing to retire."]}
 
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
-        report = renewal.summarize(progress)
-        warnings = self.compare_admissions(plan, progress)
-        if unasked:
-            warnings.append(
-                f"These hosts were not inspected, and their billet_config cannot be computed: {', '.join(unasked)}. "
-                "Add those that are nodes to the group linux or macos."
-            )
+        comparison = self.compare_admissions(plan, progress)
+        report = renewal.summarize(progress, comparison.caveats())
+        reported = host_names(progress) | self.configured_names(host for host in hosts if not progress[host].names)
+        warnings = comparison.warnings(reported, host_names(self.variables["groups"]["all"])) + uninspected
         for warning in warnings:
             Display().warning(warning)
             report.append(f"Warning: {warning}")
@@ -65,12 +92,20 @@ class ActionModule(Check):
             # Without the last key, Ansible prints the report as one line.
             message = " ".join([*reasons, self.refusal_advice])
             return {"failed": True, "msg": message, "report": report, "_ansible_verbose_always": True}
-        return {"report": report}
+        return {"report": report, "reminders": [f"Warning: {reminder}" for reminder in comparison.reminders()]}
 
-    def compare_admissions(self, plan: Result, progress: dict[str, Progress]) -> list[str]:
+    def compare_admissions(self, plan: Result, progress: dict[str, Progress]) -> admissions.Comparison:
         results = {host: self.host_variable(host, "_admissions") for host in plan["steps"]}
         lists = {host: result for host, result in results.items() if result and not result.get("skipped")}
         return admissions.compare(lists, {name for verdict in progress.values() for name in verdict.names})
+
+    def configured_names(self, hosts: Iterable[str]) -> set[str]:
+        """Returns the node names that the inventory gives to the hosts."""
+        names = set()
+        for host in hosts:
+            with suppress(Unresolved):
+                names.add(self.other_host(host).text("billet_config", "node", "name"))
+        return names
 
     def has_pool(self, controller: str) -> bool:
         """The inventory and the controller's own file can each name a pool."""

@@ -3,10 +3,11 @@
 from collections.abc import Mapping
 from typing import Any
 
+from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ..module_utils.errors import Refusal, Result
-from .variables import Variables
+from .variables import Unloadable, Variables
 
 
 def describe_failure(result: Result) -> str:
@@ -46,7 +47,11 @@ class Action(ActionBase):
         return self.variables["hostvars"][host].get(name)
 
     def other_host(self, host: str) -> Variables:
-        values = self.variables["hostvars"].raw_get(host)
+        try:
+            values = self.variables["hostvars"].raw_get(host)
+        except AnsibleError as error:
+            # Ansible's error can quote the file's content.
+            raise Unloadable(f"The variables of {host} cannot be loaded.") from error
         return Variables(values, self._templar.copy_with_new_env(available_variables=values))
 
 

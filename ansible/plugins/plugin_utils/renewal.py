@@ -142,10 +142,10 @@ def combine(verdicts: Sequence[Progress]) -> Progress:
     return replace(verdicts[0], read=tuple(path for verdict in verdicts for path in verdict.read), names=names)
 
 
-def summarize(progress: Mapping[str, Progress]) -> list[str]:
-    """Returns a few lines for a fleet of any size. progress is keyed by host."""
+def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> list[str]:
+    """Returns a few lines for a fleet of any size. progress is keyed by host, and caveats follow the count."""
     counted = [p.state for p in progress.values() if p.state is State.READY or p.state in REMEDIES]
-    lines = [f"{counted.count(State.READY)} of {len(counted)} nodes are ready."]
+    lines = [" ".join([f"{counted.count(State.READY)} of {len(counted)} nodes are ready.", *caveats])]
     for state in (*REMEDIES, State.GIVEN_UP, State.NOT_A_NODE, State.READY):
         hosts = sorted(host for host, p in progress.items() if p.state is state)
         if hosts:

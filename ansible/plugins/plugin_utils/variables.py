@@ -20,6 +20,10 @@ class Unresolved(Refusal):
     """A variable is set, but its value cannot be computed."""
 
 
+class Unloadable(Refusal):
+    """A file with a host's variables cannot be loaded, such as a vault without its password."""
+
+
 @dataclass(frozen=True)
 class Variables:
     # The variables as the inventory gives them, with their templates.

@@ -58,10 +58,15 @@ POOL = SERVER | {"has_pool": True}
 def check_nodes(a, n1, abandoned=(), admissions=None, doubtful=(), **variables):
     return run_action(
         "check_nodes",
-        {"hostvars": {"a": {"_node": a, "_admissions": admissions}, "n1": {"_node": n1}}, **variables},
+        {
+            "groups": {"all": ["a", "n1"]},
+            "hostvars": {"a": {"_node": a, "_admissions": admissions}, "n1": {"_node": n1}},
+            **variables,
+        },
         plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},
         hosts=["a", "n1"],
         doubtful=doubtful,
+        unloadable=[],
         abandoned=abandoned,
     )
 

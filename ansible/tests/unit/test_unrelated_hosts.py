@@ -1,0 +1,116 @@
+"""Hosts that retire does not inspect, and admitted nodes that no host showed."""
+
+import pytest
+import support
+from ansible.errors import AnsibleParserError
+from support import run_action
+
+from plugins.plugin_utils.renewal import Progress, State
+
+NODE = {"billet_config": {"node": {}}}
+READY = Progress(State.READY, names=("n1",)).as_result()
+SERVER = Progress(State.NOT_A_NODE).as_result() | {"listed": False}
+
+
+@pytest.fixture(autouse=True)
+def _vaults(monkeypatch):
+    """The variables of a host whose name begins with "vault" cannot be loaded."""
+
+    def load(hostvars, host):
+        if host.startswith("vault"):
+            raise AnsibleParserError("password: hunter2")
+        return hostvars.get(host)
+
+    monkeypatch.setattr(support.HostVars, "raw_get", load)
+    monkeypatch.setattr(support.HostVars, "__getitem__", load)
+
+
+def retire(others, admissions, abandoned=(), n1=READY):
+    """Runs both actions on the controller a, the node n1 and the other hosts, which are in no group."""
+    hostvars = {"a": {"_node": SERVER, "_admissions": admissions}, "n1": {"_node": n1}, **others}
+    variables = {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": ["a", "n1"]}}
+    found = run_action("find_nodes", variables, groups=["ours"])
+    candidates = {key: found[key] for key in ("hosts", "doubtful", "unloadable")}
+    plan = {"active": "a", "restarts": ["a"], "steps": {"a": {}}}
+    return run_action("check_nodes", variables, plan=plan, abandoned=abandoned, **candidates)
+
+
+def admitted(*names):
+    return {"admitted": ["n1", *names]}
+
+
+def warnings(result):
+    return [line for line in result["report"] if line.startswith("Warning: ")]
+
+
+def test_hosts_whose_variables_cannot_be_loaded_share_one_short_warning():
+    result = retire({f"vault{i}": {} for i in range(200)}, admitted())
+    assert result["passed"]
+    (warning,) = warnings(result)
+    assert "cannot be loaded (200): vault0, vault1, vault2, vault3, vault4 and 195 more." in warning
+    assert "hunter2" not in str(result)
+
+
+def test_an_unreachable_node_is_refused_beside_a_host_that_cannot_be_loaded():
+    result = retire({"vault": {}, "gpu": NODE | {"_node": {"unreachable": True, "msg": "no route"}}}, admitted())
+    assert not result["passed"]
+    assert "is unreachable (1): gpu (no route). Restore access." in result["report"]
+
+
+def test_a_host_that_cannot_be_loaded_can_be_given_up():
+    result = retire({"vault": {}}, admitted(), abandoned=["vault"])
+    assert result["passed"]
+    assert "given up (1): vault." in result["report"]
+    assert not warnings(result)
+
+
+def test_an_inventory_without_nodes_names_the_hosts_that_cannot_be_loaded():
+    result = retire({"vault": {}}, admitted(), n1=SERVER)
+    assert not result["passed"]
+    assert "cannot be loaded (1): vault." in result["msg"]
+
+
+def test_the_count_stands_alone_if_every_admitted_node_was_seen():
+    result = retire({"db": {}}, admitted())
+    assert (result["report"][0], warnings(result), result["reminders"]) == ("1 of 1 nodes are ready.", [], [])
+
+
+def test_the_count_is_followed_by_the_first_unseen_nodes_and_the_reminder_names_all():
+    result = retire({}, admitted(*"bcdefgh"))
+    assert result["passed"]
+    assert result["report"][0].startswith("1 of 1 nodes are ready. billet has admitted")
+    assert result["report"][0].endswith("(7): b, c, d, e, f and 2 more.")
+    for (line,) in (warnings(result), result["reminders"]):
+        assert "(7): b, c, d, e, f, g, h." in line
+        assert "billet nodes deny NAME --fingerprint" in line
+
+
+@pytest.mark.parametrize(
+    ("host", "variables", "abandoned"),
+    [
+        ("x", NODE, True),
+        ("x", NODE, False),
+        ("x", {}, False),
+        ("x.example.com", NODE, True),
+        ("x.example.com", {}, False),
+        ("192.0.2.1", {"billet_config": {"node": {"name": "x"}}}, True),
+        ("x", {"billet_config": {"node": {"name": "{{ ansible_facts.hostname }}"}}}, True),
+    ],
+)
+def test_only_a_node_outside_the_inventory_is_to_be_added(host, variables, abandoned):
+    def warning(*names):
+        (line,) = warnings(retire({host: variables}, admitted(*names), abandoned=[host] if abandoned else []))
+        return line
+
+    assert "Add " not in warning("x")
+    assert ("In the inventory, but not inspected: x." in warning("x")) is (not variables)
+    assert "under another name: stranger. " in warning("x", "stranger")
+
+
+@pytest.mark.parametrize("admissions", [{"msg": "no DSN"}, {"skipped": True}])
+def test_an_unreadable_list_qualifies_the_count_and_names_the_dsn(admissions):
+    result = retire({}, admissions)
+    assert result["passed"]
+    assert result["report"][0] == "1 of 1 nodes are ready. The list of admitted nodes could not be read."
+    for (line,) in (warnings(result), result["reminders"]):
+        assert "needs the DSN in /etc/billet/server.env" in line

@@ -1,0 +1,88 @@
+package playbooks_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+// vault is a file that ansible-vault has encrypted. No test passes its password.
+const vault = `$ANSIBLE_VAULT;1.1;AES256
+62346465373238313361363732386262303963613862386337363761663866633936636237633530
+3433386334633436653864393536656235363333623561300a373365306538616466343562303166
+62373030383461376436313962326465323930393461373166303136613136323965643263613563
+3966393430646265650a616139303966336563663336653039393831396465373332376136323163
+3130
+`
+
+// addGroupWithVariables adds a group of one host, with a file in group_vars.
+func (f *fleet) addGroupWithVariables(groupName, host, content string) {
+	f.t.Helper()
+	f.inventory.add(groupName, host, &hostVariables{})
+	dir := filepath.Join(f.ansible.Home, "group_vars", groupName)
+	must(f.t, errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, "vault.yml"), []byte(content), 0o644)))
+}
+
+func TestPlaybooks_PassOverUnrelatedHosts(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	n := f.addNode("gpu", "n1")
+	// The inventory is sorted by group, so these groups come before and after billet's groups.
+	f.addGroupWithVariables("archive", "db1", vault)
+	f.addGroupWithVariables("broken", "db2", "password: [hunter2\n")
+	f.addGroupWithVariables("workstation", "localhost", vault)
+	f.inventory.add("web", "web1", &hostVariables{})
+
+	f.changesNothing("adopt", "--check")
+	f.play("rotate", "--limit", "!localhost")
+	f.wantRestarts("a")
+	n.renew()
+
+	restore := f.makeUnreachable("n1")
+	f.refuses("retire", "is unreachable (1): n1", "--check")
+	restore()
+	f.refuses("retire", "was not checked (1): n1. Remove --limit", "--limit", "!n1")
+	harness.Wants(t, f.changesNothing("retire", "--list-hosts"), "Inspect the nodes")
+
+	output := f.play("retire")
+	f.wantRestarts("a")
+	wantsAll(t, output, "1 of 1 nodes are ready.", "cannot be loaded (3): db1, db2, localhost.", "was retired")
+	if got := strings.Count(output, "[WARNING]: These hosts"); got != 1 {
+		t.Errorf("%d warnings, want 1:\n%s", got, output)
+	}
+	harness.WantsNot(t, output, "web1")
+	harness.WantsNot(t, output, "hunter2")
+}
+
+func TestRetire_StopsIfANodesVariablesCannotBeLoaded(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	f.addGroupWithVariables("linux", "n1", vault)
+	f.rotateByHand()
+	defer f.untouched()()
+	result := f.ansible.Play(f.arguments("retire", "-e", "authority_no_nodes=true")...)
+	if result.Status == 0 {
+		t.Errorf("the playbook succeeded:\n%s", result.Output)
+	}
+	harness.Wants(t, result.Output, "Attempting to decrypt")
+}
+
+func TestRetire_NamesTheUnseenNodesInTheCountAndAtTheEnd(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	f.addNode("linux", "away")
+	n := f.addNode("linux", "n1")
+	f.controllers[0].issue("by-hand")
+	f.rotateByHand()
+	n.renew()
+	f.nodes, f.variables.Abandoned = []*node{n}, []string{"away"}
+
+	const unseen = "billet has admitted nodes for which no host showed a certificate (2): away, by-hand."
+	report, closing, _ := strings.Cut(f.play("retire"), "TASK [Show the next steps]")
+	wantsAll(t, report, "1 of 1 nodes are ready. "+unseen, "under another name: by-hand.", "billet nodes deny")
+	wantsAll(t, closing, unseen, "is now cut off", "billet nodes deny")
+}
