@@ -1,6 +1,7 @@
 """Finds out whether a host is a node, and whether the retirement would disconnect it."""
 
 from datetime import datetime, timezone
+from functools import cache, partial
 
 from ..module_utils.errors import Result
 from ..plugin_utils import inventory, nodes, renewal
@@ -25,7 +26,8 @@ class ActionModule(Action):
             directory = MACOS_DIRECTORY if "macos" in groups else LINUX_DIRECTORY
             found = self.run_module("node_info", named=config, packaged=f"{directory}/billet.yaml", binary=binary)
             expected = inventory.expectation(self.host, directory, in_node_group=in_node_group)
-            progress = nodes.inspect(nodes.Host.from_result(found), expected, lambda tls: self.judge(tls, authority))
+            judge = cache(partial(self.judge, authority=authority))
+            progress = nodes.inspect(nodes.Host.from_result(found), expected, judge)
         # One inventory may hold several deployments, each in its own groups.
         if progress.state is State.OTHER_DEPLOYMENT and not in_node_group:
             progress = Progress(State.NOT_A_NODE, progress.state.value, progress.read)
@@ -36,6 +38,5 @@ class ActionModule(Action):
         }
 
     def judge(self, tls: NodeTLS, authority: str) -> Progress:
-        found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key)
-        files = renewal.NodeFiles.from_result(tls.cert, found)
-        return renewal.judge(files, authority, datetime.now(timezone.utc))
+        found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key, root=tls.root)
+        return renewal.judge(renewal.NodeFiles.from_result(found), authority, datetime.now(timezone.utc))

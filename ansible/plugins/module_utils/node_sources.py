@@ -10,17 +10,21 @@ from .errors import Refusal
 
 PROC = "/proc"
 NODE_UNIT = "billet-node.service"
+# The flags of "billet node" whose value may be the next word. The other flags are booleans.
+VALUE_FLAGS = ("config", "ca-fingerprint", "join-token")
+# The spellings that Go's flag package accepts.
+TRUE = ("1", "t", "T", "true", "TRUE", "True")
 
 
 class Source(NamedTuple):
     config: str
-    # The prefix of every path of a node in a container, and otherwise empty.
+    # The root directory of the node's process. Empty for the host's own view of the files.
     root: str = ""
 
 
 class NodeUnit(NamedTuple):
-    # Empty if the command does not name the file.
-    config: str
+    # Its config is empty if the command does not name the file.
+    source: Source
     # An enabled unit starts its node at the next boot.
     enabled: bool
 
@@ -41,14 +45,18 @@ def running_nodes(module: AnsibleModule, binary: str) -> List[Source]:
 def inspect_process(directory: str, binary: str) -> Optional[Source]:
     words = read_words(f"{directory}/cmdline")
     # The program may have been started through a link with a different name.
-    if words[1:2] != ["node"] or not (is_node(words, binary) or is_billet(program_of(directory), binary)):
+    if not runs_node(words) or not (is_billet(words[0], binary) or is_billet(program_of(directory), binary)):
         return None
     config = config_flag(words) or default_config(directory)
     if not os.path.isabs(config):
         config = os.path.join(os.readlink(f"{directory}/cwd"), config)
+    return Source(config, root_of(directory))
+
+
+def root_of(directory: str) -> str:
     root = f"{directory}/root"
     # exists is false for another account's process, unless this module runs as root.
-    return Source(config, root if os.path.exists(root) and not os.path.samefile(root, "/") else "")
+    return root if os.path.exists(root) else ""
 
 
 def program_of(directory: str) -> str:
@@ -58,8 +66,12 @@ def program_of(directory: str) -> str:
         return ""
 
 
-def is_node(words: List[str], binary: str) -> bool:
-    return words[1:2] == ["node"] and is_billet(words[0], binary)
+def runs_node(words: List[str]) -> bool:
+    """An enrollment and a subcommand, such as "billet node receipt", do not show which file the node uses."""
+    if words[1:2] != ["node"]:
+        return False
+    has_subcommand = bool(re.match(r"[^-]", "".join(words[2:3])))
+    return not has_subcommand and parse_flags(words).get("enroll") not in TRUE
 
 
 def is_billet(program: str, binary: str) -> bool:
@@ -67,13 +79,19 @@ def is_billet(program: str, binary: str) -> bool:
 
 
 def config_flag(words: List[str]) -> str:
+    return parse_flags(words).get("config", "")
+
+
+def parse_flags(words: List[str]) -> Dict[str, str]:
     """Go accepts one dash or two, and the last value wins."""
-    config = ""
-    for word, following in zip(words, [*words[1:], ""]):
-        name, equals, value = word.partition("=")
-        if name in ("-config", "--config"):
-            config = value if equals else following
-    return config
+    flags, remaining = {}, iter(words)
+    for word in remaining:
+        if word.startswith("-"):
+            name, equals, value = word.lstrip("-").partition("=")
+            if not equals:
+                value = next(remaining, "") if name in VALUE_FLAGS else "true"
+            flags[name] = value
+    return flags
 
 
 def default_config(directory: str) -> str:
@@ -97,7 +115,8 @@ def listed_by_ps(module: AnsibleModule, binary: str) -> List[Source]:
         raise Refusal(f"Cannot list the host's processes: {stderr.strip()}")
     default = os.path.expanduser("~/Library/Application Support/billet/billet.yaml")
     commands = (split_command(line.strip()) for line in stdout.splitlines())
-    return sorted({Source(config_flag(words) or default) for words in commands if is_node(words, binary)})
+    nodes = (words for words in commands if runs_node(words) and is_billet(words[0], binary))
+    return sorted({Source(config_flag(words) or default) for words in nodes})
 
 
 def node_unit(module: AnsibleModule) -> Optional[NodeUnit]:
@@ -106,7 +125,7 @@ def node_unit(module: AnsibleModule) -> Optional[NodeUnit]:
     if not systemctl:
         return None
     status, stdout, stderr = module.run_command(
-        [systemctl, "show", "--property=ExecStart,UnitFileState", "--", NODE_UNIT]
+        [systemctl, "show", "--property=ExecStart,UnitFileState,MainPID", "--", NODE_UNIT]
     )
     # This directory is how sd_booted(3) tells whether systemd runs.
     if status != 0 and os.path.isdir("/run/systemd/system"):
@@ -114,7 +133,10 @@ def node_unit(module: AnsibleModule) -> Optional[NodeUnit]:
     command = re.search(r"argv\[\]=(.*?) ; ", stdout)
     if not command:
         return None
-    return NodeUnit(config_flag(split_command(command.group(1))), enabled="UnitFileState=enabled" in stdout)
+    # While the unit runs, its paths mean what they mean to its process. A stopped unit has the ID 0.
+    pid = re.search(r"^MainPID=(\d+)", stdout, re.MULTILINE)
+    source = Source(config_flag(split_command(command.group(1))), root_of(f"{PROC}/{pid.group(1)}") if pid else "")
+    return NodeUnit(source, enabled="UnitFileState=enabled" in stdout)
 
 
 def split_command(line: str) -> List[str]:
@@ -122,5 +144,5 @@ def split_command(line: str) -> List[str]:
     command, *flags = re.split(r" (?=[-$])", line)
     words = command.split()
     for flag in flags:
-        words += re.split(r"[= ]", flag, maxsplit=1)
+        words += [flag] if re.match(r"\S*=", flag) else flag.split(" ", 1)
     return words

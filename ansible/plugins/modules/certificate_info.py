@@ -15,18 +15,21 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.certificates import read_certificates
 from ..module_utils.errors import Result, run_module
+from ..module_utils.process_view import locate
 
 
 def read(module: AnsibleModule) -> Result:
-    cert, ca, key = (module.params[name] for name in ("cert", "ca", "key"))
+    root = module.params["root"]
+    cert, ca, key = (locate(root, module.params[name]) for name in ("cert", "ca", "key"))
     try:
         found = {"cert": "\n".join(read_certificates(cert)), "ca": "\n".join(read_certificates(ca))}
     except OSError as error:
-        return {"error": f"{error.filename}: {error.strerror}", "absent": not os.path.lexists(cert)}
+        absent = isinstance(error, (FileNotFoundError, NotADirectoryError)) and not os.path.lexists(cert)
+        return {"cert_path": cert, "error": f"{error.filename}: {error.strerror}", "absent": absent}
     # billet.yaml must name the key, but an inventory need not. "billet ca issue" puts it here.
-    beside = os.path.splitext(cert)[0] + ".key"
+    beside = locate(root, os.path.splitext(module.params["cert"])[0] + ".key")
     key = key or (beside if os.path.lexists(beside) else "")
-    return {**found, "key_error": compare_key(cert, key) if key else ""}
+    return {**found, "cert_path": cert, "key_error": compare_key(cert, key) if key else ""}
 
 
 def compare_key(cert: str, key: str) -> str:
@@ -42,5 +45,5 @@ def compare_key(cert: str, key: str) -> str:
 
 
 if __name__ == "__main__":
-    ARGUMENTS = {"cert": {"required": True}, "ca": {"required": True}, "key": {"required": True, "no_log": False}}
+    ARGUMENTS = {name: {"required": True, "no_log": False} for name in ("cert", "ca", "key", "root")}
     run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), read)

@@ -26,9 +26,8 @@ class NodeTLS:
     ca: str
     # Empty if it is not named.
     key: str
-
-    def under(self, root: str) -> NodeTLS:
-        return NodeTLS(root + self.cert, root + self.ca, self.key and root + self.key)
+    # The root directory of the process that opens the files. Empty for the host's own view.
+    root: str = ""
 
 
 @dataclass(frozen=True)

@@ -1,7 +1,8 @@
 """Decides whether a host is a node, and which certificate the node uses.
 
-The configuration with which a node runs, or will run after a boot, decides, or else the first of the
-host's files that has a node section. Without such a file, the inventory says what to expect.
+A running node's configuration decides, and so does a node configuration that an enabled unit names.
+Without either, nothing shows which file the node will use, so everything that the host and the
+inventory show must be ready.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ..module_utils.errors import Result
 from .config import NodeTLS, parse_config
-from .renewal import Progress, State, combine
+from .renewal import Progress, State, combine, conflict
 
 
 @dataclass(frozen=True)
@@ -19,7 +20,7 @@ class File:
     """A billet.yaml as the module node_info found it."""
 
     path: str
-    # The prefix of the paths in the file, if its node runs in a container.
+    # The root directory of the process that uses the file. Empty for the host's own view.
     root: str
     text: str = ""
     # Why the file could not be read.
@@ -33,7 +34,8 @@ class Expectation:
 
     # The inventory's paths, or else the default paths.
     tls: NodeTLS
-    # The verdict if there is no certificate at those paths. None if the inventory expects a certificate.
+    default: NodeTLS
+    # The verdict if tls leads to no certificate. None if the inventory expects a certificate.
     without_certificate: Progress | None
     # True if billet_config has a node section, which no file of the host can overrule.
     has_node: bool = False
@@ -49,9 +51,9 @@ class Host:
 
     # The file of each node process.
     running: Sequence[File]
-    # The file of an enabled unit, unless a process uses that file.
+    # The file of an enabled unit.
     enabled: Sequence[File]
-    # The files that a stopped node may use, the likeliest first.
+    # The files that a stopped node may use.
     files: Sequence[File]
 
     @classmethod
@@ -60,16 +62,30 @@ class Host:
 
 
 def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
-    verdicts = [judge_config(file, judge) or unusable(file) for file in host.running]
-    verdicts += filter(None, (judge_config(file, judge) for file in host.enabled))
-    # The retirement does not affect a node of a different deployment that runs on the same host.
-    if own := [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]:
+    deciding = [judge_config(file, judge) or unusable(file) for file in host.running]
+    deciding += filter(None, (judge_config(file, judge) for file in host.enabled))
+    if own := of_this_deployment(deciding):
         return combine(own)
-    present = [file for file in host.files if not file.absent]
-    for file in present:
-        if verdict := judge_config(file, judge):
-            return verdict
-    return judge_expectation(present, expected, judge)
+    findings = judge_everything([file for file in host.files if not file.absent], expected, judge)
+    findings = of_this_deployment(findings) or findings
+    return combine(findings) if len({finding.state for finding in findings}) == 1 else conflict(findings)
+
+
+def of_this_deployment(verdicts: Sequence[Progress]) -> list[Progress]:
+    """The retirement does not affect a node of a different deployment on the same host."""
+    return [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]
+
+
+def judge_everything(present: Sequence[File], expected: Expectation, judge: Judge) -> list[Progress]:
+    """Returns a finding for each file and certificate that a stopped node may use."""
+    findings = [unusable(file) for file in present if parse_config(file.text) is None]
+    findings += filter(None, (judge_config(file, judge) for file in present))
+    findings = findings or [judge_expectation(present, expected, judge)]
+    for tls in (expected.tls, expected.default):
+        # A file that names the certificate also names the right key and bundle.
+        if not any(tls.cert in finding.read for finding in findings) and judge(tls).state is not State.NO_CERTIFICATE:
+            findings.append(judge(tls))
+    return findings
 
 
 def judge_config(file: File, judge: Judge) -> Progress | None:
@@ -80,25 +96,17 @@ def judge_config(file: File, judge: Judge) -> Progress | None:
     if config.node_tls is None:
         # billet starts a node without node.tls only if the node dials a loopback address.
         return Progress(State.READY, "needs no certificate", read=(file.path,))
-    verdict = judge(config.node_tls.under(file.root))
+    verdict = judge(replace(config.node_tls, root=file.root))
     return replace(verdict, read=(file.path, *verdict.read))
 
 
 def judge_expectation(present: Sequence[File], expected: Expectation, judge: Judge) -> Progress:
-    """Judges a host on which no node runs, and none of whose files has a node section."""
+    """Judges a host whose files, if any, have only a server section."""
     verdict = judge(expected.tls)
     if verdict.state is State.NO_CERTIFICATE:
-        verdict = judge_without_certificate(present, expected) or verdict
-    return replace(verdict, read=tuple(dict.fromkeys((*(file.path for file in present), *verdict.read))))
-
-
-def judge_without_certificate(present: Sequence[File], expected: Expectation) -> Progress | None:
-    """Returns None if the host should have a certificate."""
-    if broken := [file for file in present if parse_config(file.text) is None]:
-        return unusable(broken[0])
-    if present and not expected.has_node:
-        return Progress(State.NOT_A_NODE)
-    return expected.without_certificate
+        only_server = present and not expected.has_node
+        verdict = Progress(State.NOT_A_NODE) if only_server else expected.without_certificate or verdict
+    return replace(verdict, read=(*(file.path for file in present), *verdict.read))
 
 
 def unusable(file: File) -> Progress:

@@ -30,6 +30,7 @@ class State(Enum):
     NO_CERTIFICATE = "has no certificate"
     UNREADABLE = "has a certificate file that cannot be read"
     NO_CONFIG = "has a billet.yaml that cannot be read"
+    CONFLICT = "is not running, and its files disagree"
     UNRESOLVED = "has a billet_config that cannot be computed"
     UNREACHABLE = "is unreachable"
     FAILED = "failed"
@@ -37,20 +38,23 @@ class State(Enum):
     LEFT_EARLIER = "failed or was unreachable in an earlier play"
 
 
+BECOME = "If permission is denied, set ansible_become=true for the host."
+
 # The states that block the retirement.
 REMEDIES = {
     State.NOT_RENEWED: "Wait for the renewal, or issue a new certificate.",
     State.EXPIRED: "An expired certificate cannot be renewed. Issue a new certificate.",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
     State.DISTRUSTS: "Issue a new certificate, and install the ca.crt that comes with it.",
-    State.WRONG_KEY: "Install the node.key that comes with the certificate, or let Ansible's account read the key.",
+    State.WRONG_KEY: f"Install the node.key that comes with the certificate. {BECOME}",
     State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
     State.NO_CERTIFICATE: "Start the node, or set authority_billet_config to the node's billet.yaml.",
-    State.UNREADABLE: "Check the files, and that authority_billet_config names the node's billet.yaml.",
+    State.UNREADABLE: f"Check the files, and that authority_billet_config names the node's billet.yaml. {BECOME}",
     State.NO_CONFIG: (
-        "Repair the file, or let Ansible's account read the file. If the file has moved, restart the node. "
-        "For a stopped node, set authority_billet_config."
+        "Repair the file, or delete the file if it is stale. If the file has moved, or the unit does not name the "
+        f"file, start or restart the node. {BECOME}"
     ),
+    State.CONFLICT: f"Start the node, or delete the stale file. {BECOME}",
     State.UNRESOLVED: "Set authority_billet_config to the host's billet.yaml, or define the variable.",
     State.UNREACHABLE: "Restore access.",
     State.FAILED: "Correct the failure.",
@@ -95,9 +99,9 @@ class NodeFiles:
     absent: bool = False
 
     @classmethod
-    def from_result(cls, path: str, result: Result) -> NodeFiles:
+    def from_result(cls, result: Result) -> NodeFiles:
         fields = ("cert", "ca", "key_error", "error", "absent")
-        return cls(path, **{field: result[field] for field in fields if field in result})
+        return cls(result["cert_path"], **{field: result[field] for field in fields if field in result})
 
 
 def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
@@ -136,10 +140,20 @@ def judge_certificate(
 
 def combine(verdicts: Sequence[Progress]) -> Progress:
     """A host with several nodes is ready only if every node is ready."""
-    names = tuple(name for verdict in verdicts for name in verdict.names)
     if blocking := [verdict for verdict in verdicts if verdict.state is not State.READY]:
-        return replace(blocking[0], names=names)
-    return replace(verdicts[0], read=tuple(path for verdict in verdicts for path in verdict.read), names=names)
+        return replace(blocking[0], names=names_in(verdicts))
+    read = tuple(dict.fromkeys(path for verdict in verdicts for path in verdict.read))
+    return replace(verdicts[0], read=read, names=names_in(verdicts))
+
+
+def conflict(findings: Sequence[Progress]) -> Progress:
+    """Names every finding, because only the user knows which file is stale."""
+    detail = "; ".join(describe(finding.state.value, finding) for finding in findings)
+    return Progress(State.CONFLICT, detail, names=names_in(findings))
+
+
+def names_in(verdicts: Sequence[Progress]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(name for verdict in verdicts for name in verdict.names))
 
 
 def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> list[str]:
@@ -156,7 +170,9 @@ def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> 
 
 
 def describe(host: str, progress: Progress) -> str:
-    notes = "; ".join(filter(None, [shorten(progress.detail), ", ".join(progress.read)]))
+    # Each finding of a conflict is already shortened.
+    detail = progress.detail if progress.state is State.CONFLICT else shorten(progress.detail)
+    notes = "; ".join(filter(None, [detail, ", ".join(progress.read)]))
     return f"{host} ({notes})" if notes else host
 
 

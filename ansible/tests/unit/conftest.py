@@ -1,6 +1,12 @@
+import os
 import time
+from pathlib import Path
 
 import pytest
+from hosts import install_systemctl
+
+from plugins.action import node_info
+from plugins.module_utils import node_sources
 
 
 @pytest.fixture
@@ -9,3 +15,15 @@ def clock(monkeypatch):
     now = [0.0]
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
     monkeypatch.setattr(time, "sleep", lambda seconds: now.append(now.pop() + seconds))
+
+
+@pytest.fixture
+def node_host(tmp_path, monkeypatch):
+    """Makes the working directory a host that has no unit, and only the processes that a test adds."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(node_info, "LINUX_DIRECTORY", "linux")
+    monkeypatch.setattr(node_info, "MACOS_DIRECTORY", "macos")
+    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
+    install_systemctl("")
+    monkeypatch.setattr(node_sources, "PROC", "proc")
+    Path("proc/self").mkdir(parents=True)

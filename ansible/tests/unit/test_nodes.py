@@ -1,18 +1,17 @@
 """The action node_info with its module, on the files of a temporary directory."""
 
-import os
 import subprocess
 from pathlib import Path
 
 import pytest
 from cryptography.hazmat.primitives.serialization import BestAvailableEncryption
+from hosts import install_systemctl, start, write
 from support import NEW, NODE_KEY, OLD, Module, key_pem, run_action
 
-from plugins.action import node_info
 from plugins.module_utils import node_sources
 from plugins.modules import certificate_info
 from plugins.modules.node_info import read
-from plugins.plugin_utils.renewal import State
+from plugins.plugin_utils.renewal import Progress, State, summarize
 
 RENEWED, UNRENEWED = NEW.issue(), OLD.issue()
 PACKAGED, DEFAULT = "linux/billet.yaml", "linux/tls/node.crt"
@@ -27,43 +26,11 @@ FACT = {"node": NODE["node"] | {"name": "{{ ansible_facts.hostname }}"}}
 UNKNOWN = "{{ configs[ansible_facts.hostname] }}"
 
 
-@pytest.fixture(autouse=True)
-def _host(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr(node_info, "LINUX_DIRECTORY", "linux")
-    monkeypatch.setattr(node_info, "MACOS_DIRECTORY", "macos")
-    # The host has no systemd, and only the processes that a test adds.
-    monkeypatch.setenv("PATH", f"{tmp_path}/bin:{os.environ['PATH']}")
-    install_systemctl("")
-    monkeypatch.setattr(node_sources, "PROC", "proc")
-    Path("proc/self").mkdir(parents=True)
-
-
-def install_systemctl(command, state="disabled"):
-    script = Path("bin/systemctl")
-    script.parent.mkdir(exist_ok=True)
-    line = f"ExecStart={{ path=/usr/bin/billet ; argv[]={command} ; ignore_errors=no ; pid=0 }}" if command else ""
-    script.write_text(f"#!/bin/sh\necho '{line}'\necho UnitFileState={state}\n")
-    script.chmod(0o755)
-
-
-def start(*words, root="/", environment=(), program="/bin/other"):
-    process = Path("proc", str(len(os.listdir("proc"))))
-    process.mkdir()
-    (process / "cmdline").write_text("".join(f"{word}\0" for word in words))
-    (process / "environ").write_text("\0".join(environment))
-    (process / "exe").symlink_to(program)
-    (process / "cwd").symlink_to(Path.cwd())
-    (process / "root").symlink_to(Path(root).absolute())
+pytestmark = pytest.mark.usefixtures("node_host")
 
 
 def inspect(group, billet_config, files, **arguments):
-    for name, content in files.items():
-        path = Path(name)
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(str(content))
-        if path.name == "node.crt":
-            path.with_name("ca.crt").write_text(NEW.pem + OLD.pem)
+    write(files)
     variables = {"inventory_hostname": "h", "group_names": [group], "with_fact": FACT}
     if billet_config:
         variables["billet_config"] = billet_config
@@ -79,24 +46,22 @@ NODES = {
     "inventory has only a server, own paths": ("linux", SERVER, {PACKAGED: NODE}, "own/node.crt"),
     "inventory says loopback": ("linux", LOOPBACK, {}, DEFAULT),
     "inventory says loopback, own paths": ("linux", LOOPBACK, {PACKAGED: NODE}, "own/node.crt"),
-    "inventory has stale paths": ("linux", OTHER_NODE, {PACKAGED: NODE, "other/node.crt": RENEWED}, "own/node.crt"),
-    "stale default certificate": ("linux", None, {PACKAGED: NODE, DEFAULT: UNRENEWED}, "own/node.crt"),
+    "inventory has stale paths": ("linux", OTHER_NODE, {PACKAGED: NODE}, "own/node.crt"),
+    "default certificate with its own bundle": (
+        "linux",
+        None,
+        {PACKAGED: {"node": {"tls": {"cert": DEFAULT, "ca": "ca.pem"}}}, "ca.pem": NEW.pem, "linux/tls/ca.crt": ""},
+        DEFAULT,
+    ),
     "controller without billet_config": ("control_plane", None, {"custom.yaml": SERVER | NODE}, "own/node.crt"),
     "controller with two files": ("control_plane", None, {"custom.yaml": SERVER, PACKAGED: NODE}, "own/node.crt"),
     "controller with a default certificate": ("control_plane", None, {PACKAGED: SERVER}, DEFAULT),
-    "former billet.yaml is left behind": (
-        "linux",
-        None,
-        {"custom.yaml": NODE, PACKAGED: OTHER_NODE, "other/node.crt": UNRENEWED},
-        "own/node.crt",
-    ),
     "in a different group": ("gpu", NODE, {PACKAGED: SERVER}, "own/node.crt"),
     "in a different group, default path": ("gpu", {"node": {"server_addr": "a:7717"}}, {}, DEFAULT),
     "Mac": ("macos", SERVER, {"macos/billet.yaml": NODE}, "own/node.crt"),
     "Mac without billet.yaml": ("macos", None, {}, "macos/tls/node.crt"),
     "billet.yaml is elsewhere": ("linux", NODE, {}, "own/node.crt"),
     "billet.yaml is the package's sample": ("linux", NODE, {PACKAGED: SERVER}, "own/node.crt"),
-    "billet.yaml is invalid": ("linux", NODE, {PACKAGED: "node: ["}, "own/node.crt"),
     "fact in another key": ("linux", FACT, {}, "own/node.crt"),
     "fact in a computed section": ("linux", {"node": "{{ with_fact.node }}"}, {}, "own/node.crt"),
     "fact in a computed billet_config": ("linux", "{{ with_fact }}", {}, "own/node.crt"),
@@ -109,7 +74,7 @@ NODES = {
 @pytest.mark.parametrize(("pem", "state"), [(RENEWED, State.READY), (UNRENEWED, State.NOT_RENEWED)], ids=["new", "old"])
 @pytest.mark.parametrize(("group", "billet_config", "files", "certificate"), NODES.values(), ids=NODES)
 def test_a_node_is_judged_by_the_certificate_that_it_uses(group, billet_config, files, certificate, pem, state):
-    assert inspect(group, billet_config, files | {certificate: pem})["state"] == state.value
+    assert inspect(group, billet_config, {certificate: pem} | files)["state"] == state.value
 
 
 OTHERS = {
@@ -120,14 +85,12 @@ OTHERS = {
     "loopback": ("linux", None, {PACKAGED: LOOPBACK}, State.READY),
     "loopback in the inventory": ("linux", LOOPBACK, {}, State.READY),
     "beside a loopback server": ("linux", {"server": {}, "node": {}}, {}, State.READY),
-    "loopback with a leftover": ("linux", LOOPBACK, {PACKAGED: LOOPBACK, DEFAULT: UNRENEWED}, State.READY),
-    "only billet.yaml says loopback": ("linux", NODE, {PACKAGED: LOOPBACK, "own/node.crt": UNRENEWED}, State.READY),
     "nothing is known": ("linux", None, {}, State.NO_CERTIFICATE),
     "inventory's certificate is missing": ("linux", NODE, {}, State.NO_CERTIFICATE),
     "node in the inventory, and the package's sample": ("gpu", NODE, {PACKAGED: SERVER}, State.NO_CERTIFICATE),
     "node without paths, and the sample": ("linux", {"node": {}}, {PACKAGED: SERVER}, State.NO_CERTIFICATE),
     "other host whose billet_config cannot be computed": ("db", UNKNOWN, {}, State.NOT_A_NODE),
-    "own certificate is missing": ("linux", SERVER, {PACKAGED: NODE, DEFAULT: RENEWED}, State.NO_CERTIFICATE),
+    "own certificate is missing": ("linux", SERVER, {PACKAGED: NODE}, State.NO_CERTIFICATE),
     "certificate cannot be read": ("linux", SERVER, {f"{DEFAULT}/file": ""}, State.UNREADABLE),
     "billet.yaml is invalid": ("linux", SERVER, {PACKAGED: "node: ["}, State.NO_CONFIG),
     "billet.yaml cannot be read": ("linux", LOOPBACK, {f"{PACKAGED}/file": ""}, State.NO_CONFIG),
@@ -153,6 +116,61 @@ def test_a_verdict_names_what_was_read(files, paths):
     assert inspect("linux", SERVER, files)["read"] == paths
 
 
+OWN = {"custom.yaml": NODE, "own/node.crt": RENEWED}
+OWN_FINDING = "ready (custom.yaml, own/node.crt)"
+# The host's billet_config, its unit's command, its files, and the findings.
+CONFLICTS = {
+    "leftover loopback file, and a variable in the unit": (
+        NODE,
+        "billet node --config ${CONFIG}",
+        {PACKAGED: LOOPBACK, "own/node.crt": UNRENEWED},
+        "has a billet.yaml that cannot be read (its command names no file that exists; billet-node.service); "
+        f"ready (needs no certificate; {PACKAGED}); has not renewed (own/node.crt)",
+    ),
+    "disabled unit uses the packaged file": (
+        None,
+        f"billet node --config {PACKAGED}",
+        OWN | {PACKAGED: OTHER_NODE, "other/node.crt": UNRENEWED},
+        f"has not renewed ({PACKAGED}, other/node.crt); {OWN_FINDING}",
+    ),
+    "inventory's certificate": (
+        OTHER_NODE,
+        "",
+        OWN | {"other/node.crt": UNRENEWED},
+        f"{OWN_FINDING}; has not renewed (other/node.crt)",
+    ),
+    "default certificate": (NODE, "", OWN | {DEFAULT: UNRENEWED}, f"{OWN_FINDING}; has not renewed ({DEFAULT})"),
+    "default certificate does not replace the inventory's": (
+        NODE,
+        "",
+        {DEFAULT: RENEWED},
+        f"has no certificate (own/node.crt); ready ({DEFAULT})",
+    ),
+    "unreadable file": (
+        None,
+        "",
+        OWN | {f"{PACKAGED}/file": ""},
+        f"has a billet.yaml that cannot be read (Is a directory; {PACKAGED}); {OWN_FINDING}",
+    ),
+}
+
+
+@pytest.mark.parametrize(("billet_config", "command", "files", "findings"), CONFLICTS.values(), ids=CONFLICTS)
+def test_a_conflict_names_every_finding_until_the_node_runs(billet_config, command, files, findings):
+    install_systemctl(command)
+    report = summarize({"h": Progress.from_result(inspect("linux", billet_config, files))})
+    assert f"its files disagree (1): h ({findings}). Start the node, or delete the stale file." in report[1]
+    start("billet", "node", "--config", "custom.yaml")
+    assert inspect("linux", billet_config, OWN)["state"] == State.READY.value
+
+
+@pytest.mark.parametrize("group", ["linux", "control_plane"])
+@pytest.mark.parametrize(("pem", "state"), [(RENEWED, State.READY), (UNRENEWED, State.NOT_RENEWED)], ids=["new", "old"])
+def test_a_file_of_a_different_deployment_hides_no_stopped_node(group, pem, state):
+    theirs = {"custom.yaml": OTHER_NODE, "other/node.crt": OLD.issue(subject="CN=n2,O=theirs")}
+    assert inspect(group, None, theirs | {PACKAGED: NODE, "own/node.crt": pem})["state"] == state.value
+
+
 STARTS = {
     "drop-in": lambda: start("/usr/bin/billet", "node", "--config", Path("node.yaml").absolute()),
     "relative path, one dash": lambda: start("billet", "node", "-config=node.yaml"),
@@ -161,9 +179,12 @@ STARTS = {
     "HOME": lambda: start("billet", "node", environment=[f"HOME={Path.cwd()}"]),
     "XDG_CONFIG_HOME": lambda: start("billet", "node", environment=["HOME=/", f"XDG_CONFIG_HOME={Path.cwd()}/.config"]),
     "link with a different name": lambda: start("current", "node", "--config=node.yaml", program="/usr/bin/billet"),
-    "stopped unit with a variable": lambda: install_systemctl("billet node --config node.yaml $EXTRA_ARGS"),
-    "stopped unit": lambda: install_systemctl("/usr/bin/billet node --config node.yaml"),
-    "stopped unit, space in the path": lambda: install_systemctl("billet node --config=my node.yaml --upgrade-probe"),
+    "not an enrollment": lambda: start("billet", "node", "--enroll=false", "--config", "node.yaml"),
+    "flag as a value": lambda: start("billet", "node", "--join-token", "--enroll", "--config", "node.yaml"),
+    "unknown flag with a value": lambda: start("billet", "node", "--log", "debug", "--config", "node.yaml"),
+    "unit with a variable": lambda: install_systemctl("billet node --config node.yaml $EXTRA_ARGS", "enabled"),
+    "unit": lambda: install_systemctl("/usr/bin/billet node --config node.yaml", "enabled"),
+    "space in the path": lambda: install_systemctl("billet node --config=my node.yaml --upgrade-probe", "enabled"),
 }
 
 
@@ -194,10 +215,12 @@ def test_an_enabled_unit_without_a_node_section_starts_no_node():
 
 
 @pytest.mark.parametrize("command", ["billet node --config ${CONFIG}", "billet node --config gone.yaml", "start-node"])
-def test_a_changed_unit_that_names_no_file_needs_authority_billet_config(command):
+def test_a_changed_unit_that_names_no_file_needs_a_running_node(command):
     install_systemctl(command)
     assert inspect("linux", None, {PACKAGED: SERVER})["state"] == State.NO_CONFIG.value
-    assert inspect("linux", None, {"custom.yaml": NODE, "own/node.crt": RENEWED})["state"] == State.READY.value
+    assert inspect("linux", None, OWN)["state"] == State.CONFLICT.value
+    start("billet", "node", "--config", "custom.yaml")
+    assert inspect("linux", None, OWN)["state"] == State.READY.value
 
 
 @pytest.mark.parametrize(("group", "state"), [("staging", State.NOT_A_NODE), ("linux", State.OTHER_DEPLOYMENT)])
@@ -205,12 +228,6 @@ def test_a_node_of_a_different_deployment_is_refused_only_in_a_node_group(group,
     start("billet", "node", "--config", PACKAGED)
     files = {PACKAGED: NODE, "own/node.crt": OLD.issue(subject="CN=n1,O=theirs")}
     assert inspect(group, NODE, files)["state"] == state.value
-
-
-def test_the_packages_disabled_unit_says_nothing():
-    install_systemctl(f"/usr/bin/billet node --config {PACKAGED}")
-    files = {"custom.yaml": NODE, "own/node.crt": RENEWED, PACKAGED: OTHER_NODE, "other/node.crt": UNRENEWED}
-    assert inspect("linux", None, files)["state"] == State.READY.value
 
 
 @pytest.mark.parametrize(
@@ -243,6 +260,57 @@ def test_a_node_in_a_container_is_read_through_its_root():
     assert inspect("linux", None, files)["state"] == State.NOT_RENEWED.value
 
 
+@pytest.mark.parametrize("link", ["/real", "../real", "../../../../../../../../../../real", "/link/../real"])
+@pytest.mark.parametrize(("pem", "state"), [(RENEWED, State.READY), (UNRENEWED, State.NOT_RENEWED)], ids=["new", "old"])
+def test_a_link_is_followed_as_the_process_follows_it(link, pem, state):
+    config = {"node": {"tls": {"cert": "/etc/tls/node.crt", "ca": "/etc/tls/ca.crt", "key": "/etc/tls/key"}}}
+    write({"view/etc/other": "", "view/real/node.yaml": config, "view/real/key": key_pem(NODE_KEY)})
+    Path("view/etc/tls").symlink_to(link)
+    Path("view/link").symlink_to("real")
+    start("billet", "node", "--config", "/etc/tls/node.yaml", root="view")
+    assert inspect("linux", None, {"view/real/node.crt": pem})["state"] == state.value
+
+
+def test_a_loop_of_links_is_an_error():
+    Path("loop").symlink_to("/loop")
+    start("billet", "node", "--config", "/loop", root=".")
+    with pytest.raises(OSError, match="Too many levels"):
+        inspect("linux", None, {})
+
+
+@pytest.mark.parametrize(("in_unit", "state"), [(True, State.READY), (False, State.NOT_RENEWED)])
+def test_an_enabled_unit_is_read_as_its_own_process_sees_it(in_unit, state):
+    here = Path.cwd()
+    config = {"node": {"tls": {"cert": f"{here}/node.crt", "ca": f"{here}/ca.crt"}}}
+    pid = start("billet", "node", "--config", here / "node.yaml", root="view")
+    install_systemctl(f"billet node --config {here}/node.yaml", "enabled", pid if in_unit else 0)
+    files = {"node.yaml": config, "node.crt": UNRENEWED, f"view{here}/node.yaml": config}
+    assert inspect("linux", None, files | {f"view{here}/node.crt": RENEWED})["state"] == state.value
+
+
+NOT_NODES = [
+    "--enroll --config node.yaml",
+    "--config node.yaml --ca-fingerprint SHA256:x --join-token t -enroll",
+    "--enroll=true --config=node.yaml",
+    "receipt --config node.yaml",
+    "migrate-endpoint",
+]
+
+
+@pytest.mark.parametrize("arguments", NOT_NODES)
+def test_an_enrollment_or_a_subcommand_does_not_decide(arguments):
+    start("billet", "node", *arguments.split())
+    files = {"node.yaml": NODE, "own/node.crt": RENEWED, DEFAULT: UNRENEWED}
+    assert inspect("linux", None, files)["state"] == State.NOT_RENEWED.value
+
+
+def test_ps_lists_only_running_nodes():
+    module = Module({})
+    lines = [f"billet node {arguments}" for arguments in (*NOT_NODES, "--enroll=false --config a=b c.yaml")]
+    module.run_command = lambda _: (0, "\n".join(["", *lines]), "")
+    assert node_sources.listed_by_ps(module, "") == [node_sources.Source("a=b c.yaml")]
+
+
 def test_other_processes_are_no_nodes():
     start("billet", "server", "--config", "node.yaml")
     start("billet", "nodes", "pending", "--config", "node.yaml")
@@ -257,7 +325,7 @@ def test_a_real_process_is_found(proc, monkeypatch):
     Path("node").write_text("read line")
     config = str(Path("my node.yaml").absolute())
     with subprocess.Popen(["billet", "node", "--config", config], executable="sh", stdin=subprocess.PIPE):
-        assert node_sources.Source(config) in node_sources.running_nodes(Module({}), "")
+        assert config in [source.config for source in node_sources.running_nodes(Module({}), "")]
 
 
 KEYED = {"node": {"tls": NODE["node"]["tls"] | {"key": "secret.pem"}}}
@@ -277,6 +345,16 @@ KEYS = {
 def test_a_new_certificate_needs_its_key(config, files, state, in_inventory):
     files = files | {"own/node.crt": RENEWED, PACKAGED: SERVER if in_inventory else config}
     assert inspect("linux", config if in_inventory else None, files)["state"] == state.value
+
+
+def test_a_certificate_in_a_closed_directory_is_not_absent(monkeypatch):
+    def deny(path):
+        raise PermissionError(13, "Permission denied", path)
+
+    monkeypatch.setattr(certificate_info, "read_certificates", deny)
+    report = summarize({"h": Progress.from_result(inspect("linux", None, {PACKAGED: SERVER}))})
+    assert f"cannot be read (1): h ({DEFAULT}: Permission denied" in report[1]
+    assert "set ansible_become=true" in report[1]
 
 
 def test_a_host_with_a_node_in_billet_config_is_inspected_in_any_group():
@@ -314,5 +392,5 @@ def test_the_inventory_says_which_hosts_it_lists_as_nodes(group, billet_config, 
 
 def test_no_key_leaves_the_host():
     Path("both.pem").write_text(key_pem(NEW.key) + NEW.pem)
-    result = certificate_info.read(Module(dict.fromkeys(("cert", "ca", "key"), "both.pem")))
-    assert result == {"cert": NEW.pem.strip(), "ca": NEW.pem.strip(), "key_error": ""}
+    result = certificate_info.read(Module(dict.fromkeys(("cert", "ca", "key"), "both.pem") | {"root": ""}))
+    assert result == {"cert_path": "both.pem", "cert": NEW.pem.strip(), "ca": NEW.pem.strip(), "key_error": ""}

@@ -15,7 +15,7 @@ import (
 )
 
 // releases holds the commit of each release that has the collection.
-var releases = []string{"37d996a", "f886c25", "9670126"}
+var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a"}
 
 // corpusFleet is a directory in testdata/healthy or testdata/unhealthy. Its inventory.yml is laid over
 // an inventory of the controller a and the renewed node n1. Its a.yaml and n1.yaml, if any, replace the
@@ -23,6 +23,8 @@ var releases = []string{"37d996a", "f886c25", "9670126"}
 type corpusFleet struct {
 	name, playbook string
 	flags          []string
+	// unitConfig is the --config of a disabled billet-node.service on n1. Without it, n1 has no unit.
+	unitConfig string
 	// today is a part of what today's collection prints.
 	today string
 	// refusedBy names the releases that refuse the fleet, and refusedOn216By those that do so only on
@@ -45,15 +47,21 @@ var corpus = map[string][]corpusFleet{
 		{name: "leftover-config", playbook: "retire", refusedBy: []string{"9670126"}},
 		{name: "outsiders", playbook: "retire", today: "no host showed a certificate (1): lazy."},
 		{name: "unreadable-list", playbook: "retire", today: "The list of admitted nodes could not be read"},
-		{name: "abandoned-gpu", playbook: "retire", today: "given up (1): n2.", refusedBy: releases},
+		{name: "abandoned-gpu", playbook: "retire", today: "given up (1): n2.", refusedBy: releases[:3]},
 	},
 	"unhealthy": {
-		{name: "drop-in", playbook: "retire", today: "has not renewed (1): n2", refusedBy: []string{"37d996a", "f886c25"}},
-		{name: "gpu", playbook: "retire", today: "has not renewed (1): n2"},
-		{name: "gpu", playbook: "retire", flags: []string{"--limit", "!n2"}, today: "was not checked (1): n2"},
-		{name: "old-key", playbook: "retire", today: "does not match its certificate (1): n1"},
-		{name: "two-names", playbook: "rotate", today: "are the same machine and state directory"},
-		{name: "two-names", playbook: "retire", today: "are the same machine and state directory"},
+		{name: "drop-in", playbook: "retire", today: "has not renewed (1): n2",
+			refusedBy: []string{"37d996a", "f886c25", "d3a6a3a"}},
+		{name: "gpu", playbook: "retire", today: "has not renewed (1): n2", refusedBy: releases[3:]},
+		{name: "gpu", playbook: "retire", flags: []string{"--limit", "!n2"}, today: "was not checked (1): n2",
+			refusedBy: releases[3:]},
+		{name: "old-key", playbook: "retire", today: "does not match its certificate (1): n1", refusedBy: releases[3:]},
+		{name: "two-names", playbook: "rotate", today: "are the same machine and state directory", refusedBy: releases[3:]},
+		{name: "two-names", playbook: "retire", today: "are the same machine and state directory", refusedBy: releases[3:]},
+		{name: "unit-variable", playbook: "retire", unitConfig: "${CONFIG}", today: "its files disagree (1): n1",
+			refusedBy: releases[:3]},
+		{name: "disabled-unit", playbook: "retire", unitConfig: packagedConfig, today: "its files disagree (1): n1",
+			refusedBy: []string{"9670126"}},
 	},
 }
 
@@ -155,6 +163,9 @@ func (f corpusBase) check(t *testing.T, health string, c corpusFleet) ansible.Re
 		packaged, err := os.ReadFile(path)
 		must(t, err)
 		f.inventory.host(n.name).Python = ansible.PythonWithPackagedConfig(t, packaged)
+	}
+	if host := f.inventory.host(n.name); c.unitConfig != "" {
+		host.Python = pythonWithDisabledUnit(t, host.Python, c.unitConfig)
 	}
 	variables := f.variables
 	if c.playbook == "adopt" {

@@ -1,6 +1,7 @@
 package playbooks_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // systemd models billet-server.service on every controller, behind a systemctl on each host's PATH.
@@ -139,4 +141,19 @@ func (s *systemd) takeRestarts() (names []string) {
 	defer s.mu.Unlock()
 	names, s.restarts = s.restarts, nil
 	return names
+}
+
+// pythonWithDisabledUnit returns an ansible_python_interpreter for a host whose billet-node.service is
+// disabled and has the given --config. python is the host's interpreter so far, if it has one.
+func pythonWithDisabledUnit(t *testing.T, python, config string) string {
+	t.Helper()
+	dir := t.TempDir()
+	properties := "ExecStart={ path=/usr/bin/billet ; argv[]=/usr/bin/billet node --config " + config +
+		" ; ignore_errors=no ; pid=0 }\nUnitFileState=disabled\nMainPID=0\n"
+	livebillet.ServeScript(t, filepath.Join(dir, "systemctl"), func([]string) (string, error) { return properties, nil })
+	python = cmp.Or(python, os.Getenv("BILLET_TEST_HOST_PYTHON"), "python3")
+	command := paste.Command("env", "PATH="+dir+":"+os.Getenv("PATH"), python)
+	interpreter := filepath.Join(dir, "interpreter")
+	must(t, os.WriteFile(interpreter, []byte("#!/bin/sh\nexec "+command+" \"$@\"\n"), 0o755))
+	return interpreter
 }

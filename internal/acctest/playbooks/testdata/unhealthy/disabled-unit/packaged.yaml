@@ -1,0 +1,2 @@
+node:
+  tls: {cert: "LAZY_CERT", ca: "LAZY_BUNDLE"}

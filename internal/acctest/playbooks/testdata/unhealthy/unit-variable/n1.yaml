@@ -1,0 +1,2 @@
+node:
+  server_addr: 127.0.0.1:PORT
