@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -140,6 +141,31 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	s.wantConnectedToEach(nodes...)
 	if output := apply(); !strings.Contains(output, s.fingerprint(s.hosts[0])) {
 		t.Errorf("Terraform did not accept NEW:\n%s", output)
+	}
+}
+
+func TestDeny_ClearsANodeFromTheWarningOfRetire(t *testing.T) {
+	s := newSite(t, 1)
+	kept := s.controllers[0].Issue("kept")
+	s.controllers[0].Issue("gone")
+	s.useTerraform()
+	s.useAnsible(kept)
+	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.rotate"))
+	s.issueByGuide(kept)
+
+	const unseen = "1 of 1 nodes are ready. billet has admitted nodes for which no host showed a certificate (1): gone."
+	progress := blockOf(t, "ca-rotation", "Rotate", "retire --check")
+	if output := s.run(host{}, progress); !strings.Contains(output, unseen) {
+		t.Fatalf("the count does not name the node that is gone:\n%s", output)
+	}
+	list := s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending"))
+	row := regexp.MustCompile(`gone +(SHA256:\S+)`).FindStringSubmatch(list)
+	if row == nil {
+		t.Fatalf("the list has no fingerprint of the node that is gone:\n%s", list)
+	}
+	s.controllers[0].MustRun("nodes", "deny", "gone", "--fingerprint", row[1])
+	if output := s.run(host{}, progress); strings.Contains(output, "Warning:") {
+		t.Errorf("a warning remains:\n%s", output)
 	}
 }
 
