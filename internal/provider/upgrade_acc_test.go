@@ -11,7 +11,9 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
@@ -370,6 +372,21 @@ func TestAccUpgrade_UnchangedStoreSettingsPlanEmpty(t *testing.T) {
 				t.Errorf("%s has the settings %s, want %s", name, got, want)
 			}
 		}
+	})
+}
+
+func TestAccUpgrade_StateOfOlderTerraformGainsOnlyTheIdentity(t *testing.T) {
+	forEachFixture(t, unchangedFixture, func(t *testing.T, fixture upgradeFixture) {
+		s := newUpgradeStores(t).restore(fixture)
+		if acctest.UnderOpenTofu() {
+			t.Skip("OpenTofu stores no resource identity")
+		}
+		s.SkipBelow(tfversion.Version1_12_0, "resource identity")
+		s.Write("terraform.tfstate", identityInState.ReplaceAllString(s.State(), ""))
+		harness.Wants(t, s.Plan(harness.Changes, "-refresh-only"), "No changes")
+		s.Plan(harness.Empty)
+		s.Apply(0, "-refresh-only")
+		s.Plan(harness.Empty, "-refresh-only")
 	})
 }
 

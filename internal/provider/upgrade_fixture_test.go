@@ -46,6 +46,10 @@ const (
 	recordedDefaultTags = `default_tags = { stage = "prod" }`
 )
 
+// identityInState matches the resource identity, which Terraform stores since version 1.12. A refresh
+// adds a missing identity, and -refresh-only -detailed-exitcode counts that as a change.
+var identityInState = regexp.MustCompile(`(?s)"identity": \{.*?\},\s*`)
+
 func failOn(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -101,6 +101,9 @@ func (r fixtureRecorder) importResource(address, id string) {
 }
 
 func (r fixtureRecorder) save(resource string, fixture upgradeFixture) {
+	if !identityInState.MatchString(r.State()) {
+		r.T.Fatal("this CLI stores no resource identity; record with the pinned Terraform, see testdata/README.md")
+	}
 	state := replacePrivateState(r.State(), func(encoded []byte) string {
 		var outer []byte
 		var private map[string][]byte

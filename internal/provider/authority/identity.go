@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/identityschema"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
+	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -47,6 +48,23 @@ func (m *model) identity() identity {
 		}
 	}
 	return identity
+}
+
+// refreshIdentity sets the identity from the state, but adds no region to a stored identity. An import
+// puts the provider's region into the state alone, and -refresh-only would report its addition to the
+// identity as a change.
+func (m *model) refreshIdentity(ctx context.Context, stored *tfsdk.ResourceIdentity) diag.Diagnostics {
+	refreshed := m.identity()
+	if stored != nil && !stored.Raw.IsFullyNull() {
+		var before identity
+		if diags := stored.Get(ctx, &before); diags.HasError() {
+			return diags
+		}
+		if before.Region.IsNull() {
+			refreshed.Region = before.Region
+		}
+	}
+	return lifecycle.Identify(ctx, stored, refreshed)
 }
 
 func (r *authority) IdentitySchema(

@@ -148,7 +148,7 @@ func (r *authority) Read(
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
-	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
+	resp.Diagnostics.Append(op.state.refreshIdentity(ctx, resp.Identity)...)
 	stored := op.state // after a failed refresh, at least refresh_failed_at changes
 	op.state.showApplied(ctx, op.private.Settings)
 	err := op.read(ctx)

@@ -172,6 +172,7 @@ func TestAccDrift_DefaultTagsThatWereNeverWrittenAreNoDrift(t *testing.T) {
 	s.Run(0, "state", "rm", harness.Authority)
 	s.Run(0, "import", harness.Authority, fmt.Sprintf("deployment=%s,secrets_manager=%s", wirecerttest.Deployment, c.Name))
 	wantQuietPlan()
+	s.Plan(harness.Empty, "-refresh-only")
 }
 
 func TestAccDrift_DeniedLookupWarnsAndFailedLookupFails(t *testing.T) {
