@@ -50,10 +50,12 @@ func (m *model) identity() identity {
 	return identity
 }
 
-// refreshIdentity sets the identity from the state, but adds no region to a stored identity. An import
-// puts the provider's region into the state alone, and -refresh-only would report its addition to the
-// identity as a change.
-func (m *model) refreshIdentity(ctx context.Context, stored *tfsdk.ResourceIdentity) diag.Diagnostics {
+// refreshIdentity sets the identity from the state, but adds no region to a stored identity. An
+// import puts the provider's region into the state alone, and -refresh-only would report its
+// addition to the identity as a change.
+func (m *model) refreshIdentity(
+	ctx context.Context, stored *tfsdk.ResourceIdentity,
+) diag.Diagnostics {
 	refreshed := m.identity()
 	if stored != nil && !stored.Raw.IsFullyNull() {
 		var before identity
