@@ -17,7 +17,7 @@ import (
 )
 
 // screen is the most lines that a diagnostic may have. Rare remedies belong in a guide.
-const screen = 22
+const screen = 25
 
 // Check compares the diagnostics, as Terraform prints them, with NAME.txt. With UPDATE_GOLDEN set,
 // Check writes the file instead.

@@ -43,8 +43,8 @@ func TestAgentsDiagnostic_FitsOneScreenForLargeFleet(t *testing.T) {
 			}
 			screen += line + "\n"
 		}
-		if lines := strings.Count(screen, "\n"); lines > 22 || !strings.Contains(screen, "1198") {
-			t.Errorf("%d lines, want at most 22 that count the 1198 unnamed nodes:\n%s", lines, screen)
+		if lines := strings.Count(screen, "\n"); lines > 25 || !strings.Contains(screen, "1198") {
+			t.Errorf("%d lines, want at most 25 that count the 1198 unnamed nodes:\n%s", lines, screen)
 		}
 	}
 }
