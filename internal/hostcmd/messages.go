@@ -66,7 +66,8 @@ func withRemedy(text string, err error) string {
 func errorText(err error, location ...string) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
-	case errors.Is(err, context.DeadlineExceeded):
+	// net/http's own time limits match DeadlineExceeded too, and --timeout does not change them.
+	case errors.Is(err, context.DeadlineExceeded) && failure.CauseOf(err) != failure.Unreachable:
 		return "timed out (see --timeout): " + withRemedy(err.Error(), err)
 	case errors.Is(err, context.Canceled):
 		return "interrupted: " + withRemedy(err.Error(), err)

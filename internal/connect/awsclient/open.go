@@ -7,12 +7,10 @@ import (
 	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
-	"github.com/aws/aws-sdk-go-v2/aws/retry"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/credentials/ec2rolecreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/endpointcreds"
 	"github.com/aws/aws-sdk-go-v2/credentials/stscreds"
-	"github.com/aws/aws-sdk-go-v2/feature/ec2/imds"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 	"github.com/aws/smithy-go/logging"
 
@@ -94,18 +92,7 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 	if o.endpoints, err = o.resolveEndpoints(first); err != nil {
 		return aws.Config{}, err
 	}
-	metadata := imds.NewFromConfig(first, func(m *imds.Options) {
-		// Outside EC2 nothing listens at this address, and each failed connection costs a quarter of a
-		// second. Only HTTP error responses are therefore retried.
-		m.Retryer = retry.NewStandard(func(s *retry.StandardOptions) {
-			s.Retryables = []retry.IsErrorRetryable{
-				retry.NoRetryCanceledError{},
-				retry.RetryableHTTPStatusCode{Codes: retry.DefaultRetryableHTTPStatusCodes},
-			}
-		})
-		m.ClientEnableState = choose(o.settings.SkipMetadataAPICheck, m.ClientEnableState,
-			imds.ClientDisabled, imds.ClientEnabled)
-	})
+	metadata := o.metadataClient(first)
 	options := []func(*config.LoadOptions) error{
 		config.WithCredentialsProvider(o.ownCredentials()),
 		config.WithRetryer(retryer(first)),

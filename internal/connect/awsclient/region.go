@@ -51,6 +51,10 @@ func instanceRegion(ctx context.Context, metadata *imds.Client) (string, error) 
 	if err == nil && IsRegion(output.Region) {
 		return output.Region, nil
 	}
-	return "", &setting.Error{Attribute: "region", Cause: err,
+	missing := &setting.Error{Attribute: "region", Cause: err,
 		Problem: "no region is configured or available from EC2 instance metadata", Remedy: regionRemedy}
+	if errors.Is(err, errNoMetadataToken) {
+		missing.Remedy += ". Also, " + errNoMetadataToken.Error() + ". " + hopLimitRemedy
+	}
+	return "", missing
 }

@@ -14,7 +14,7 @@ import (
 var (
 	strippedQuotes = regexp.MustCompile(`^[^"']*[^\s"'=\\](?:(")\s(?:.*[\s=])?"[^"]*|` +
 		`(')\s(?:.*[\s=])?'[^']*)$`)
-	strippedCmdQuotes = regexp.MustCompile(`^[^"]*[^\s"=\\]"\s(?:.*[\s=])?"[^"]*$`)
+	strippedCmdQuotes = regexp.MustCompile(`^[^"]*[^\s"=:\\]"\s(?:(?:.*[\s=])?"[^"]*|.*"[^"]+)$`)
 )
 
 // restoreQuotes undoes the SDK's removal of a value's outer quotes where sh needs them, as in
@@ -26,6 +26,14 @@ func restoreQuotes(command string) string {
 	}
 	if _, err := exec.LookPath(command); err == nil {
 		return paste.Quote(command)
+	}
+	// The last quote may open in the middle of a word, as in "tool" -p"a b". Quotes such as those of
+	// cut -d" " look the same, so the first quote must follow the name of a program.
+	for _, quote := range []string{`"`, `'`} {
+		program, arguments, found := strings.Cut(command, quote+" ")
+		if _, err := exec.LookPath(program); err == nil && found && strings.Contains(arguments, quote) {
+			return quote + command + quote
+		}
 	}
 	return command
 }

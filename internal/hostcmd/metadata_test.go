@@ -1,0 +1,86 @@
+package hostcmd_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+// instance is an EC2 instance with a role, whose metadata service requires session tokens.
+type instance struct {
+	// delay precedes each response.
+	delay time.Duration
+	// dropsTokens imitates a hop limit that is too low for a container.
+	dropsTokens atomic.Bool
+}
+
+func (i *instance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Method == http.MethodPut && i.dropsTokens.Load() {
+		<-r.Context().Done()
+		return
+	}
+	select {
+	case <-time.After(i.delay):
+	case <-r.Context().Done():
+	}
+	switch {
+	case r.Method == http.MethodPut:
+		w.Header().Set("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "60")
+		fmt.Fprint(w, "token")
+	case r.Header.Get("X-Aws-Ec2-Metadata-Token") == "":
+		w.WriteHeader(http.StatusUnauthorized)
+	case strings.HasSuffix(r.URL.Path, "/security-credentials/"):
+		fmt.Fprint(w, "controller")
+	default: // one object serves as the identity document and as the credentials
+		fmt.Fprintf(w, `{"region":%q,"Code":"Success","AccessKeyId":"AKIDINSTANCE","SecretAccessKey":%q,"Token":%q,"Expiration":%q}`,
+			harness.TestRegion, harness.TestSecretKey, harness.TestSessionToken, time.Now().Add(time.Hour).Format(time.RFC3339))
+	}
+}
+
+// hostsOn returns hosts that have no credentials but those of the instance, and a published authority.
+func hostsOn(t *testing.T, i *instance) *hosts {
+	metadata := httptest.NewServer(i)
+	t.Cleanup(metadata.Close)
+	c := harness.NewCloud(t)
+	source, _ := c.Publisher()
+	c.PublishTo(c.Parameter(), source)
+	h := awsHosts(t, c, harness.InParameterStore)
+	h.env = []string{"AWS_ENDPOINT_URL=" + c.Proxy.URL,
+		"AWS_EC2_METADATA_SERVICE_ENDPOINT=" + metadata.URL, "AWS_EC2_METADATA_DISABLED=false"}
+	return h
+}
+
+func TestAdopt_WaitsForSlowMetadataService(t *testing.T) {
+	t.Parallel()
+	hostsOn(t, &instance{delay: 700 * time.Millisecond}).run(changed, "adopt", t.TempDir())
+}
+
+func TestAdopt_DoesNotBlameTimeoutFlagForSilentMetadataService(t *testing.T) {
+	t.Parallel()
+	h := hostsOn(t, &instance{delay: time.Hour})
+	output := h.run(failed, "adopt", t.TempDir())
+	harness.Wants(t, output, "no AWS credentials", "AWS_PROFILE")
+	harness.WantsNot(t, output, "--timeout")
+	harness.WantsNot(t, h.run(failed, "adopt", t.TempDir(), "--region="), "--timeout")
+	harness.Wants(t, h.run(failed, "adopt", t.TempDir(), "--timeout=1"), "--timeout")
+}
+
+func TestAdopt_NamesHopLimitIfNoTokenArrives(t *testing.T) {
+	t.Parallel()
+	container, dir := &instance{}, t.TempDir()
+	container.dropsTokens.Store(true)
+	h := hostsOn(t, container)
+	for _, region := range []string{harness.TestRegion, ""} {
+		output := h.run(failed, "adopt", dir, "--region="+region)
+		harness.Wants(t, output, "hop limit", "--http-put-response-hop-limit 2")
+		harness.WantsNot(t, output, "attach an IAM role")
+	}
+	container.dropsTokens.Store(false)
+	h.run(changed, "adopt", dir, "--region=")
+}
