@@ -64,16 +64,11 @@ class Host:
 def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
     deciding = [judge_config(file, judge) or unusable(file) for file in host.running]
     deciding += filter(None, (judge_config(file, judge) for file in host.enabled))
-    if own := of_this_deployment(deciding):
+    # The retirement does not affect a node of a different deployment that runs on the same host.
+    if own := [verdict for verdict in deciding if verdict.state is not State.OTHER_DEPLOYMENT]:
         return combine(own)
     findings = judge_everything([file for file in host.files if not file.absent], expected, judge)
-    findings = of_this_deployment(findings) or findings
     return combine(findings) if len({finding.state for finding in findings}) == 1 else conflict(findings)
-
-
-def of_this_deployment(verdicts: Sequence[Progress]) -> list[Progress]:
-    """The retirement does not affect a node of a different deployment on the same host."""
-    return [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]
 
 
 def judge_everything(present: Sequence[File], expected: Expectation, judge: Judge) -> list[Progress]:

@@ -154,6 +154,10 @@ def test_every_layout_follows_the_rule(process, monkeypatch):
         if not deciding and layout.shown() & {"unreadable", "variable"}:
             assert refused, layout
 
+        # A stopped node may use the file of a different deployment, so that file is not ready either.
+        if not deciding and "foreign" in layout.shown():
+            assert verdict.state in REMEDIES, layout
+
         # A stopped node whose files agree is ready.
         if not deciding and layout.shown() - {"none", "absent", "server", "packaged"} == {"renewed"}:
             assert verdict.state is State.READY, layout

@@ -166,9 +166,15 @@ def test_a_conflict_names_every_finding_until_the_node_runs(billet_config, comma
 
 @pytest.mark.parametrize("group", ["linux", "control_plane"])
 @pytest.mark.parametrize(("pem", "state"), [(RENEWED, State.READY), (UNRENEWED, State.NOT_RENEWED)], ids=["new", "old"])
-def test_a_file_of_a_different_deployment_hides_no_stopped_node(group, pem, state):
+def test_a_file_of_a_different_deployment_conflicts_until_the_node_runs(group, pem, state):
     theirs = {"custom.yaml": OTHER_NODE, "other/node.crt": OLD.issue(subject="CN=n2,O=theirs")}
-    assert inspect(group, None, theirs | {PACKAGED: NODE, "own/node.crt": pem})["state"] == state.value
+    result = inspect(group, None, theirs | {PACKAGED: NODE, "own/node.crt": pem})
+    assert (result["state"], result["detail"]) == (
+        State.CONFLICT.value,
+        f"{State.OTHER_DEPLOYMENT.value} (custom.yaml, other/node.crt); {state.value} ({PACKAGED}, own/node.crt)",
+    )
+    start("billet", "node", "--config", PACKAGED)
+    assert inspect(group, None, {})["state"] == state.value
 
 
 STARTS = {
