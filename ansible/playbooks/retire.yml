@@ -46,7 +46,7 @@
 
 - name: Inspect the nodes
   # The default serves --list-hosts and --syntax-check, which run no task.
-  hosts: "{{ _candidate_hosts | default(_node_groups + _controller_groups) }}"
+  hosts: "{{ _candidate_patterns | default(_node_groups + _controller_groups) }}"
   gather_facts: false
   # billet runs under the login account on a Mac.
   become: "{{ 'macos' not in group_names }}"

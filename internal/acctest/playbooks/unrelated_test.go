@@ -58,6 +58,20 @@ func TestPlaybooks_PassOverUnrelatedHosts(t *testing.T) {
 	harness.WantsNot(t, output, "hunter2")
 }
 
+func TestRetire_InspectsHostsWhoseNamesLookLikePatterns(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	n := f.addNode("linux", "n1")
+	for _, name := range []string{"Build Node 1", "fd00::1", "a,b", "x:y", "!n1", "~t", "007", "节点"} {
+		f.inventory.add("linux", name, f.inventory.host("n1"))
+	}
+	// The run ends if a name also selects this group.
+	f.addGroupWithVariables("db", "db1", vault)
+	f.rotateByHand()
+	n.renew()
+	harness.Wants(t, f.changesNothing("retire", "--check"), "9 of 9 nodes are ready.")
+}
+
 func TestRetire_StopsIfANodesVariablesCannotBeLoaded(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")

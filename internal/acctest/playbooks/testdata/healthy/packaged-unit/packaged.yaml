@@ -1,0 +1,2 @@
+node:
+  tls: {cert: "CERT", ca: "BUNDLE"}
