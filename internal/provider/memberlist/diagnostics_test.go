@@ -208,6 +208,11 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	rotates.plan.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "2"})
 	supplied := rotates
 	supplied.config.KeysWO = types.ListUnknown(types.StringType)
+	restores := func(backup ...string) change {
+		return change{action: keys.Restore, input: in.input(), supply: supply{known: backup != nil, fingerprints: backup}}
+	}
+	returned := in
+	returned.private.History.Previous = oldKey
 	expired, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	golden.Check(t, "memberlist_warnings", slices.Concat(diag.Diagnostics{
@@ -247,8 +252,14 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
 		in.targetWarnings(nil), in.targetWarnings(&change{live: both}),
 		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide}),
-		in.targetWarnings(&change{action: keys.Restore, input: in.input(),
-			supply: supply{known: true, fingerprints: []string{newKey, oldKey}}})[1:],
+		diag.Diagnostics{
+			backupMayBeNewer(a, restores(newKey, oldKey)),
+			promotionSkippedByRestore(promotes.subject(), restores(oldKey, newKey)),
+			promotionSkippedByRestore(promotes.subject(), restores(oldKey)),
+			promotionSkippedByRestore(promotes.subject(), restores()),
+			changedOutside(returned.subject(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
+				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}}),
+		},
 		report.TimedOut(expired, time.Minute),
 	))
 }

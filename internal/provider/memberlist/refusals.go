@@ -67,11 +67,14 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 		unpin = "remove primary_key_fingerprint (also from ignore_changes) and "
 	}
 	return errorAt(consentAttribute, summary,
-		"%s held key %s and %s.%s Running agents still use that key, so no new key was generated.%s%s "+
-			"%s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, %sset:%s"+
-			"For a rotation since the last apply, a destroy, or Terraform before 1.11, %s",
-		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity), supplied, a.ifRebuilt,
-		outcome(err), howToRecoverLost, unpin, a.allow.HowToConsent(gone.Accepted), seeRestoreGuide)
+		"%s held key %s and %s.%s Agents still use that key, or a newer key if someone has rotated "+
+			"since the last apply. %s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, "+
+			"%sset this.%s%sTo finish a destroy, run it again with -refresh=false. For a newer key, or "+
+			"Terraform before 1.11, %s",
+		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity)+supplied, outcome(err),
+		howToRecoverLost, unpin,
+		cmp.Or(a.ifRebuilt, " For clusters that are rebuilt often, see allow_new_cluster."),
+		a.allow.HowToConsent(gone.Accepted), seeRestoreGuide)
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {

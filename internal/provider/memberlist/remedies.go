@@ -20,8 +20,8 @@ var howToForget = "To stop managing the Secret, run this before you remove the r
 
 // howToRecoverLost gives the remedies for a lost key that keys_wo can restore, the safest first.
 var howToRecoverLost = "A running antrea-controller restores the Secret: do not restart it, " +
-	"wait a minute, and plan again. Otherwise decrypt your backup to " + backupFile + ", one key " +
-	"per line, add this to the resource and apply. A backup without that key is refused. " +
+	"wait a minute, and plan again. Otherwise decrypt your newest backup to " + backupFile + ", " +
+	"set this for this instance only, and apply. A backup without that key is refused. " +
 	"Afterwards, remove the line and the file:" +
 	paste.Block(`keys_wo = [file("`+backupFile+`")]`)
 

@@ -110,6 +110,47 @@ func rotationSkippedByRestore(a subject, primary string) diag.Diagnostic {
 		a.inCluster(), primary, howToRotateLater)
 }
 
+// promotionSkippedByRestore says what becomes of a promote_key that names another key than the
+// restored key. It returns nil if there is no such promote_key.
+func promotionSkippedByRestore(a subject, c change) diag.Diagnostic {
+	promoted, restored, after := a.promote.Unspent(), c.input.Prior.InUse(), c.after()
+	if promoted == "" || promoted == restored {
+		return nil
+	}
+	next := "promote_key stays pending. Apply again to promote that key, before you remove " +
+		"promote_key or turn off keep_previous_key."
+	if !c.supply.known {
+		next, after = "If keys_wo contains that key, "+next, []string{restored, promoted}
+	}
+	switch {
+	case promotionStaysPending(promoted, a.history.Accepted, keys.Restore, after):
+	case slices.Contains(after, promoted):
+		next = "No earlier apply accepted the restored key, so promote_key is spent. The first plan " +
+			"after this apply says how to promote the named key."
+	default:
+		next = "keys_wo does not contain that key, so promote_key is spent without effect."
+	}
+	return warningAt(promoteAttribute, "Key will not be promoted during a restore",
+		"This apply restores the primary key %s to %s, although promote_key names %s. %s",
+		restored, a.inCluster(), promoted, next)
+}
+
+// backupMayBeNewer warns if a restore moves the first key of keys_wo back. The warning has no line to
+// paste, because the backup looks the same after an unrecorded rotation as before a recorded undo.
+func backupMayBeNewer(a subject, c change) diag.Diagnostic {
+	offered, restored := c.supply.primary(), keys.Primary(c.after())
+	if offered == restored {
+		return nil
+	}
+	return warningf("Restored key may be a retired key",
+		"keys_wo begins with %s, but this apply restores %s, the last key that the state recorded, "+
+			"as the primary key of %s. That is right if the backup is older than an undo.\n\nIf "+
+			"someone has rotated since the last apply, agents use the first key of keys_wo, and the "+
+			"restore returns them to the retired key. In that case, set promote_key to %[1]s after "+
+			"the restore, and apply again. To restore the newer key directly, %[4]s",
+		offered, restored, a.inCluster(), seeRestoreGuide)
+}
+
 func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "Key will not be rotated during a replacement",
 		"The new resource instance adopts %s, so the primary key stays %s. If the resource is "+
@@ -225,13 +266,14 @@ func keysNotUsed(a subject, live []string, keysWO supply) diag.Diagnostic {
 		return nil
 	}
 	found := fmt.Sprintf("has primary key %s, but keys_wo begins with %s", live[0], offered[0])
-	remedy := "To rotate to keys_wo, change rotate_when_changed. "
+	remedy := "To keep the live key, which agents load, back it up, and remove or update keys_wo. " +
+		"To rotate to keys_wo, change rotate_when_changed after this apply. "
 	if offered[0] == live[0] {
 		found = "has the supplied primary key, but lacks " +
 			strings.Join(keys.Without(offered, live), ", ")
 		remedy = "To add the missing keys, change rotate_when_changed and set:" + a.howToStage(live[0])
 	}
 	return warningAt("keys_wo_version", "keys_wo does not match the Secret",
-		"%s %s. keys_wo replaces live keys only in a rotation.\n\n%sIf rotate_when_changed is "+
-			"unset, apply a first value before you change it.", a, found, remedy)
+		"%s %s. keys_wo was not used, because it replaces live keys only in a rotation.\n\n%sIf "+
+			"rotate_when_changed is unset, apply a first value before you change it.", a, found, remedy)
 }

@@ -47,16 +47,11 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 }
 
 func keyToWrite(a subject, c change) diag.Diagnostic {
-	offered, written, doubt := c.supply.primary(), keys.Primary(c.after()), ""
-	if offered == generated {
+	if c.supply.primary() == generated {
 		return warningf("A key will be generated",
 			"This plan found no key in %s, so apply generates a new key.", a.inCluster())
 	}
-	if offered != written {
-		doubt = "\n\nkeys_wo begins with " + offered + ", which becomes a secondary key. That is wrong " +
-			"if someone has rotated to that key since the last apply: " + seeRestoreGuide
-	}
 	return warningf("A key will be written from keys_wo",
-		"This plan found no key in %s, so apply writes key %s.%s", a.inCluster(),
-		cmp.Or(written, "(not known before apply)"), doubt)
+		"This plan found no key in %s, so apply writes key %s.", a.inCluster(),
+		cmp.Or(keys.Primary(c.after()), "(not known before apply)"))
 }

@@ -3,6 +3,7 @@ package memberlist
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework/attr"
@@ -139,10 +140,13 @@ func (in instance) afterApply(
 	if allow := in.allowReplacingKey(); allow.Unspent() != "" && !allow.Allows(primary) {
 		in.private.Consents = allow.Spend()
 	}
-	// promote_key stays unspent only while it names a primary key that this apply left alone.
-	changed := request.Prior.Accepted != "" && request.Prior.Accepted != primary ||
-		result.Action == keys.Promote || result.Action == keys.Append
-	if promote := in.promoteKey(); promote.Unspent() != "" && (changed || !promote.Allows(primary)) {
+	promote, accepted := in.promoteKey(), request.Prior.Accepted
+	if promote.Unspent() != primary {
+		// After a loss, Prior.Accepted is the key in use, which promote_key may have no consent to demote.
+		accepted = in.state.accepted()
+	}
+	if named := promote.Unspent(); named != "" &&
+		!promotionStaysPending(named, accepted, result.Action, result.Observation.Fingerprints) {
 		in.private.Consents = promote.Spend()
 	}
 	in.private = privateState{
@@ -153,6 +157,22 @@ func (in instance) afterApply(
 	in.private.Replacement = lifecycle.Replacement{}
 	in.plan.setAppliedValues(result, before)
 	return in
+}
+
+// promotionStaysPending reports whether an apply leaves a promote_key unspent that names the key.
+// accepted is the key before the action, and after holds the Secret's keys afterwards.
+//
+// promote_key consents to demoting the accepted key, so any change of that key spends it. Otherwise
+// it stays while it names the primary key, or a secondary key that a restore could not promote yet.
+func promotionStaysPending(named, accepted string, action keys.Action, after []string) bool {
+	primary := keys.Primary(after)
+	switch {
+	case action == keys.Promote, action == keys.Append, accepted != "" && accepted != primary:
+		return false
+	case action == keys.Restore && accepted != "":
+		return slices.Contains(after, named)
+	}
+	return named == primary
 }
 
 // afterFailedApply spends a consent to a new key if that key may have been written.

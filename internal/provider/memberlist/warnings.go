@@ -44,6 +44,9 @@ func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostic
 		if c.input.Settings.Rotate {
 			predict(rotationSkippedByRestore(a, accepted))
 		}
+		if c.action == keys.Restore {
+			warn(backupMayBeNewer(a, c), promotionSkippedByRestore(a, c))
+		}
 	case keys.Accept:
 		predict(changedOutside(a, c.live, c.input))
 		warn(notPromoted(a, c.live))
@@ -59,7 +62,9 @@ func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostic
 	if !c.action.Writes() && in.state.trigger() == "" && len(nonNull(in.plan.RotateWhenChanged)) > 0 {
 		warn(firstTrigger(c.live.Primary()))
 	}
-	if !c.action.Writes() && !in.plan.KeysWOVersion.Equal(in.state.KeysWOVersion) {
+	// Terraform shows no change of keys_wo, so a new version or a new live key prompts the comparison.
+	newVersion := !in.plan.KeysWOVersion.Equal(in.state.KeysWOVersion)
+	if c.action == keys.Accept || !c.action.Writes() && newVersion {
 		warn(keysNotUsed(a, c.live.Fingerprints, c.supply))
 	}
 	if in.config.PromoteKey.IsUnknown() {
@@ -85,7 +90,9 @@ func resultWarnings(
 	case claim.Intent == claims.Create && !result.Action.Writes():
 		warnings = adoptionWarnings(a, prior, claim, result.Observation)
 	case result.Action == keys.Accept && request.Reviewed.Primary == "":
-		warnings.Append(changedOutside(a, result.Observation, request.Input))
+		offered := supply{known: true, fingerprints: request.Supplied.Fingerprints()}
+		warnings.Append(changedOutside(a, result.Observation, request.Input),
+			keysNotUsed(a, result.Observation.Fingerprints, offered))
 	}
 	if result.Action.Writes() { // a plan without a refresh has not seen the owner
 		warnings.Append(controllerWarning(a, result.Observation.Controller))
@@ -137,23 +144,37 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 		"%s has primary key %s in place of %s.%s Apply accepts the live key and writes no key.",
 		a.inCluster(), live.Primary(), input.Prior.Accepted, uidChange(uids))
 	const (
-		writer = "An interrupted apply or another writer changed the key"
-		advice = "Agents follow the Secret, so accepting is right after a rotation or an undo. To " +
-			"refuse such changes, set primary_key_fingerprint. The refusal says how to find the " +
-			"writer, and how to restore the pinned key."
+		writer      = "An interrupted apply or another writer changed the key"
+		howToRefuse = "To refuse such changes, set primary_key_fingerprint. The refusal says how to " +
+			"find the writer, and how to restore the pinned key."
+		advice = "Agents follow the Secret, so accepting is right after a rotation or an undo. " +
+			howToRefuse
 	)
+	promoted := input.Settings.Promote == live.Primary() && !uids.Recreated()
+	wrongCluster := ""
+	if uids.Recreated() {
+		wrongCluster = "If this is the wrong cluster, correct the connection. "
+	}
 	switch {
+	case live.Primary() == a.history.Previous && !promoted:
+		// The UID does not tell the causes apart: etcd restores the UID, and Velero does not.
+		return warningAt("primary_key_fingerprint", "Previous key is back",
+			"%s\n\nThis resource used the live key before its last key change. Someone undid that "+
+				"change, or restored the cluster from a backup, as with etcd or Velero.\n\nAfter a "+
+				"restore, restart the agents, which may still use the newer key. If the live key had "+
+				"leaked, rotate again: this apply does not rotate, so change rotate_when_changed "+
+				"afterwards.\n\n%s%s", found, wrongCluster, howToRefuse)
 	case input.Settings.Rotate && !uids.Recreated():
 		return warningAt(rotateAttribute, "Key was already rotated",
 			"%s %s, so it is not rotated again.", found, writer)
-	case input.Settings.Promote == live.Primary() && !uids.Recreated():
+	case promoted:
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
 	case !uids.Recreated():
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
 			"%s\n\n%s. %s", found, writer, advice)
 	}
 	return warningAt("primary_key_fingerprint", "Secret was recreated with a different key",
-		"%s\n\nIf this is the wrong cluster, correct the connection. %s", found, advice)
+		"%s\n\n%s%s", found, wrongCluster, advice)
 }
 
 // controllerWarning names the owner whose controller also writes the Secret. It returns nil for "".
