@@ -21,6 +21,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
@@ -102,7 +103,7 @@ func (c *invocation) run(ctx context.Context) (report, error) {
 	// A directory created here would have the wrong owner, or hide a typo or an unmounted disk.
 	if _, err := os.Stat(c.stateDir); err != nil {
 		return report{}, fmt.Errorf("--state-dir must be an existing directory that billet's user "+
-			"owns: %w", err)
+			"owns: %w", safefile.WithAccessRemedy(err))
 	}
 	if c.deployment == "" {
 		id, err := readDeploymentID(c.stateDir)

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -77,6 +79,7 @@ func errorText(err error, location ...string) string {
 	return refusal.Explain(wireshare.Wording{
 		Finding: withRemedy(refusal.Error(), err), Remedy: remedies[refusal.Err], Location: location,
 		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
+		Piped: slices.Contains(location, stores.File+"="+stdinPlace),
 	})
 }
 

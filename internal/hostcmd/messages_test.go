@@ -47,6 +47,9 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	} {
 		diags.AddError("(host command)", errorText(refusal, command.location()...))
 	}
+	piped := invocation{options: options{store: stores.Config{Kind: stores.File, Place: stdinPlace}}}
+	diags.AddError("(host command)", errorText(&wireshare.Refusal{Err: wireshare.ErrDiffer, Local: old,
+		Published: next, Consents: []wireshare.Consent{published, local}}, piped.location()...))
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
 		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},

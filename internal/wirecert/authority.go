@@ -113,8 +113,7 @@ func checkPair(
 		return nil, err
 	}
 	if !priv.PublicKey.Equal(cert.PublicKey) {
-		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch,
-			Detail: "restore both files from the same backup"}
+		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch, Repair: restorePair}
 	}
 	if err := checkAuthority(place(crt), cert, deployment); err != nil {
 		return nil, err
@@ -141,8 +140,8 @@ func addPrevious(info *Info, cert *x509.Certificate, place func(string) string) 
 	info.PreviousFingerprint = fingerprint(cert)
 	if info.PreviousFingerprint == info.Fingerprint {
 		return &FileError{Place: place(PreviousCertificateName), Err: ErrNotAuthority,
-			Detail: "the previous and current authorities have the same key, as after an interrupted " +
-				"rotation. Move ca-previous.key and ca-previous.crt aside, then rotate again"}
+			Detail: "the previous and current authorities have the same key, as after an interrupted rotation",
+			Repair: "move ca-previous.key and ca-previous.crt aside, then rotate again"}
 	}
 	info.PreviousCertificateSHA256 = derSum(cert)
 	info.PreviousNotAfter = cert.NotAfter.UTC()

@@ -1,12 +1,13 @@
 package wirecert
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 )
+
+const restorePair = "restore both files from the same backup"
 
 // plainName matches a file name that is safe to print: each part is too short to hold a key.
 var plainName = regexp.MustCompile(`^[\w-]{0,20}(\.[\w-]{1,10}){0,2}$`)
@@ -34,8 +35,7 @@ func checkComplete(files Files, place func(string) string) error {
 			Detail: "it and " + place(CertificateName) + " are missing"}
 	}
 	if _, ok := files[MarkerName]; !ok {
-		return &FileError{Place: place(MarkerName), Err: ErrNoMarker,
-			Detail: "check that this authority belongs here, then write the deployment id to this file"}
+		return &FileError{Place: place(MarkerName), Err: ErrNoMarker}
 	}
 	return nil
 }
@@ -51,6 +51,5 @@ func checkBoth(files Files, a, b string, place func(string) string) error {
 		present, missing = b, a
 	}
 	return &FileError{Place: place(missing), Err: ErrIncomplete,
-		Detail: fmt.Sprintf("it is missing although %s exists; restore both files from the same backup",
-			place(present))}
+		Detail: "it is missing although " + place(present) + " exists", Repair: restorePair}
 }

@@ -57,12 +57,21 @@ type FileError struct {
 	Place string
 	// Detail says what was found and what to do. It may be empty.
 	Detail string
+	// Repair is a remedy that a whole copy in the store makes unnecessary. It may be empty.
+	Repair string
 	// Err is the reason: a sentinel error of this package, or the operating system's error.
 	Err error
 }
 
-// Error returns place, reason and detail.
+// Error returns place, reason, detail and repair.
 func (e *FileError) Error() string {
+	if e.Repair == "" {
+		return e.finding()
+	}
+	return e.finding() + "; " + e.Repair
+}
+
+func (e *FileError) finding() string {
 	text := e.Place + ": " + e.Err.Error()
 	if e.Detail != "" {
 		text += ": " + e.Detail
@@ -79,7 +88,7 @@ func statErr(path string, err error) error {
 	}
 	remedy := "check the path, and that its disk or share is mounted and healthy"
 	if errors.Is(err, fs.ErrPermission) {
-		remedy = "run as a user who may read it"
+		remedy = safefile.HowToGetAccess()
 	}
 	return &FileError{Place: path, Err: err, Detail: "the path could not be read; " + remedy}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wait"
@@ -52,7 +51,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 				"on its first start, stop billet and move the directory's contents aside", err)
 		}
 	}
-	state := s.State
+	state, onDisk := s.State, s.files
 	state.IDMissing, state.Misowned = !s.hasID, misowned(stateDir)
 	if marker, ok := s.files[MarkerName]; ok {
 		state.Marker = true
@@ -71,8 +70,8 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 		return state, nil
 	}
 	authority, err := CheckFiles(s.files, deployment, place)
-	if errors.Is(err, ErrIncomplete) || errors.Is(err, ErrKeyMismatch) {
-		err = fmt.Errorf("%w. Without a backup, %s", err, s.pairRemedy(err, stateDir, deployment))
+	if cause, ok := errors.AsType[*FileError](err); ok && !errors.Is(err, ErrDeployment) {
+		return State{}, newDamageError(cause, onDisk, stateDir, deployment)
 	}
 	if err != nil {
 		return State{}, err
@@ -86,27 +85,6 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 func (s snapshot) certificateBelongsTo(deployment string, place func(string) string) bool {
 	cert, err := parseCertificate(place(CertificateName), s.files[CertificateName])
 	return err == nil && checkAuthority(place(CertificateName), cert, deployment) == nil
-}
-
-// pairRemedy says how to recover from an incomplete or mismatched pair without a backup.
-func (s snapshot) pairRemedy(err error, stateDir, deployment string) string {
-	dir := filepath.Join(stateDir, dirName)
-	place := func(name string) string { return Path(stateDir, name) }
-	var fileErr *FileError
-	if errors.As(err, &fileErr) && slices.Contains([]string{PreviousKeyName, PreviousCertificateName},
-		filepath.Base(fileErr.Place)) {
-		return "move " + dir + " aside and apply, provided that the published copy includes the " +
-			"previous authority. Otherwise move only ca-previous.key and ca-previous.crt aside, " +
-			"which disconnects nodes that trust only the previous authority"
-	}
-	adopt := "move " + dir + " aside and adopt the published authority, provided that the nodes " +
-		"trust it"
-	_, err = checkPair(s.files, PreviousKeyName, PreviousCertificateName, deployment, place)
-	if err == nil {
-		return "check whether a rotation was interrupted. If so, ca-previous.key and ca-previous.crt " +
-			"hold the authority in use: rename them to ca.key and ca.crt. Otherwise " + adopt
-	}
-	return adopt
 }
 
 // stablePeriod is how long an inconclusive snapshot must stay unchanged before Observe accepts it.

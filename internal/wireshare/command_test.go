@@ -62,7 +62,7 @@ func TestPublish_WithoutConsentReplacesOnlyProvenPredecessor(t *testing.T) {
 		"rotation":            {rotated, encode(t, first), nil},
 		"retirement":          {retired, encode(t, rotated), nil},
 		"unproven retirement": {other, encode(t, whole(t, unclaimed, &old)), wireshare.ErrPublishedPresents},
-		"both steps at once":  {retired, encode(t, first), wireshare.ErrDiffer},
+		"both steps at once":  {retired, encode(t, first), wireshare.ErrLocalAhead},
 		"missed rotation":     {first, encode(t, rotated), wireshare.ErrLocalBehind},
 		"missed retirement":   {rotated, encode(t, retired), wireshare.ErrRetiredElsewhere},
 		"foreign":             {first, encode(t, other), wireshare.ErrDiffer},

@@ -159,6 +159,12 @@ func isAhead(o Observation) bool {
 		(local.Replaces == "" || local.Replaces == published)
 }
 
+// hasRetiredPublished reports whether the local certificate names the published authority as its
+// predecessor, and the host no longer holds a previous pair.
+func (o Observation) hasRetiredPublished() bool {
+	return o.Local.Info.Replaces == o.Published.Info.Fingerprint && o.Local.Info.PreviousFingerprint == ""
+}
+
 // isBehind reports whether the published authority replaced the local authority. The published
 // certificate names its predecessor; if it names none, the previous pair counts instead.
 func (o Observation) isBehind() bool {

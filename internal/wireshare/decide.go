@@ -227,6 +227,14 @@ func chooseDifferent(
 		return publication(o), nil
 	case behind && !ahead:
 		return given.decide(o, &Refusal{Err: ErrLocalBehind}, steps[1])
+	case !behind && o.hasRetiredPublished():
+		// The certificate alone is no proof, so both consents work. Only the publication is offered,
+		// because adopting would reinstall a retired authority.
+		refusal := &Refusal{Err: ErrLocalAhead,
+			Detail: "this host's certificate names that predecessor, which this host has already retired"}
+		d, err := given.decide(o, refusal, steps...)
+		refusal.Consents = refusal.Consents[:1]
+		return d, err
 	}
 	return given.decide(o, &Refusal{Err: ErrDiffer}, steps...)
 }

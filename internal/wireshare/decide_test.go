@@ -203,8 +203,11 @@ func rows() map[string]row {
 			settings: settings{PublishRotations: true}, action: publish, gone: "O"},
 		"a claim without the previous pair proves nothing": {
 			local: holds("N", replaced("O")), published: holds("O"),
-			settings: settings{PublishRotations: true}, refusal: wireshare.ErrDiffer,
-			offers: []string{"published O", "local N"}},
+			settings: settings{PublishRotations: true}, refusal: wireshare.ErrLocalAhead,
+			offers: []string{"published O"}},
+		"a claim without the previous pair, adopted by consent": {
+			local: holds("N", replaced("O")), published: holds("O"),
+			settings: allowLocal("N"), action: adopt, gone: "N"},
 		"a claim of another proves nothing": {
 			local: holds("N", replaced("P"), previous("O")), published: holds("O"),
 			settings: settings{PublishRotations: true}, refusal: wireshare.ErrDiffer,

@@ -27,6 +27,9 @@ type Wording struct {
 	// Location holds the flags that select the deployment, the directory and the store in a host
 	// command. PublishFlags holds the flags that only publish takes.
 	Location, PublishFlags []string
+	// Piped says that the store is a document on standard input. A printed command would lack that
+	// input, and publish refuses such a store.
+	Piped bool
 	// Verb tells the reader what to do with a consent's line.
 	Verb string
 	// Spell returns a consent's name and its line, or no line if the caller has no such setting.
@@ -73,7 +76,11 @@ func (r *Refusal) firstCommand(w Wording) string {
 	// A host that holds the accepted authority may have missed a rotation, and publish would succeed
 	// there.
 	held := []string{"", r.Local, r.LocalPrevious, r.Published, r.PublishedPrevious}
-	const compare = "To see what the nodes trust, run this on the controller that serves them:"
+	compare := "To see what the nodes trust, run this on the controller that serves them:" + command("status")
+	if w.Piped {
+		compare = "To see what the nodes trust, pipe the same document into status on the controller " +
+			"that serves them."
+	}
 	switch {
 	case r.isAny(ErrPublishedForeign, ErrDiffer, ErrAcceptedGone) && r.Published != "" &&
 		!slices.Contains(held, r.Accepted):
@@ -81,9 +88,9 @@ func (r *Refusal) firstCommand(w Wording) string {
 			"only the accepted authority or its successor:" + command("publish", slices.Concat(
 			w.PublishFlags, []string{"--fingerprint", r.Accepted, "--allow-replacing-published", r.Published})...)
 	case r.isAny(ErrDiffer):
-		return "Keeping the wrong authority disconnects every node. " + compare + command("status")
+		return "Keeping the wrong authority disconnects every node. " + compare
 	case len(r.Consents) > 0, r.isAny(ErrPublishedMissing, ErrGone, ErrLost):
-		return compare + command("status")
+		return compare
 	}
 	return ""
 }
@@ -115,16 +122,21 @@ func (r *Refusal) consentText(w Wording) string {
 		slices.Reverse(consents) // adopting affects one host and keeps the old files
 	}
 	var conditions, lines []string
+	var unavailable string
 	for _, offered := range consents {
-		if _, line := w.Spell(offered); line != "" {
+		switch _, line := w.Spell(offered); {
+		case w.Piped && offered.Attribute == AllowReplacingPublished:
+			unavailable = r.condition(offered) + ", leave this host as it is. If the store is out of date " +
+				"too, run publish with the store itself in --store.\n\n"
+		case line != "":
 			conditions, lines = append(conditions, r.condition(offered)+", "+w.Verb), append(lines, line)
 		}
 	}
 	switch len(lines) {
 	case 0:
-		return ""
+		return unavailable
 	case 1:
-		return conditions[0] + ":" + paste.Block(lines...)
+		return unavailable + conditions[0] + ":" + paste.Block(lines...)
 	}
 	return conditions[0] + " the first line. " + conditions[1] + " the second line:" +
 		paste.Block(lines...)

@@ -124,7 +124,19 @@ func Observe(
 	if err := cmp.Or(contextError(ctx, stored.side), err); err != nil {
 		return Observation{}, err
 	}
-	return Observation{Deployment: deployment, Local: local, Published: stored.side}, nil
+	return Observation{Deployment: deployment, Local: local.beside(stored.side), Published: stored.side}, nil
+}
+
+// beside returns the host's side with the remedy for damaged files that suits the published side.
+// The remedy becomes part of Reason, and so survives a round trip through JSON.
+func (s Side) beside(published Side) Side {
+	switch damage, damaged := errors.AsType[*wirecert.DamageError](s.err); {
+	case damaged && published.State == Whole:
+		return UnreadableSide(damage.WithPublished(published.Info))
+	case damaged && published.State == Absent:
+		return UnreadableSide(damage.WithEmptyStore())
+	}
+	return s
 }
 
 // ObserveLocal observes only the state directory.

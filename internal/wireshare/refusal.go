@@ -35,7 +35,7 @@ var (
 	ErrNothingToPublish = errors.New("this host holds no authority to publish")
 	// ErrDiffer says that the two sides hold unrelated authorities.
 	ErrDiffer = errors.New("this host and the store hold different authorities")
-	// ErrLocalAhead says that the local authority provably replaced the published authority.
+	// ErrLocalAhead says that the local authority replaced the published authority.
 	ErrLocalAhead = errors.New("this host's authority was rotated, and the store holds its " +
 		"predecessor")
 	// ErrLocalBehind says that the published authority replaced the local authority.

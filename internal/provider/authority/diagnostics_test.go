@@ -69,6 +69,8 @@ func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 	reissued, expired := old, old
 	reissued.Info.CertificateSHA256, reissued.Info.NotBefore = "reissued", exampleTime
 	expired.Info.NotAfter = exampleTime.AddDate(0, -1, 0)
+	successor := retired
+	successor.Info.Replaces = oldPrint
 	created := storeOnly
 	created.ID, created.Fingerprint = types.StringNull(), types.StringNull()
 	for _, c := range []struct {
@@ -76,7 +78,7 @@ func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 		local, published side
 	}{
 		{host, old, other}, {host, retired, other}, {host, rotating, old}, {host, old, rotating}, {host, old, reissued},
-		{host, rotating, holds(newPrint, otherPrint)}, {host, rotating, retired},
+		{host, successor, old}, {host, rotating, holds(newPrint, otherPrint)}, {host, rotating, retired},
 		{host, old, holds(oldPrint, otherPrint)}, {host, absent, holds(oldPrint, otherPrint)},
 		{host, absent, other}, {host, absent, absent}, {host, expired, absent},
 		{host, side{State: wireshare.Absent, Marker: true}, absent},

@@ -62,10 +62,24 @@ func reason(err error) error {
 	} else if inner, ok := errors.AsType[*os.LinkError](err); ok {
 		err = inner.Err
 	}
+	return WithAccessRemedy(err)
+}
+
+// WithAccessRemedy adds the remedy to a permission error, and returns any other error unchanged.
+func WithAccessRemedy(err error) error {
 	if errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("%w: run as the user who owns it, or give this user access", err)
+		return fmt.Errorf("%w: %s", err, HowToGetAccess())
 	}
 	return err
+}
+
+// HowToGetAccess is the remedy for a permission error. A local file system rarely denies root, but
+// an NFS server by default treats root as an anonymous user.
+func HowToGetAccess() string {
+	if os.Geteuid() == 0 {
+		return "an NFS share may deny root; run as the directory's owner, for example with sudo -u"
+	}
+	return "run as the user who owns it, or give this user access"
 }
 
 // errBusy is the result of one attempt on a lock that is already held.

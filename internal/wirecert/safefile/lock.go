@@ -190,7 +190,7 @@ func CheckLock(path string) error {
 		why = fmt.Errorf("%w. To give the lock to the directory's owner, run as root:%s",
 			fs.ErrPermission,
 			paste.Block(paste.Command("chown", fmt.Sprintf("%d:%d", uid, gid), path)))
-	} else if errors.Is(err, fs.ErrPermission) {
+	} else if errors.Is(err, fs.ErrPermission) && os.Geteuid() != 0 {
 		why = fmt.Errorf("%w. Run as the user who owns it, or as root", fs.ErrPermission)
 	}
 	return &PathError{Path: path, Err: why}

@@ -31,7 +31,7 @@ func checkWriters(file string) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("read the published authority: %w", err)
+			return fmt.Errorf("read the published authority: %w", safefile.WithAccessRemedy(err))
 		}
 		if path == file && info.Mode().IsRegular() && !trusted(info, dir) {
 			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: it belongs to another user, and "+
