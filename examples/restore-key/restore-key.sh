@@ -24,9 +24,9 @@ for program in kubectl openssl; do
     command -v $program >/dev/null || fail "Install $program. Nothing was written."
 done
 
-# Prints the keys of standard input, which must be valid for Antrea and begin with the fingerprint.
-checked_keys() {
-    local line number=0 keys='' sum char='[A-Za-z0-9+/]'
+# Prints the keys of standard input, which must be valid for Antrea.
+valid_keys() {
+    local line number=0 keys='' char='[A-Za-z0-9+/]'
     local valid="^[[:space:]]*($char{22}==|$char{32}|$char{43}=)?[[:space:]]*\$"
     while read -r line || [[ $line ]]; do
         number=$((number + 1))
@@ -34,10 +34,62 @@ checked_keys() {
             fail "Line $number of the backup is not a key of 16, 24 or 32 bytes in base64."
         [[ ! ${BASH_REMATCH[1]} ]] || keys+=${BASH_REMATCH[1]}$'\n'
     done
+    printf %s "$keys"
+}
+
+holds_keys() { [[ $(valid_keys 2>/dev/null) ]]; }
+
+# Prints the keys of standard input, which must be valid and begin with the fingerprint.
+checked_keys() {
+    local keys sum
+    keys=$(valid_keys) || exit
     sum=$(printf '%s\n' "${keys%%$'\n'*}" | openssl base64 -d | openssl dgst -sha256 -binary | openssl base64 -A)
     [[ SHA256:${sum%=} == "$fingerprint" ]] || fail "The backup does not begin with key $fingerprint."
     printf %s "$keys"
 }
+
+# read would drop a NUL, which makes the keys invalid for Antrea.
+decoded() { tr -d '[:space:]' | openssl base64 -d -A | tr '\0' '?'; }
+
+# Prints a finding, and this script's command with a filter that turns the backup into plain keys.
+advise_filter() {
+    local command
+    command="$2 | bash $(printf '%q ' "$0" - "$secret" "$fingerprint" ${uid:+"$uid"})"
+    if [[ -f $backup && $backup != - ]]; then
+        printf '%s Run:\n\n    cat -- %q | %s\n\n' "$1" "$backup" "${command% }"
+    else
+        printf '%s Pipe the backup into:\n\n    %s\n\n' "$1" "${command% }"
+    fi
+}
+
+# Names the form of a refused backup, and how to get the keys from that form.
+explain_form() {
+    local text=$1 manifest="kind\"?[[:space:]]*:[[:space:]]*[\"']?Secret"
+    if [[ $text != *[![:space:]]* ]]; then
+        echo "The backup is empty, as it is after gpg has failed. Check gpg's error, and decrypt the backup again."
+    elif [[ $text == $'\xef\xbb\xbf'* || $text == $'\xff\xfe'* || $text == $'\xfe\xff'* ]]; then
+        echo 'The backup begins with a byte order mark. Save it as UTF-8 without a BOM.'
+    elif [[ $text =~ $manifest ]]; then
+        advise_filter "The backup is a Secret's manifest, which holds the keys encoded in data.keys." \
+            "kubectl patch --local -f - --type merge -p '{}' -o jsonpath='{.data.keys}' | base64 -d"
+    elif [[ $text == Salted__* || $text == U2FsdGVkX1* ]]; then
+        echo 'The backup is still encrypted. Decrypt it with openssl enc -d and the options that encrypted it.'
+    elif [[ $text == *'-----BEGIN PGP MESSAGE-----'* || $text == [$'\x84\x85\x8c\xc1\xc3']* ]]; then
+        advise_filter 'The backup is still encrypted.' 'gpg --decrypt'
+    elif printf %s "$text" | decoded 2>/dev/null | holds_keys; then
+        advise_filter "The backup is still encoded, as data.keys is in kubectl's output." 'base64 -d'
+    fi
+}
+
+# In a pod, kubectl needs no context. A server's URL can hold a password.
+if target=$(kubectl config view --minify -o jsonpath='{.clusters[0].cluster.server} {.current-context}' 2>/dev/null); then
+    server=${target%% *}
+    [[ $server != *@* ]] || server=${server##*@}
+    cluster="context \"${target#* }\" ($server)"
+else
+    cluster="kubectl's default server (no context is selected)"
+fi
+echo "Cluster: $cluster"
 
 object=$(kubectl --namespace="$namespace" get secret --ignore-not-found -o json -- "$name") ||
     fail "Secret $secret could not be read. Nothing was written."
@@ -50,8 +102,7 @@ if [[ $object ]]; then
     fields=$(patched '{}' -o jsonpath='{.metadata.uid},{.immutable},{.metadata.deletionTimestamp},{.data.keys}')
     IFS=, read -r found_uid immutable terminating encoded < <(printf '%s\n' "$fields")
 fi
-# read would drop a NUL, which makes the keys invalid for Antrea.
-live=$(printf %s "$encoded" | openssl base64 -d -A | tr '\0' '?' | checked_keys 2>/dev/null) || live=''
+live=$(printf %s "$encoded" | decoded | checked_keys 2>/dev/null) || live=''
 
 if [[ $live && $immutable != true && ! $terminating ]]; then
     echo "Secret $secret already holds key $fingerprint. Nothing was written."
@@ -62,19 +113,36 @@ if [[ $object && $found_uid != "$uid" && ($uid || $encoded || $immutable == true
         "Check kubectl's context, and plan again."
 fi
 
+# Succeeds if plain keys may be saved under the backup's name. People copy and commit a file that
+# they take to be encrypted.
+is_plain_backup() {
+    case ${backup##*/} in *.gpg | *.gpg.* | *.pgp | *.asc | *.age | *.enc) return 1 ;; esac
+    [[ ! -e $backup ]] || holds_keys <"$backup"
+}
+
 # A Secret that is about to be deleted may hold the only copy of the keys.
+again='run this again'
 if [[ $live && $backup != - && (-f $backup || ! -e $backup) ]]; then
-    if [[ -e $backup && $(<"$backup") != "$live" ]]; then
+    if ! is_plain_backup; then
+        echo "Left $backup alone, because it is not a file of plain keys."
+        backup=$(mktemp -- "$(dirname -- "$backup")/keys.backup.XXXXXX") || fail 'Nothing was written.'
+        again="run this again with $backup as the backup"
+    elif [[ -e $backup && $(<"$backup") != "$live" ]]; then
         earlier=$(mktemp "$backup.XXXXXX") && mv "$backup" "$earlier" || fail 'Nothing was written.'
         echo "Moved the earlier $backup to $earlier."
     fi
     (umask 077 && printf '%s\n' "$live" >"$backup")
     echo "Saved the keys of Secret $secret to $backup."
 fi
-if [[ $backup == - ]]; then keys=$(checked_keys); else keys=$(checked_keys <"$backup"); fi ||
+# A variable cannot hold a NUL.
+if [[ $backup == - ]]; then text=$(tr -d '\0'); else text=$(tr -d '\0' <"$backup"); fi ||
+    fail 'The backup could not be read. Nothing was written to the Secret.'
+if ! keys=$(printf %s "$text" | checked_keys); then
+    explain_form "$text" >&2
     fail 'Nothing was written to the Secret. Use a decrypted backup of that key.'
+fi
 [[ ! $terminating ]] ||
-    fail "Secret $secret is still being deleted. Keep the backup, and run this again once the Secret is gone."
+    fail "Secret $secret is still being deleted. Keep the backup, and $again once the Secret is gone."
 
 # The keys replace a placeholder inside the shell, because other users can see a program's arguments.
 # kubectl would copy the keys to the annotation last-applied-configuration, if there is one.
@@ -88,10 +156,10 @@ if [[ $immutable == true ]]; then
     kubectl --namespace="$namespace" auth can-i create secrets --quiet ||
         fail "An immutable Secret must be created again, and you may not create Secrets. Nothing was written."
     kubectl --namespace="$namespace" delete secret --wait=false -- "$name" ||
-        fail "Secret $secret is immutable and could not be deleted. Keep the backup, and run this again."
+        fail "Secret $secret is immutable and could not be deleted. Keep the backup, and $again."
 elif [[ $object ]]; then
     verb=replace # fails if the Secret has changed since it was read
 fi
 printf %s "$manifest" | kubectl --namespace="$namespace" $verb -f - ||
-    fail "Secret $secret was not restored. Keep the backup, and run this again."
-echo "Secret $secret holds key $fingerprint. Delete any decrypted backup, and run terraform apply."
+    fail "Secret $secret was not restored. Keep the backup, and $again."
+echo "Secret $secret in $cluster holds key $fingerprint. Delete any decrypted backup, and run terraform apply."

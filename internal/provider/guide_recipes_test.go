@@ -67,7 +67,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	both := harness.KeyLine("a") + harness.KeyLine("b")
 	w.Put("\n" + both) // Antrea skips blank lines.
-	config := strings.Replace(guideBlock(t, "backup", "Restore the gossip key", "terraform"),
+	config := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"),
 		"  keys_wo", fmt.Sprintf("  namespace = %q\n  keys_wo", w.Namespace), 1)
 	s := harness.NewSession(t, w.Kube()+config, harness.StartedByTerraform)
 	s.Apply(0)
@@ -85,7 +85,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	s.Write("ops.asc", recipient.publicKey)
 	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
 	backup := guideRecipe(t, "backup", "Back up the gossip key")
-	restore := guideRecipe(t, "backup", "Restore the gossip key")
+	restore := guideRecipe(t, "backup", variableHeading)
 	s.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
 	script := strings.ReplaceAll(guideRecipe(t, "backup", "When keys_wo cannot restore the key"),
 		"FINGERPRINT", harness.Fingerprint("a"))
@@ -102,7 +102,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 		harness.WantsNot(t, run(1, fingerprint), "SHA256:")
 		run(1, backup)
 	}
-	for route, refusal := range map[string]string{restore: "Invalid keys_wo", script: "does not begin with"} {
+	for route, refusal := range map[string]string{restore: "Invalid keys_wo", script: "The backup is empty"} {
 		harness.Wants(t, run(1, route), refusal) // without the private key, gpg prints no backup
 		runWith(recipient.keyring, 0, route)
 		if string(w.Secret().Data["keys"]) != both {

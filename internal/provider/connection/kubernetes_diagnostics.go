@@ -3,6 +3,7 @@ package connection
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -20,6 +21,10 @@ import (
 // object, and otherwise refer to the provider's settings.
 
 const notConfigured = "No cluster is configured"
+
+// NewClusterRemedy is for a cluster whose endpoint or access arrives after the cloud has reported
+// the cluster as created.
+const NewClusterRemedy = `A new cluster may need a second apply; the guide "Recipes" shows how to wait.`
 
 // Diagnostics explains why there is no client for the cluster; nil for any other error.
 func Diagnostics(own types.Object, err error) diag.Diagnostics {
@@ -100,7 +105,17 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
 		capitalize(request.Identity)+" "+finding+"Grant these permissions. If the same apply grants "+
-			`this access, see the provider's guide "Permissions".`+role)
+			`this access, see the provider's guide "Permissions". `+NewClusterRemedy+role)
+}
+
+// IfNewCluster returns NewClusterRemedy after a space, if a cluster that is not ready yet could
+// have caused the failed request.
+func IfNewCluster(err error) string {
+	notReady := []failure.Cause{failure.Unreachable, failure.Slow, failure.Unauthenticated}
+	if slices.Contains(notReady, failure.CauseOf(err)) {
+		return " " + NewClusterRemedy
+	}
+	return ""
 }
 
 // IdentityRemedy returns the remedy for an RBAC denial that a Role on the requested object should

@@ -185,6 +185,9 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	in.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
 		identityDenied(a, namespace), noKeys(a, keys.Observation{}), badKeys(&keys.KeyError{Length: -2}),
+		badKeys(formError{&keys.KeyError{}, emptyForm}), badKeys(formError{&keys.KeyError{Length: -1}, manifestForm}),
+		badKeys(formError{&keys.KeyError{Length: 45}, encodedForm}),
+		badKeys(formError{&keys.KeyError{Length: -1}, encryptedForm}),
 		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
 		notManaged("annotations"), unseenDiagnostic(subject{namespace: a.namespace, name: a.name}, nil, nil),
 	}, in.plan.rejectStoredKeys([][]byte{[]byte(key)}),

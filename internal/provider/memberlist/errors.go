@@ -61,8 +61,9 @@ func isUnreadable(err error) bool {
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
-			"argument, or grant this role:%s%s\n\nCause: %s",
-		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, request)
+			"argument, or grant this role:%s%s %s\n\nCause: %s",
+		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, connection.NewClusterRemedy,
+		request)
 }
 
 // diagnostics explains an error about the Secret.
@@ -147,7 +148,7 @@ func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagno
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
-		a, report.Cause(err, "the API server"), outcome(err), next, request)
+		a, report.Cause(err, "the API server")+connection.IfNewCluster(err), outcome(err), next, request)
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {

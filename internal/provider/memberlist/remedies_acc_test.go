@@ -159,6 +159,43 @@ func TestAccRestoreScript_SavesKeysOfTerminatingSecret(t *testing.T) {
 	o.Plan(harness.Empty)
 }
 
+func TestAccRestoreScript_SavesKeysOnlyUnderNameOfPlainKeys(t *testing.T) {
+	t.Parallel()
+	o, w := newOperator(t, "")
+	secret := w.Secret()
+	secret.Finalizers = []string{"example.com/hold"}
+	w.Update(secret)
+	w.Remove()
+	command := harness.Pasted(t, o.Run(0, "plan", "-refresh-only"), restoreScript)
+	others := map[string]string{"keys.gpg": "\x84\x5e\x03", "secret.yaml": "kind: Secret\n", "empty": ""}
+	for name, content := range others {
+		o.Write(name, content)
+	}
+	var saved string
+	for _, name := range []string{"keys.gpg", "secret.yaml", "empty", "absent.gpg"} {
+		printed, _ := o.shell(strings.Replace(command, "keys.backup", name, 1))
+		harness.Wants(t, printed, "Left "+name+" alone", "still being deleted")
+		content, err := os.ReadFile(o.Path(name))
+		if want, exists := others[name]; string(content) != want || exists != (err == nil) {
+			t.Errorf("%s was written (%v)", name, err)
+		}
+		_, saved, _ = strings.Cut(printed, "run this again with ")
+		saved, _, _ = strings.Cut(saved, " ")
+		if info, err := os.Stat(o.Path(saved)); err != nil || info.Mode().Perm() != 0o600 {
+			t.Fatalf("the saved keys are missing or not private: %v", err)
+		}
+	}
+	secret = w.Secret()
+	secret.Finalizers = nil
+	w.Update(secret)
+	printed := o.paste(0, strings.Replace(command, "keys.backup", saved, 1), restoreScript)
+	o.wantsOriginalKeys()
+	o.Plan(harness.Empty)
+	context, _ := o.shell("kubectl config current-context")
+	cluster := `context "` + strings.TrimSpace(context) + `" (` + w.Cluster.Config.Host + ")"
+	harness.Wants(t, printed, "Cluster: "+cluster, "in "+cluster+" holds key")
+}
+
 func TestAccRestoreScript_RepairsOnlyKeysOfGarbledSecret(t *testing.T) {
 	t.Parallel()
 	o, w := newOperator(t, "")

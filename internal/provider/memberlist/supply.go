@@ -1,7 +1,9 @@
 package memberlist
 
 import (
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -26,8 +28,10 @@ func parseSupplied(value types.List) (found [][]byte, known bool, err error) {
 		text, _ := element.(types.String) // a null counts as an empty key
 		texts = append(texts, text.ValueString())
 	}
-	found, err = keys.ParseEach(texts)
-	return found, true, err
+	if found, err = keys.ParseEach(texts); err != nil {
+		return nil, true, withForm(err, texts)
+	}
+	return found, true, nil
 }
 
 // rejectStoredKeys refuses a supplied key in an argument that Terraform stores. The error has no
@@ -75,8 +79,10 @@ func (s supply) primary() string {
 
 // badKeys has no attribute path, because Terraform would print the source line and its key.
 func badKeys(err error) diag.Diagnostic {
-	return diag.NewErrorDiagnostic("Invalid keys_wo", fmt.Sprintf(
-		"keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes: %s.", err))
+	invalid, _ := errors.AsType[formError](err)
+	return diag.NewErrorDiagnostic("Invalid keys_wo", strings.TrimSpace(fmt.Sprintf(
+		"keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes: %s.\n\n%s",
+		err, invalid.form.remedy())))
 }
 
 // supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.
