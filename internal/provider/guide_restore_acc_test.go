@@ -66,6 +66,7 @@ func (l lostKey) wantsRestored() {
 func TestAccRestoreGuide_StepsUseTheErrorsLine(t *testing.T) {
 	t.Parallel()
 	l := loseKey(t)
+	l.shell(0, "rm secret.yaml secret.json encoded") // LeaksNothing searches the directory
 	line := guideBlock(t, "backup", restoreHeading, "terraform")
 	harness.Wants(t, l.Plan(harness.Refused), strings.TrimSpace(line))
 	l.shell(0, printedBlock(t, "backup", restoreHeading, "gpg --output"))
