@@ -72,7 +72,7 @@ func TestAccMemberlistSecret_PromoteKeyIsSingleUse(t *testing.T) {
 	s.Apply(0)
 	holds("ab")
 	w.Put(harness.KeyLine("b") + harness.KeyLine("a"))
-	harness.Wants(t, s.Apply(0), "Key was rotated since the last apply")
+	harness.Wants(t, s.Apply(0), "Previous key is back")
 	again := fmt.Sprintf("promote_key = %q", harness.Fingerprint("a")+"#2")
 	harness.Wants(t, s.Plan(harness.Empty), "promote_key is already spent", again)
 	holds("ba")
