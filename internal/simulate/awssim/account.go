@@ -50,7 +50,7 @@ type Write struct {
 	At time.Time
 	Call
 	// Version is the version ID or number that the call wrote or moved a stage to. It is empty for
-	// a deletion.
+	// a deletion or a change of settings.
 	Version string
 }
 

@@ -19,12 +19,13 @@ type input struct {
 
 	SecretID             string `json:"SecretId"`
 	Name                 string
-	Description          string
+	Description          *string
 	KmsKeyID             string `json:"KmsKeyId"`
 	ClientRequestToken   string
 	SecretString         *string
 	SecretBinary         []byte
 	Tags                 []tag
+	TagKeys              []string
 	VersionID            string `json:"VersionId"`
 	VersionStage         string
 	VersionStages        []string
@@ -40,6 +41,7 @@ type input struct {
 	Overwrite      bool
 	Tier           string
 	WithDecryption bool
+	ResourceID     string `json:"ResourceId"`
 }
 
 type tag struct{ Key, Value string }

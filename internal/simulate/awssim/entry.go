@@ -73,7 +73,10 @@ func (s *secret) attach(stage, id string) {
 func (s *secret) isReplica(region string) bool { return s.primary != "" && s.primary != region }
 
 // parameter is one immutable state of a parameter, with its versions from oldest to newest.
-type parameter struct{ versions []parameterVersion }
+type parameter struct {
+	versions []parameterVersion
+	tags     []tag
+}
 
 type parameterVersion struct {
 	number                 int

@@ -82,13 +82,18 @@ func (a *Account) putParameter(c Call, in input) (output, *Refusal) {
 	}
 	next := parameterVersion{number: 1, value: in.Value, kind: in.Type, key: in.KeyID, modified: a.now()}
 	var history []parameterVersion
+	tags := in.Tags
+	if in.Overwrite && len(tags) > 0 {
+		return nil, refused("ValidationException", "Invalid request: tags and overwrite can't be "+
+			"used together.")
+	}
 	if found != nil {
 		if !in.Overwrite {
 			return nil, refused("ParameterAlreadyExists", "The parameter already exists. To "+
 				"overwrite this value, set the overwrite option in the request to true.")
 		}
 		last := found.newest()
-		next.number, history = last.number+1, found.versions
+		next.number, history, tags = last.number+1, found.versions, found.tags
 		if next.kind == "" {
 			next.kind = last.kind
 		}
@@ -111,7 +116,7 @@ func (a *Account) putParameter(c Call, in input) (output, *Refusal) {
 		history = history[len(history)-historyLimit:]
 	}
 	a.recordWrite(c, at, strconv.Itoa(next.number))
-	a.state.parameters[at] = &parameter{history}
+	a.state.parameters[at] = &parameter{versions: history, tags: tags}
 	return output{"Version": next.number, "Tier": next.tier}, nil
 }
 

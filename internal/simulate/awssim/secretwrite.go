@@ -1,6 +1,7 @@
 package awssim
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -62,10 +63,13 @@ func (a *Account) createSecret(c Call, in input) (output, *Refusal) {
 		return existing(c, found, in, token, value)
 	}
 	created := &secret{
-		name: in.Name, description: in.Description, key: in.KmsKeyID, tags: in.Tags,
+		name: in.Name, key: in.KmsKeyID, tags: in.Tags,
 		created: a.now(), versions: map[string]*version{}, stages: map[string]string{},
 		arn: fmt.Sprintf("arn:aws:secretsmanager:%s:%s:secret:%s-%s", c.Region, AccountID, in.Name,
 			a.random(6)),
+	}
+	if in.Description != nil {
+		created.description = *in.Description
 	}
 	out := output{"ARN": created.arn, "Name": created.name}
 	if value != nil {
@@ -116,16 +120,21 @@ func (a *Account) writable(c Call, id string) (place, *secret, *Refusal) {
 	return at, found, nil
 }
 
-// updateSecret models only a change of the KMS key.
+// updateSecret models changes of the KMS key and the description, but no new value.
 func (a *Account) updateSecret(c Call, in input) (output, *Refusal) {
 	at, found, refusal := a.writable(c, in.SecretID)
 	switch {
 	case refusal != nil:
 		return nil, refusal
-	case in.KmsKeyID == "":
-		return nil, refused("UnknownOperationException", "Only a change of KmsKeyId is simulated.")
+	case in.SecretString != nil || in.SecretBinary != nil:
+		return nil, refused("UnknownOperationException", "A change of the value is not simulated.")
 	}
-	a.store(c, at, found.with(func(s *secret) { s.key = in.KmsKeyID }), "")
+	a.store(c, at, found.with(func(s *secret) {
+		s.key = cmp.Or(in.KmsKeyID, s.key)
+		if in.Description != nil {
+			s.description = *in.Description
+		}
+	}), "")
 	return output{"ARN": found.arn, "Name": found.name}, nil
 }
 

@@ -1,6 +1,7 @@
 package awssim
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -29,10 +30,7 @@ func (a *Account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refused("SerializationException", "").write(w, call.Service)
 		return
 	}
-	call.Name = in.Name
-	if in.SecretID != "" {
-		call.Name = in.SecretID
-	}
+	call.Name = cmp.Or(in.SecretID, in.ResourceID, in.Name)
 	response, refusal := a.execute(call, in)
 	if refusal != nil {
 		refusal.write(w, call.Service)
@@ -70,6 +68,12 @@ var operations = map[string]func(*Account, Call, input) (output, *Refusal){
 	"GetParameter": (*Account).getParameter, "PutParameter": (*Account).putParameter,
 	"DeleteParameter": (*Account).deleteParameter, "GetParameterHistory": (*Account).getParameterHistory,
 	"DescribeParameters": (*Account).describeParameters,
+
+	"TagResource":            (*Account).tagSecret,
+	"UntagResource":          (*Account).tagSecret,
+	"AddTagsToResource":      (*Account).tagParameter,
+	"RemoveTagsFromResource": (*Account).tagParameter,
+	"ListTagsForResource":    (*Account).listParameterTags,
 }
 
 func (a *Account) execute(c Call, in input) (output, *Refusal) {
