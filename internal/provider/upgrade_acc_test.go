@@ -329,8 +329,7 @@ func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 		// them as applied.
 		const retry = "0 to add, 3 to change, 0 to destroy"
 		harness.Wants(t, s.Plan(harness.Changes, "-refresh=false"), retry)
-		harness.Wants(t, s.Plan(harness.Changes), `"alias/old" -> "alias/new"`, retry,
-			"Store settings will be applied again")
+		harness.Wants(t, s.Plan(harness.Changes), `"alias/old" -> "alias/new"`, retry)
 		s.ApplySaved(0)
 		wantWritten("secret_failed", "secret_denied", "parameter_denied")
 		s.Plan(harness.Empty)
@@ -414,7 +413,7 @@ func TestAccUpgrade_ChangedDefaultTagsAreDetected(t *testing.T) {
 		stores := newUpgradeStores(t)
 		s := stores.restore(fixture)
 		s.Configure(stores.provider("") + stores.expand(fixture.config))
-		harness.Wants(t, s.Apply(0, appliedSecret), "default_tags changed", "stage")
+		harness.Wants(t, s.Apply(0, appliedSecret), "tags_all", "0 added, 1 changed")
 		if tags := stores.settings("secret_applied").Tags; !maps.Equal(tags, map[string]string{"old": "tag"}) {
 			t.Errorf("the secret has the tags %v, want only the resource's own tag", tags)
 		}

@@ -26,8 +26,16 @@ func (op *operation) create(ctx context.Context, timeout time.Duration) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	err := op.ensure(ctx, op.resolve(ctx, op.plan, op.state), op.plan.reviewed())
+	t := op.resolve(ctx, op.plan, op.state)
+	if old := op.claims.Prior(op.plan.deploymentID()).State; old.replaced {
+		t.last = old.settings
+		t.continues = t.storeID.same(resolveStoreID(ctx, op.connections, old.model.store()))
+	}
+	err := op.ensure(ctx, t, op.plan.reviewed())
 	if err != nil {
+		if t.continues {
+			op.saveSettings(t.last)
+		}
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
 		op.plan.ID, op.plan.Fingerprint = op.plan.id(), op.state.Fingerprint
 		op.plan.fillUnknown(op.state)
@@ -95,7 +103,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	if err := op.checkMetadataOnly(t); err != nil {
 		return err
 	}
-	store, settingsBefore := op.openTarget(ctx, t), op.appliedSettings(t)
+	store := op.openTarget(ctx, t)
 	// Only Publish may write to the store. A create receives no private state, so it cannot know
 	// whether the plan chose to publish or to adopt. The same is true after a plan with unknown
 	// values.
@@ -132,11 +140,11 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 	op.private = privateState{
 		Private: op.private.Private, Observation: &result.Observation,
 		AppliedPrevious: &inUse.PreviousFingerprint, Owner: cmp.Or(op.private.Owner, rand.Text()),
-		KeyVersion: op.private.KeyVersion, Settings: op.private.Settings,
+		KeyVersion: op.private.KeyVersion,
 	}
 	op.recordScope(ctx, t.store, store)
 	op.recordVersion(op.plan, store, result.Observation.Published)
-	return op.applySettings(ctx, t, store, settingsBefore, t.done(result.Outcome))
+	return op.applySettings(ctx, t, store, t.done(result.Outcome))
 }
 
 // spendOutdatedConsents marks as used the consents that name an authority that is no longer in use.

@@ -12,7 +12,12 @@ import (
 )
 
 // PriorState is what a create inherits from the instance that it replaces.
-type PriorState struct{ model model }
+type PriorState struct {
+	model    model
+	settings settingsRecord
+	// replaced means that this apply has deleted the instance as the first half of a replacement.
+	replaced bool
+}
 
 type priorRecord = claims.Prior[PriorState]
 
@@ -120,7 +125,7 @@ func (m *model) priorIDs() claims.IDs {
 // asPrior returns the record that a replacement of this instance inherits.
 func (op *operation) asPrior() priorRecord {
 	return priorRecord{Accepted: attrs.Fingerprint(op.state.Fingerprint),
-		Consents: op.private.Consents.Ledger, State: PriorState{op.state}}
+		Consents: op.private.Consents.Ledger, State: PriorState{model: op.state, settings: op.settings}}
 }
 
 // prior returns the record of the instance on the same host, or the zero record. Its consents are

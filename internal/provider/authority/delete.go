@@ -18,6 +18,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	defer op.claims.Lock(claims.IDs{op.state.deploymentID()})()
 	prior := op.asPrior()
 	prior.Destroyed = prior.Accepted != ""
+	prior.State.replaced = !op.private.Replacement.IsZero()
 	op.claims.RecordPrior(op.state.priorIDs(), prior)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -272,7 +272,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 			keyChanges(target{store: store{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
 			keyDrifted(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
 			settingsRetried(inAccount), foreignValuesStay(inAccount),
-			defaultTagsChanged(inAccount, map[string]string{"a": "1"}, map[string]string{"b": "2"}),
+			defaultTagsUnknown(inAccount), keyChangePostponed(target{storeID: inAccount}),
 			settingsDenied(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),
 			settingsDenied(storeOnly.store(), []string{"tags"}, &awscall.Error{Call: "UntagResource",

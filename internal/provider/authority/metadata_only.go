@@ -148,5 +148,5 @@ func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
 	actual.observe(observed)
 	op.plan.fillUnknown(actual)
 	op.private.Observation, op.private.Owner = &observed, cmp.Or(op.private.Owner, rand.Text())
-	return op.applySettings(ctx, t, secret, op.appliedSettings(t), awssettings.Keep)
+	return op.applySettings(ctx, t, secret, awssettings.Keep)
 }

@@ -134,7 +134,7 @@ func TestAccMetadataOnly_RecordsOnlyVersionsOfAcceptedAuthority(t *testing.T) {
 func TestAccMetadataOnly_SaysHowToRecordVersion(t *testing.T) {
 	t.Parallel()
 	r, c, _ := adoptedSecret(t)
-	r.Write("terraform.tfstate", withoutPrivate(t, r.State(), "accepted_version", "store_settings"))
+	r.Write("terraform.tfstate", withoutPrivate(t, r.State(), "accepted_version", "settings"))
 	r.usePlanRole()
 	harness.Wants(t, r.Plan(harness.Refused), noVersion, "terraform apply -refresh-only")
 	r.useApplyRole()

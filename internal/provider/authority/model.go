@@ -34,6 +34,7 @@ type model struct {
 	TrustBundlePEM               types.String   `tfsdk:"trust_bundle_pem"`
 	NotAfter                     types.String   `tfsdk:"not_after"`
 	PublishedAt                  types.String   `tfsdk:"published_at"`
+	TagsAll                      types.Map      `tfsdk:"tags_all"`
 	RefreshFailedAt              types.String   `tfsdk:"refresh_failed_at"`
 
 	appliedScope awsScope // set only for a state; not an attribute

@@ -36,7 +36,11 @@ func (op *operation) planCreate(ctx context.Context) error {
 	prior := op.prior()
 	t.accepted, t.settings.Used = prior.Accepted, prior.Consents
 	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
+	op.plan.TagsAll = op.plannedTags(t)
 	old := prior.State.model
+	if !old.Store.IsNull() { // the delete of a tainted instance receives only this private state
+		op.saveSettings(prior.State.settings)
+	}
 	switch was := resolveStoreID(ctx, op.connections, old.store()); {
 	case t.isInOtherAccount(was, old.store()):
 		return &accountChangedError{was, t.storeID}
@@ -99,6 +103,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 	op.private.PlannedLocation = op.config.location()
 	op.claims.RecordPrior(op.state.priorIDs(), op.asPrior())
 	op.plan.copyComputed(op.state)
+	op.plan.TagsAll = op.state.TagsAll
 	unknown := op.normalize(ctx)
 	t := op.resolve(ctx, op.assumed, op.state)
 	op.warnOfUnknown(t, unknown)
@@ -137,7 +142,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		op.plan.Outcome, op.plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
 		op.warnOfStandingConsents(t)
 	}
-	op.planSettings(t)
+	op.planSettings(ctx, t)
 	if op.plansNoChange() {
 		return nil
 	}

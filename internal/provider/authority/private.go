@@ -29,8 +29,10 @@ type privateState struct {
 	Successor         successor
 	// AcceptedVersion is nil unless the accepted authority was read from Secrets Manager.
 	AcceptedVersion *acceptedVersion
-	// Settings is nil for a file store, and in a state that predates the record.
-	Settings *settingsRecord
+	// Settings is nil for a file store, and in a state that predates the record. Such a state keeps
+	// its EarlierSettings until the first drift or update.
+	Settings        *settingsRecord
+	EarlierSettings *earlierSettings
 	// KeyVersion is the last version of a parameter whose KMS key needs no lookup, or empty.
 	KeyVersion wireshare.Version
 	// LastRead is nil unless the last refresh could not read a side.
@@ -56,7 +58,8 @@ func (p *privateState) entries() lifecycle.Entries {
 		lifecycle.Bind("home", &p.Home),
 		lifecycle.Bind("takes", &p.Successor),
 		lifecycle.Bind("accepted_version", &p.AcceptedVersion),
-		lifecycle.Bind("store_settings", &p.Settings),
+		lifecycle.Bind("settings", &p.Settings),
+		lifecycle.Bind("store_settings", &p.EarlierSettings),
 		lifecycle.Bind("key_version", &p.KeyVersion),
 		lifecycle.Bind("last_read", &p.LastRead),
 	)

@@ -88,6 +88,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	default:
 		state.fillImportDefaults(ctx, op.connections)
 		state.acceptImported(observed)
+		state.setTagsAll(op.settings)
 	}
 
 	// Fill in AppliedPrevious and Home, which an import and the first release's state both lack.

@@ -45,6 +45,8 @@ type operation struct {
 	*authority
 	config, plan, state model
 	private             privateState
+	// settings is the record of the store's settings, in whichever form private state holds it.
+	settings settingsRecord
 	// assumed is the plan, with the values in state standing in for an unknown location.
 	assumed model
 	// plannedScope is the AWS region and account of the store that resolve saw last.
@@ -131,6 +133,7 @@ func (r *authority) Create(
 	}
 	err := op.create(ctx, timeout)
 	if err == nil || !op.state.Fingerprint.IsNull() {
+		op.plan.fillTagsAll(op.settings)
 		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}
@@ -150,7 +153,7 @@ func (r *authority) Read(
 	defer cancel()
 	resp.Diagnostics.Append(op.state.refreshIdentity(ctx, resp.Identity)...)
 	stored := op.state // after a failed refresh, at least refresh_failed_at changes
-	op.state.showApplied(ctx, op.private.Settings)
+	op.showApplied(ctx, &op.state)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
@@ -171,13 +174,14 @@ func (r *authority) Update(
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
-	op.state.showApplied(ctx, op.private.Settings) // -refresh=false has skipped Read
+	op.showApplied(ctx, &op.state) // -refresh=false has skipped Read
 	err := op.update(ctx, timeout)
 	op.finish(ctx, err, resp.Private)
 	if _, onlySettings := errors.AsType[*settingsError](err); onlySettings ||
 		!resp.Diagnostics.HasError() {
+		op.plan.fillTagsAll(op.settings)
 		if onlySettings {
-			op.plan.showApplied(ctx, op.private.Settings)
+			op.showApplied(ctx, &op.plan)
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
@@ -205,6 +209,7 @@ func (r *authority) load(
 	diags.Append(op.private.Load(ctx, req.Private)...)
 	op.state.appliedScope = op.private.Home
 	op.state.restoreLastRead(op.private.LastRead)
+	op.settings = op.loadSettings()
 	op.assumed = op.plan
 	// A placeholder in the store may quote the deployment ID.
 	r.connections.Show(op.state.Deployment.ValueString(), op.plan.Deployment.ValueString())

@@ -37,6 +37,11 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"could not read the host or the store, otherwise null. The `local_` or `published_` " +
 			"attributes of that side are then null. Each such refresh changes the value, so that " +
 			"every refresh-only plan reports drift."),
+		"tags_all": schema.MapAttribute{
+			Computed: true, ElementType: types.StringType,
+			MarkdownDescription: "The store's managed tags as last read, including `default_tags`. Null " +
+				"for a file, and in an upgraded state until the first drift or update.",
+		},
 		"deployment": schema.StringAttribute{
 			Required: true, PlanModifiers: replace, Validators: []validator.String{isDeployment()},
 			MarkdownDescription: "billet deployment ID: 32 lowercase hex characters.",

@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 
-	"github.com/hashicorp/terraform-plugin-framework/types"
-
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -19,7 +15,8 @@ import (
 )
 
 // A store's settings are kms_key_id, description and tags. They are sent when the configuration has
-// changed or a refresh has found drift. Each store's own rules are behind awssettings.Store.
+// changed or a refresh has found drift. The rules are the methods of settingsRecord, and each
+// store's own rules are behind awssettings.Store.
 
 // settingsError says that an update succeeded except for the settings, so its state must be saved.
 type settingsError struct{ error }
@@ -39,96 +36,56 @@ type tagsError struct{ error }
 
 var errPostponed = errors.New("a different resource has just published to the store")
 
-// appliedSettings returns the settings from which this apply starts. The KMS key of a store that is
-// new to this resource counts as unchanged, because no plan has shown a change of that key.
-func (op *operation) appliedSettings(t target) awssettings.Settings {
-	if t.creates || t.newStore {
-		return awssettings.Settings{KMSKeyID: t.store.kmsKeyID}
+// startingRecord returns the record from which an apply starts. The KMS key of a store that is new
+// to this resource counts as unchanged, because no plan has shown a change of that key.
+func (t target) startingRecord(done awssettings.Intent) settingsRecord {
+	switch {
+	case t.continues:
+		return t.last
+	case done == awssettings.Adopt && t.adoptionLeavesAlone():
+		return settingsRecord{Applied: t.wanted}
 	}
-	applied := op.settingsInState().before(op.configuredSettings(t.store))
-	if awssettings.IsRespelled(applied.KMSKeyID, t.store.kmsKeyID) {
-		applied.KMSKeyID = t.store.kmsKeyID
+	return settingsRecord{Applied: awssettings.Settings{KMSKeyID: t.wanted.KMSKeyID}}
+}
+
+// adoptionLeavesAlone reports whether the store is new to this resource, and would get no tags from
+// an adoption. After a move, the tags that were managed stay managed.
+func (t target) adoptionLeavesAlone() bool {
+	return !t.continues && !t.store.hasOwnSettings() && len(t.last.Written.Tags) == 0
+}
+
+// movesKey reports whether the store must move to a different KMS key. Removing a parameter's
+// kms_key_id moves nothing.
+func (t target) movesKey() bool {
+	old, wanted := t.last.before(t.wanted).KMSKeyID, t.wanted.KMSKeyID
+	return t.continues && old != wanted && (wanted != "" || t.store.kind == secretsManager)
+}
+
+// changesKey reports whether this apply moves the store to a different KMS key. A replacement does
+// not, because a failure would taint the new instance.
+func (t target) changesKey() bool { return t.movesKey() && !t.creates }
+
+// before returns the settings from which this apply goes to the wanted settings.
+func (t target) before(start settingsRecord) awssettings.Settings {
+	before := start.before(t.wanted)
+	if !t.changesKey() {
+		before.KMSKeyID = t.wanted.KMSKeyID
 	}
-	return applied
+	return before
+}
+
+// settingsBefore is before for an apply that writes the store's settings.
+func (t target) settingsBefore() awssettings.Settings {
+	return t.before(t.startingRecord(awssettings.Keep))
 }
 
 // openTarget opens the planned store, and lets a publish apply a changed kms_key_id first.
 func (op *operation) openTarget(ctx context.Context, t target) wireshare.Deleter {
 	opened := open(ctx, op.connections, t.store, t.dir)
-	if store, ok := opened.(awssettings.Store); ok && op.changesKey(t) {
+	if store, ok := opened.(awssettings.Store); ok && t.changesKey() {
 		store.AllowKeyChange()
 	}
 	return opened
-}
-
-func (op *operation) changesKey(t target) bool {
-	return op.appliedSettings(t).KMSKeyID != t.store.kmsKeyID
-}
-
-// checkTags refuses the tags that apply would send, if the store would reject them, and warns if
-// the store may reject them.
-func (op *operation) checkTags(ctx context.Context, t target) error {
-	if err := t.store.config(op.defaultTags()).CheckTags(op.appliedSettings(t).Tags); err != nil {
-		return &tagsError{err}
-	}
-	op.warnOfTags(ctx, t)
-	return nil
-}
-
-// planSettings warns of a change of the KMS key, and plans an update for a change that no argument
-// shows, such as default_tags. Terraform calls Update only for a visible difference, so
-// published_at is planned as unknown.
-func (op *operation) planSettings(t target) {
-	if t.newStore {
-		return
-	}
-	op.warnOfKeyChange(t)
-	op.warnOfForeignValues(t)
-	record := op.private.Settings
-	if record == nil || op.connections == nil {
-		return
-	}
-	switch applied := op.state.store(); {
-	case record.Retry, len(record.unapplied(applied)) > 0: // after a refresh, the state shows a denial
-		op.diags.Append(lifecycle.Conditional(settingsRetried(t.storeID), op.assumedArguments()...))
-	case !applied.takesDefaultTags():
-		return
-	case op.connections.AWSOptions.DefaultTagsUnknown:
-		// Unknown default tags cause no update. If an update is planned anyway, Terraform plans again
-		// during apply, and the tags may differ then.
-		if op.plansNoChange() {
-			return
-		}
-	case maps.Equal(record.DefaultTags, op.defaultTags()):
-		return
-	default:
-		warning := defaultTagsChanged(t.storeID, record.DefaultTags, op.defaultTags())
-		op.diags.Append(lifecycle.Conditional(warning, op.assumedArguments()...))
-	}
-	op.plan.PublishedAt = types.StringUnknown()
-}
-
-// warnOfKeyChange warns if kms_key_id no longer names the store's key, and that key can be deleted.
-func (op *operation) warnOfKeyChange(t target) {
-	record := op.settingsInState()
-	old, planned := record.Applied.KMSKeyID, t.store.kmsKeyID
-	switch removed := planned == "" && !t.store.keyUnknown; {
-	case old == planned, awssettings.IsRespelled(old, planned), !awssettings.IsCustomerKey(old):
-	case removed && (t.store.kind == ssmParameter || record.Foreign.KMSKeyID != ""):
-		op.diags.Append(keyStays(t, old))
-	default:
-		op.diags.Append(keyChanges(t, old))
-	}
-}
-
-// warnOfForeignValues corrects the plan, which shows the removal of values that apply leaves alone.
-func (op *operation) warnOfForeignValues(t target) {
-	record := op.settingsInState()
-	before := record.before(op.configuredSettings(t.store))
-	before.KMSKeyID = record.Applied.KMSKeyID // the key has its own warning
-	if attrs.Known(op.plan.Store) && !before.Equal(record.Applied) {
-		op.diags.Append(foreignValuesStay(t.storeID))
-	}
 }
 
 // destination is the planned store, with the KMS key under which the decisions would publish.
@@ -175,31 +132,36 @@ func (t target) done(outcome wireshare.Outcome) awssettings.Intent {
 
 // applySettings sends the changed settings after the authority is in place.
 func (op *operation) applySettings(
-	ctx context.Context, t target, opened wireshare.Deleter, before awssettings.Settings,
-	done awssettings.Intent,
+	ctx context.Context, t target, opened wireshare.Deleter, done awssettings.Intent,
 ) error {
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings {
-		op.private.Settings = nil
+		op.private.Settings, op.private.EarlierSettings = nil, nil
 		return nil
 	}
-	result := store.ApplySettings(ctx, awssettings.Change{Before: before, Done: done,
+	start := t.startingRecord(done)
+	result := store.ApplySettings(ctx, awssettings.Change{Before: t.before(start), Done: done,
 		Deployment: t.deployment, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)})
-	op.diags.Append(keyWarning(t.store, result.KeyDoubt)...)
 	op.private.KeyVersion = cmp.Or(result.KeyVersion, op.private.KeyVersion)
-	record := op.recordSettings(t, result.Applied)
-	if done != awssettings.Adopt && !maps.Equal(before.Tags, result.Applied.Tags) {
-		record.TagsWritten = true
+	record := start.after(t.wanted, result.Applied, t.store.tags)
+	failed := slices.ContainsFunc(result.Failures, func(err error) bool { return !isDenial(err) })
+	if !failed {
+		record.Denied = record.unwrittenDefaults(t.wanted.Tags, t.store.tags)
 	}
-	if len(result.Failures) == 0 {
-		return nil
+	unapplied := record.differences(t.wanted, t.store.tags)
+	if t.creates && t.movesKey() && done != awssettings.Fill {
+		record.Applied.KMSKeyID, record.Written.KMSKeyID = start.Applied.KMSKeyID, start.Written.KMSKeyID
+		op.diags.Append(keyChangePostponed(t))
+	} else {
+		op.diags.Append(keyWarning(t.store, result.KeyDoubt)...)
 	}
-	record.Retry = slices.ContainsFunc(result.Failures, func(err error) bool { return !isDenial(err) })
+	op.saveSettings(record)
 	switch err := errors.Join(result.Failures...); {
-	case result.Applied.KMSKeyID != t.store.kmsKeyID: // never in a create, which changes no key
+	case err == nil:
+	case result.Applied.KMSKeyID != t.wanted.KMSKeyID: // never in a create, which changes no key
 		return &settingsError{&keyChangeError{err, result.Applied.KMSKeyID}}
-	case !record.Retry:
-		op.diags.Append(settingsDenied(t.store, slices.Sorted(maps.Keys(record.unapplied(t.store))), err))
+	case !failed:
+		op.diags.Append(settingsDenied(t.store, unapplied, err))
 	case t.creates: // an error would taint the new instance
 		op.diags.Append(report.AsWarning(settingsFailed(t.store, err)))
 	default:
@@ -210,13 +172,11 @@ func (op *operation) applySettings(
 
 // postponeSettings leaves a change of settings to the next apply.
 func (op *operation) postponeSettings(t target) error {
-	before := op.appliedSettings(t)
-	if t.store.kind == inFile || op.configuredSettings(t.store).Equal(before) {
-		return nil
+	if t.store.kind != inFile {
+		op.saveSettings(t.last)
 	}
-	op.recordSettings(t, before).Retry = true
-	if before.KMSKeyID != t.store.kmsKeyID {
-		return &settingsError{&keyChangeError{errPostponed, before.KMSKeyID}}
+	if t.changesKey() {
+		return &settingsError{&keyChangeError{errPostponed, t.last.Applied.KMSKeyID}}
 	}
 	return nil
 }

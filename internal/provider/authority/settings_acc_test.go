@@ -63,7 +63,7 @@ func TestAccSettings_ChangesAreAppliedAndOtherTagsPreserved(t *testing.T) {
 	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: stage:prod tier:default]")
 
 	s.Configure(withSettings(c, `{ tier = "new" }`, changed))
-	harness.Wants(t, s.Plan(harness.Changes), "Tags of the secret will change", "stage, tier")
+	harness.Wants(t, s.Plan(harness.Changes), `- "stage" = "prod"`, `"default" -> "new"`)
 	s.ApplySaved(0)
 	wantSettings(t, c, "alias/b", "two", "map[backup:daily cost:theirs empty: tier:new]")
 
@@ -71,7 +71,7 @@ func TestAccSettings_ChangesAreAppliedAndOtherTagsPreserved(t *testing.T) {
 	const unknown = `{ tier = timestamp() == "" ? "a" : "late" }`
 	s.Configure(withSettings(c, unknown, changed))
 	c.Proxy.Forget()
-	s.Plan(harness.Empty)
+	harness.Wants(t, s.Plan(harness.Empty), "Unknown default_tags are not applied")
 	c.Asked("GetSecretValue", "DescribeSecret")
 	s.Configure(withSettings(c, unknown, `description = null`))
 	var requests harness.RequestLog
@@ -107,7 +107,7 @@ func TestAccSettings_DenialWarnsAndFailureIsRetried(t *testing.T) {
 	s.Configure(withSettings(c, "{}", `kms_key_id = "alias/a", tags = { new = "3" }`))
 	harness.Wants(t, s.Apply(1), "Store settings were not applied", "too many tags")
 	c.Proxy.Heal()
-	harness.Wants(t, s.Apply(0), "Store settings will be applied again")
+	harness.Wants(t, s.Apply(0), `"2" -> "3"`)
 	wantSettings(t, c, "alias/a", "", "map[new:3]")
 	s.Plan(harness.Empty)
 }

@@ -119,16 +119,16 @@ func TestAccSettings_DeniedTagsStayInPlan(t *testing.T) {
 	})
 }
 
-func TestAccSettings_DeniedDefaultTagsLeavePlanEmpty(t *testing.T) {
+func TestAccSettings_DeniedRenameOfDefaultTagStaysInPlan(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
 		s := harness.NewSession(t, storeWith(c, p, `{ team = "net" }`, `tags = { own = "1" }`))
 		s.Apply(0)
 		c.Proxy.Inject(moto.Deny(callsOf(p).addTags))
 		s.Configure(storeWith(c, p, `{ Team = "net" }`, `tags = { own = "1" }`))
-		harness.Wants(t, s.Apply(0), settingsDenied, "The change of default_tags was not made")
+		harness.Wants(t, s.Apply(0), settingsDenied, "stays in every plan")
 		wantTags(t, c, p, "map[own:1 team:net]")
-		s.Plan(harness.Empty)
+		harness.Wants(t, s.Plan(harness.Changes), `- "team" = "net"`)
 	})
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -110,9 +109,10 @@ func keyChanges(t target, old string) diag.Diagnostic {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
-		"Applying moves %s from KMS key %s to %s.%s The authority may still need the old key, and "+
-			"Terraform's ordering does not protect that key. Keep the old key until the check in %s has "+
-			"passed.", t.storeID, old, key, accountHint(t.storeID), keyProcedure))
+		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
+			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
+			"not protect that key. Keep the old key until the check in %s has passed.",
+		t.storeID, old, key, accountHint(t.storeID), keyProcedure))
 	return lifecycle.Conditional(warning, unknown...)
 }
 
@@ -122,23 +122,20 @@ func tagsRejected(s store, err error) diag.Diagnostic {
 			s, withoutArgumentName(err), failure.NothingWritten))
 }
 
-func defaultTagsChanged(at storeID, before, now map[string]string) diag.Diagnostic {
-	var keys []string
-	for key, value := range now {
-		if old, had := before[key]; !had || old != value {
-			keys = append(keys, key)
-		}
-	}
-	for key := range before {
-		if _, kept := now[key]; !kept {
-			keys = append(keys, key)
-		}
-	}
-	slices.Sort(keys)
-	return diag.NewWarningDiagnostic("Tags of the "+nounOf(at.kind)+" will change", fmt.Sprintf(
-		"These default_tags changed, in the configuration or on the store: %s. Applying updates the "+
-			"tags of %s.",
-		strings.Join(keys, ", "), at))
+func defaultTagsUnknown(at storeID) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Unknown default_tags are not applied", fmt.Sprintf(
+		"The provider's default_tags are unknown until apply, so this plan neither compares them with "+
+			"the tags of %s nor changes those tags. The first plan that knows them shows any "+
+			"difference.\n\nIf they are unknown in every plan, as with timestamp(), only another update "+
+			"of this resource applies them. Use values that are known during the plan.", at))
+}
+
+func keyChangePostponed(t target) diag.Diagnostic {
+	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
+		"Replacement did not change the KMS key", fmt.Sprintf(
+			"A replacement never moves a store to a different KMS key, so keep the old key of %s enabled. "+
+				"The next plan shows the change of kms_key_id. Apply that plan, and follow %s.",
+			t.storeID, keyProcedure))
 }
 
 func foreignValuesStay(at storeID) diag.Diagnostic {
@@ -161,10 +158,10 @@ func settingsRetried(at storeID) diag.Diagnostic {
 }
 
 // settingsDenied names the arguments that were not applied. If there are none, the denial
-// concerned only default_tags.
+// concerned only the first write of default tags.
 func settingsDenied(s store, arguments []string, err error) diag.Diagnostic {
-	finding := fmt.Sprintf("The change of default_tags was not made to %s, and later plans will not "+
-		"show it. The next update of this resource sends the change again.", s)
+	finding := fmt.Sprintf("The change of default_tags was not made to %s. Later plans will not "+
+		"show a default tag that was never written. The next update of this resource sends it again.", s)
 	if len(arguments) > 0 {
 		finding = fmt.Sprintf("The change of %s was not made to %s. It stays in every plan until it is "+
 			"applied or reverted.", strings.Join(arguments, " and "), s)

@@ -132,7 +132,7 @@ func TestAccDrift_DeniedRepairLeavesValuesForeign(t *testing.T) {
 	wantSettings(t, c, "alias/b", "", "map[team:other]")
 }
 
-func TestAccDrift_DefaultTagsArePutBackUnlessDenied(t *testing.T) {
+func TestAccDrift_DefaultTagsArePutBackByApplyOrByHand(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
 		own, others := "", ""
@@ -142,15 +142,16 @@ func TestAccDrift_DefaultTagsArePutBackUnlessDenied(t *testing.T) {
 		s := harness.NewSession(t, storeWith(c, p, `{ access = "ci" }`, own))
 		s.Apply(0)
 		c.Untag(p, "access")
-		harness.Wants(t, s.Apply(0), "on the store: access")
+		harness.Wants(t, s.Apply(0), `+ "access" = "ci"`)
 		wantTags(t, c, p, "map[access:ci"+others+"]")
 
 		c.Tag(p, "access", "none")
 		c.Proxy.Inject(moto.Deny(callsOf(p).addTags))
 		harness.Wants(t, s.Apply(0), settingsDenied, "default_tags")
-		s.Plan(harness.Empty)
+		harness.Wants(t, s.Plan(harness.Changes), `"none" -> "ci"`)
 		c.Tag(p, "access", "ci") // an administrator makes the denied change
 		s.Plan(harness.Empty)
+		s.ApplySaved(0)
 		s.Plan(harness.Empty, "-refresh-only")
 	})
 }

@@ -1,153 +1,141 @@
 package authority
 
 import (
-	"cmp"
-	"context"
 	"maps"
 	"slices"
 
-	"github.com/hashicorp/terraform-plugin-framework/attr"
-	"github.com/hashicorp/terraform-plugin-framework/types"
-
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
 
-// settingsRecord holds what a refresh cannot learn from the store: which settings are this
-// resource's own, and what became of the last change if the role may not read the settings.
+// settingsRecord holds what a refresh cannot learn from the store. Its methods are the rules for a
+// store's settings, and send no request. In their parameters, wanted is the configuration with the
+// default tags merged in, and own is the store's tags argument.
 type settingsRecord struct {
-	// Applied differs from the configuration after a failure or drift, so that the next update sends
-	// the change. Its tags include the default tags.
+	// Applied is what the last apply left or the last refresh found. The state cannot serve instead,
+	// because an apply that only warns of a denial must return the planned values. An adoption counts
+	// the default tags as applied without writing them.
 	Applied awssettings.Settings `json:"applied"`
-	// DefaultTags are the provider's default_tags as of the last apply, which the state does not
-	// show. A refresh puts a drifted value here, so that the plan finds a difference.
-	DefaultTags map[string]string `json:"default_tags,omitempty"`
-	// Unremoved lists the tags that were removed from the tags argument but are still on the store.
-	// Applied alone cannot distinguish those tags from default tags whose removal was denied.
-	Unremoved []string `json:"unremoved,omitempty"`
-	// Retry makes the next plan an update even if no argument differs. A denial does not set it,
-	// because a role that may not apply default_tags would never see an empty plan.
-	Retry bool `json:"retry,omitempty"`
-	// TagsWritten means that an apply has put the tags of Applied on the store.
-	TagsWritten bool `json:"tags_written,omitempty"`
-	// Foreign holds the values in Applied that a refresh found, and that no apply has set.
-	Foreign awssettings.Settings `json:"foreign,omitzero"`
+	// Written holds the values that an apply last put on the store. Any other value is someone else's,
+	// and is not removed with its argument.
+	Written awssettings.Settings `json:"written,omitzero"`
+	// Denied holds the default tags whose first write was denied. No plan shows those tags, because a
+	// role that may not tag would never see an empty plan.
+	Denied map[string]string `json:"denied,omitempty"`
 }
 
-// before returns the settings from which an apply goes to the wanted settings. A foreign value of
-// a setting that is no longer wanted is left out, so that the value stays on the store.
-func (r *settingsRecord) before(wanted awssettings.Settings) awssettings.Settings {
-	before := r.Applied
-	if r.Foreign.KMSKeyID != "" && wanted.KMSKeyID == "" {
-		before.KMSKeyID = ""
+// managedTags returns the value of tags_all.
+func (r settingsRecord) managedTags(own map[string]string) map[string]string {
+	managed := awstags.Merge(r.Applied.Tags, nil)
+	maps.DeleteFunc(managed, func(key, _ string) bool {
+		return !hasKey(own, key) && !hasKey(r.Written.Tags, key)
+	})
+	return managed
+}
+
+// differences returns the sorted names of the arguments whose change a plan must show.
+func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]string) []string {
+	var arguments []string
+	if r.Applied.KMSKeyID != wanted.KMSKeyID {
+		arguments = append(arguments, "kms_key_id")
 	}
-	if r.Foreign.Description != "" && wanted.Description == "" {
+	if r.Applied.Description != wanted.Description {
+		arguments = append(arguments, "description")
+	}
+	for key, value := range wanted.Tags {
+		switch {
+		case hasTag(r.Applied.Tags, key, value):
+		case hasKey(own, key):
+			arguments = append(arguments, "tags")
+		case !hasTag(r.Denied, key, value):
+			arguments = append(arguments, "default_tags")
+		}
+	}
+	for key := range r.managedTags(own) {
+		if !hasKey(wanted.Tags, key) {
+			arguments = append(arguments, "tags")
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(arguments)))
+}
+
+// before returns the settings from which an apply goes to the wanted settings. Someone else's value
+// of a setting that is no longer wanted is left out, so that the value stays on the store.
+func (r settingsRecord) before(wanted awssettings.Settings) awssettings.Settings {
+	before := r.Applied
+	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.Written.KMSKeyID, "") == awssettings.SameKey
+	if wanted.KMSKeyID == "" && !ownKey || awssettings.IsRespelled(before.KMSKeyID, wanted.KMSKeyID) {
+		before.KMSKeyID = wanted.KMSKeyID
+	}
+	if wanted.Description == "" && before.Description != r.Written.Description {
 		before.Description = ""
 	}
 	before.Tags = maps.Clone(before.Tags)
-	for key := range r.Foreign.Tags {
-		if _, kept := wanted.Tags[key]; !kept {
-			delete(before.Tags, key)
-		}
-	}
+	maps.DeleteFunc(before.Tags, func(key, value string) bool {
+		return !hasKey(wanted.Tags, key) && !hasTag(r.Written.Tags, key, value)
+	})
 	return before
 }
 
-func (op *operation) defaultTags() map[string]string {
-	if op.connections == nil {
-		return nil
+// leavesAlone reports whether the store has never been tagged by this resource, and an apply has no
+// reason to begin.
+func (r settingsRecord) leavesAlone(wanted awssettings.Settings, own map[string]string) bool {
+	return len(r.Written.Tags) == 0 && len(own) == 0 && r.before(wanted).Equal(wanted)
+}
+
+// after returns the record of an apply that has left the applied settings on the store.
+func (r settingsRecord) after(
+	wanted, applied awssettings.Settings, own map[string]string,
+) settingsRecord {
+	next := settingsRecord{Applied: applied, Written: r.Written}
+	if applied.KMSKeyID == wanted.KMSKeyID {
+		next.Written.KMSKeyID = wanted.KMSKeyID
 	}
-	return op.connections.AWS.DefaultTags()
-}
-
-func (s store) takesDefaultTags() bool { return s.config(nil).TakesDefaultTags() }
-
-// configuredSettings returns the settings that the store has once the configuration is fully
-// applied.
-func (op *operation) configuredSettings(s store) awssettings.Settings {
-	return s.config(op.defaultTags()).Settings()
-}
-
-// settingsInState returns the record. A state without a record counts as fully applied.
-func (op *operation) settingsInState() *settingsRecord {
-	return cmp.Or(op.private.Settings, &settingsRecord{
-		Applied: op.configuredSettings(op.state.store()), DefaultTags: op.defaultTags()})
-}
-
-// recordInitialSettings records the current default_tags for an import or an earlier release's
-// state, so that later plans can detect a change.
-func (op *operation) recordInitialSettings() {
-	if op.state.store().takesDefaultTags() && op.connections != nil &&
-		!op.connections.AWSOptions.DefaultTagsUnknown {
-		op.private.Settings = op.settingsInState()
+	if applied.Description == wanted.Description {
+		next.Written.Description = wanted.Description
 	}
-}
-
-// recordSettings records what an apply leaves on the planned store.
-func (op *operation) recordSettings(
-	t target, applied awssettings.Settings,
-) *settingsRecord {
-	record := &settingsRecord{Applied: applied, DefaultTags: op.defaultTags()}
-	configured := op.configuredSettings(t.store)
-	if last := op.settingsInState(); !t.newStore {
-		record.TagsWritten = last.TagsWritten
-		if !applied.Equal(configured) { // a failed change has left the foreign values in place
-			record.Foreign = last.Foreign.Common(applied)
+	if r.leavesAlone(wanted, own) {
+		return next
+	}
+	next.Written.Tags = awstags.Merge(r.Written.Tags, nil)
+	maps.DeleteFunc(next.Written.Tags, func(key, _ string) bool {
+		return !hasKey(wanted.Tags, key) && !hasKey(applied.Tags, key)
+	})
+	for key, value := range wanted.Tags {
+		if hasTag(applied.Tags, key, value) {
+			next.Written.Tags[key] = value
 		}
 	}
-	wanted := configured.Tags
-	for _, key := range slices.Sorted(maps.Keys(op.state.store().tags)) {
-		_, kept := t.store.tags[key]
-		value, isApplied := applied.Tags[key]
-		if fallback, isDefault := wanted[key]; isApplied && !kept && (!isDefault || value != fallback) {
-			record.Unremoved = append(record.Unremoved, key)
-		}
-	}
-	op.private.Settings = record
-	return record
+	return next
 }
 
-// unapplied returns the applied value of each argument whose value in s was not applied.
-func (r *settingsRecord) unapplied(s store) map[string]attr.Value {
-	if r == nil {
-		return nil
-	}
-	arguments := map[string]attr.Value{}
-	if r.Applied.KMSKeyID != s.kmsKeyID {
-		arguments["kms_key_id"] = attrs.OrNull(r.Applied.KMSKeyID)
-	}
-	if r.Applied.Description != s.description {
-		arguments["description"] = attrs.OrNull(r.Applied.Description)
-	}
-	tags := map[string]attr.Value{}
-	for key, value := range r.Applied.Tags {
-		if _, own := s.tags[key]; own || slices.Contains(r.Unremoved, key) {
-			tags[key] = types.StringValue(value)
-		}
-	}
-	applied := types.MapValueMust(types.StringType, tags)
-	if !maps.Equal(attrs.TextsOf(applied), s.tags) {
-		arguments["tags"] = applied
-	}
-	return arguments
+// unwrittenDefaults returns the default tags that are neither applied nor were ever written.
+func (r settingsRecord) unwrittenDefaults(wanted, own map[string]string) map[string]string {
+	unwritten := maps.Clone(wanted)
+	maps.DeleteFunc(unwritten, func(key, value string) bool {
+		return hasKey(own, key) || hasKey(r.Written.Tags, key) || hasTag(r.Applied.Tags, key, value)
+	})
+	return unwritten
 }
 
-// showApplied puts the applied settings into the store argument, so that Terraform plans the
-// unapplied settings as an ordinary change. An apply that only warns must return the planned
-// values, so in that case the next refresh calls showApplied.
-func (m *model) showApplied(ctx context.Context, record *settingsRecord) {
-	s := m.store()
-	unapplied := record.unapplied(s)
-	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
-	if !ok || len(unapplied) == 0 {
-		return
-	}
-	kinds, arguments := m.Store.Attributes(), nested.Attributes() // copies
-	for name := range arguments {
-		if value, differs := unapplied[name]; differs {
-			arguments[name] = value
+// watchedTags returns the keys of the tags that a refresh reads. A default tag that someone has
+// deleted is among them, so that a repair by hand empties the plan.
+func (r settingsRecord) watchedTags(wanted, own map[string]string) []string {
+	keys := slices.Collect(maps.Keys(own))
+	for key := range r.Written.Tags {
+		if !hasKey(own, key) && (hasKey(r.Applied.Tags, key) || hasKey(wanted, key)) {
+			keys = append(keys, key)
 		}
 	}
-	kinds[s.kind] = types.ObjectValueMust(nested.AttributeTypes(ctx), arguments)
-	m.Store = types.ObjectValueMust(storeTypes, kinds)
+	return keys
+}
+
+func hasKey(tags map[string]string, key string) bool {
+	_, present := tags[key]
+	return present
+}
+
+// hasTag distinguishes a tag with an empty value from a missing tag.
+func hasTag(tags map[string]string, key, value string) bool {
+	return hasKey(tags, key) && tags[key] == value
 }

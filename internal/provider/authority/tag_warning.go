@@ -18,7 +18,7 @@ func (op *operation) warnOfTags(ctx context.Context, t target) {
 	if t.store.kind != secretsManager {
 		return
 	}
-	keys := awstags.Suspects(op.appliedSettings(t).Tags, op.configuredSettings(t.store).Tags)
+	keys := awstags.Suspects(t.settingsBefore().Tags, t.wanted.Tags)
 	if len(keys) > 0 && !op.adoptsWithoutTagging(ctx, t) {
 		op.diags.Append(tagsSuspect(t.storeID, keys))
 	}
@@ -27,7 +27,7 @@ func (op *operation) warnOfTags(ctx context.Context, t target) {
 // adoptsWithoutTagging reports whether the secret is new to this resource, has a value already, and
 // would get only default tags, which an adoption does not send.
 func (op *operation) adoptsWithoutTagging(ctx context.Context, t target) bool {
-	if !t.creates && !t.newStore || len(t.store.tags) > 0 || t.store.description != "" {
+	if !t.adoptionLeavesAlone() {
 		return false
 	}
 	secret, opened := open(ctx, op.connections, t.store, t.dir).(*secretsmanagerstore.Store)

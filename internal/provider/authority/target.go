@@ -9,6 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
@@ -28,6 +29,11 @@ type target struct {
 	newStore, respelled bool
 	// newMode means that state_dir was added or removed.
 	newMode bool
+	// wanted is the store's configured settings. last is the record of the instance in state, or of the
+	// instance that a create replaces, and continues means that last describes the same store.
+	wanted    awssettings.Settings
+	last      settingsRecord
+	continues bool
 }
 
 func (op *operation) resolve(ctx context.Context, m, state model) target {
@@ -36,6 +42,7 @@ func (op *operation) resolve(ctx context.Context, m, state model) target {
 		accepted: attrs.Fingerprint(state.Fingerprint), creates: state.Store.IsNull(),
 	}
 	t.storeID = resolveStoreID(ctx, op.connections, t.store)
+	t.wanted = op.configuredSettings(t.store)
 	op.plannedScope = awsScope{Region: t.storeID.region, Account: t.storeID.account}
 	t.unknown = m.id().IsUnknown() || !t.store.locationKnown ||
 		len(unknownSettings(op.connections, t.store)) > 0
@@ -52,6 +59,7 @@ func (op *operation) resolve(ctx context.Context, m, state model) target {
 	}
 	t.store.owner = op.private.Owner
 	t.newStore = !t.storeID.same(resolveStoreID(ctx, op.connections, state.store()))
+	t.last, t.continues = op.settings, !t.newStore
 	t.respelled = !t.newStore && !t.store.sameSpelling(state.store())
 	t.newMode = m.storeOnly() != state.storeOnly()
 	t.settings.NewStore, t.settings.Moved, t.settings.Remembers = t.newStore, state.storeOnly(), true

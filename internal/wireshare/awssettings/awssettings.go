@@ -45,22 +45,6 @@ func (s Settings) Equal(other Settings) bool {
 		maps.Equal(s.Tags, other.Tags)
 }
 
-// Common returns the settings that have the same value in both.
-func (s Settings) Common(other Settings) (common Settings) {
-	if s.KMSKeyID == other.KMSKeyID {
-		common.KMSKeyID = s.KMSKeyID
-	}
-	if s.Description == other.Description {
-		common.Description = s.Description
-	}
-	common.Tags = maps.Clone(s.Tags)
-	maps.DeleteFunc(common.Tags, func(key, value string) bool {
-		found, present := other.Tags[key]
-		return !present || found != value
-	})
-	return common
-}
-
 // Intent is what an apply does with the authority in a store.
 type Intent int
 

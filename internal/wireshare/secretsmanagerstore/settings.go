@@ -32,11 +32,8 @@ func (s *Store) ReadSettings(ctx context.Context) (awssettings.Settings, error) 
 
 // ApplySettings implements awssettings.Store.
 func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
-	result := awssettings.Result{Applied: s.config.Settings()}
-	// Default tags alone do not make an adoption write to someone else's secret.
-	if change.Done != awssettings.Adopt || s.config.Description != "" || len(s.config.Tags) > 0 {
-		result.Applied, result.Failures = s.update(ctx, change.Before)
-	}
+	var result awssettings.Result
+	result.Applied, result.Failures = s.update(ctx, change.Before)
 	if result.Applied.KMSKeyID == s.config.KMSKeyID {
 		result.KeyDoubt = s.CheckKey(ctx)
 	}

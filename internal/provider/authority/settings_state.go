@@ -1,0 +1,130 @@
+package authority
+
+import (
+	"context"
+	"maps"
+
+	"github.com/hashicorp/terraform-plugin-framework/attr"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+)
+
+// defaultTags returns the provider's default_tags, or nil while any of them is unknown.
+func (op *operation) defaultTags() map[string]string {
+	if op.connections == nil || op.connections.AWSOptions.DefaultTagsUnknown {
+		return nil
+	}
+	return op.connections.AWS.DefaultTags()
+}
+
+// awaitsDefaultTags reports whether the store gets default tags that are unknown until apply.
+func (op *operation) awaitsDefaultTags(s store) bool {
+	return s.takesDefaultTags() &&
+		(op.connections == nil || op.connections.AWSOptions.DefaultTagsUnknown)
+}
+
+func (s store) takesDefaultTags() bool { return s.config(nil).TakesDefaultTags() }
+
+// configuredSettings returns the settings that the store has once the configuration is fully
+// applied.
+func (op *operation) configuredSettings(s store) awssettings.Settings {
+	return s.config(op.defaultTags()).Settings()
+}
+
+// loadSettings returns the record of the instance in state. A state without a record counts as fully
+// applied.
+func (op *operation) loadSettings() settingsRecord {
+	s := op.state.store()
+	switch earlier := op.private.EarlierSettings; {
+	case op.private.Settings != nil:
+		return *op.private.Settings
+	case earlier != nil:
+		return earlier.upgrade(op.state, op.defaultTags())
+	}
+	configured := op.configuredSettings(s)
+	record := settingsRecord{Applied: configured, Written: configured}
+	// Without a refresh, the delete of a tainted instance has tags_all but no record.
+	if tags := attrs.TextsOf(op.state.TagsAll); len(tags) > 0 {
+		record.Applied.Tags, record.Written.Tags = tags, tags
+	} else if !s.hasOwnSettings() {
+		record.Written.Tags = nil
+	}
+	return record
+}
+
+// hasOwnSettings reports whether an adoption writes to the store. Default tags alone do not make an
+// adoption write to someone else's secret.
+func (s store) hasOwnSettings() bool { return s.description != "" || len(s.tags) > 0 }
+
+// saveSettings replaces the record in private state. A refresh may do so only for a new finding,
+// because -refresh-only reports any change of private state.
+func (op *operation) saveSettings(record settingsRecord) {
+	op.settings, op.private.Settings, op.private.EarlierSettings = record, &record, nil
+}
+
+// recordInitialSettings records the current default_tags for an import or an earlier release's
+// state, so that later plans can detect a change.
+func (op *operation) recordInitialSettings() {
+	if s := op.state.store(); op.private.Settings == nil && op.private.EarlierSettings == nil &&
+		s.takesDefaultTags() && !op.awaitsDefaultTags(s) {
+		op.saveSettings(op.settings)
+	}
+}
+
+// showApplied puts the applied settings into the store argument and tags_all, so that Terraform
+// plans the unapplied settings as an ordinary change. An apply that only warns must return the
+// planned values, so in that case the next refresh calls showApplied.
+//
+// A null tags_all stays null, because filling it in would be drift in every upgraded state.
+func (op *operation) showApplied(ctx context.Context, m *model) {
+	s, record := m.store(), op.settings
+	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
+	if !ok || s.kind == inFile {
+		return
+	}
+	own, claimed := record.managedTags(s.tags), attrs.TextsOf(m.TagsAll)
+	maps.DeleteFunc(own, func(key, _ string) bool {
+		// A tag whose removal failed returns to the argument, so that a revert plans empty.
+		unremoved := !m.TagsAll.IsNull() && !hasKey(claimed, key) && !hasKey(op.defaultTags(), key)
+		return !hasKey(s.tags, key) && !unremoved
+	})
+	if !m.TagsAll.IsNull() {
+		m.setTagsAll(record)
+	}
+	kinds, arguments := m.Store.Attributes(), nested.Attributes() // copies
+	if record.Applied.KMSKeyID != s.kmsKeyID {
+		arguments["kms_key_id"] = attrs.OrNull(record.Applied.KMSKeyID)
+	}
+	if record.Applied.Description != s.description {
+		arguments["description"] = attrs.OrNull(record.Applied.Description)
+	}
+	if !maps.Equal(own, s.tags) {
+		arguments["tags"] = tagsValue(own)
+	}
+	kinds[s.kind] = types.ObjectValueMust(nested.AttributeTypes(ctx), arguments)
+	m.Store = types.ObjectValueMust(storeTypes, kinds)
+}
+
+func (m *model) setTagsAll(record settingsRecord) {
+	m.TagsAll = types.MapNull(types.StringType)
+	if s := m.store(); s.kind != inFile {
+		m.TagsAll = tagsValue(record.managedTags(s.tags))
+	}
+}
+
+// fillTagsAll sets tags_all after an apply, if the plan left it unknown.
+func (m *model) fillTagsAll(record settingsRecord) {
+	if m.TagsAll.IsUnknown() {
+		m.setTagsAll(record)
+	}
+}
+
+func tagsValue(tags map[string]string) types.Map {
+	values := map[string]attr.Value{}
+	for key, value := range tags {
+		values[key] = types.StringValue(value)
+	}
+	return types.MapValueMust(types.StringType, values)
+}

@@ -1,0 +1,48 @@
+package authority
+
+import (
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+)
+
+// earlierSettings is the record that releases without tags_all stored. It is only read.
+type earlierSettings struct {
+	Applied awssettings.Settings `json:"applied"`
+	// DefaultTags are the default tags that the last apply tried to write.
+	DefaultTags map[string]string `json:"default_tags,omitempty"`
+	// Unremoved lists the tags that were removed from the tags argument but are still on the store.
+	Unremoved []string `json:"unremoved,omitempty"`
+	// Retry means that the last apply failed for a reason other than a denial.
+	Retry       bool `json:"retry,omitempty"`
+	TagsWritten bool `json:"tags_written,omitempty"`
+	// Foreign holds the values in Applied that a refresh found, and that no apply has set.
+	Foreign awssettings.Settings `json:"foreign,omitzero"`
+}
+
+// upgrade returns the equivalent record for the state and the provider's current default tags.
+func (e *earlierSettings) upgrade(state model, defaultTags map[string]string) settingsRecord {
+	s, written := state.store(), awssettings.Settings{Tags: map[string]string{}}
+	if e.Foreign.KMSKeyID == "" {
+		written.KMSKeyID = e.Applied.KMSKeyID
+	}
+	if e.Foreign.Description == "" {
+		written.Description = e.Applied.Description
+	}
+	// Not every release recorded TagsWritten, but each wrote the tags when it minted.
+	if e.TagsWritten || s.hasOwnSettings() || len(e.Unremoved) > 0 ||
+		state.Outcome.ValueString() == string(wireshare.OutcomeMinted) {
+		for key, value := range e.Applied.Tags {
+			switch {
+			case !hasKey(e.Foreign.Tags, key):
+				written.Tags[key] = value
+			case hasKey(defaultTags, key): // the value that the drift replaced was not recorded
+				written.Tags[key] = defaultTags[key]
+			}
+		}
+	}
+	record := settingsRecord{Applied: e.Applied, Written: written}
+	if !e.Retry {
+		record.Denied = record.unwrittenDefaults(e.DefaultTags, s.tags)
+	}
+	return record
+}

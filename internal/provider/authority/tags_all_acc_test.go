@@ -1,0 +1,185 @@
+package authority_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+)
+
+const replaceAuthority = "-replace=" + harness.Authority
+
+// defaultTagged is a minted store with the default tag access = "ci", and no more settings than it
+// needs to get default tags.
+type defaultTagged struct {
+	*harness.Session
+
+	cloud *harness.Cloud
+	place harness.Place
+}
+
+func inDefaultTagged(t *testing.T, test func(t *testing.T, d defaultTagged)) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		d := defaultTagged{cloud: c, place: p}
+		d.Session = harness.NewSession(t, d.config(`{ access = "ci" }`))
+		d.Apply(0)
+		test(t, d)
+	})
+}
+
+func (d defaultTagged) config(defaultTags string) string {
+	if d.place.Kind == harness.InParameterStore {
+		return storeWith(d.cloud, d.place, defaultTags, `tags = { own = "1" }`)
+	}
+	return storeWith(d.cloud, d.place, defaultTags, "")
+}
+
+// wantRepaired checks the default tags on the store and in tags_all, and that nothing is left to do.
+func (d defaultTagged) wantRepaired(defaultTags string) {
+	d.T.Helper()
+	if d.place.Kind == harness.InParameterStore {
+		defaultTags += " own:1"
+	}
+	wantTags(d.T, d.cloud, d.place, "map["+defaultTags+"]")
+	wantTagsAll(d.Session, "map["+defaultTags+"]")
+	d.Plan(harness.Empty)
+}
+
+func wantTagsAll(s *harness.Session, want string) {
+	s.T.Helper()
+	if got := fmt.Sprint(s.Attributes(harness.Authority)["tags_all"]); got != want {
+		s.T.Errorf("tags_all is %s, want %s", got, want)
+	}
+}
+
+func TestAccTagsAll_RefreshOnlyShowsChangedDefaultTag(t *testing.T) {
+	inDefaultTagged(t, func(t *testing.T, d defaultTagged) {
+		d.cloud.Tag(d.place, "access", "all")
+		harness.Wants(t, d.Plan(harness.Changes, "-refresh-only"), "tags_all", `"ci" -> "all"`)
+		harness.Wants(t, d.Run(0, "plan", "-refresh-only", "-json"), `"type":"resource_drift"`)
+		output := d.Apply(0)
+		harness.Wants(t, output, `"all" -> "ci"`)
+		harness.WantsNot(t, output, "published_at")
+		d.wantRepaired("access:ci")
+	})
+}
+
+func TestAccTagsAll_DeniedRepairStaysInPlan(t *testing.T) {
+	inDefaultTagged(t, func(t *testing.T, d defaultTagged) {
+		d.cloud.Untag(d.place, "access")
+		d.cloud.Proxy.Inject(moto.Deny(callsOf(d.place).addTags))
+		harness.Wants(t, d.Apply(0), settingsDenied, "default_tags", "stays in every plan")
+		harness.Wants(t, d.Plan(harness.Changes, "-refresh=false"), "Store settings will be applied again")
+		d.cloud.Proxy.Heal()
+		harness.Wants(t, d.Apply(0), `+ "access" = "ci"`)
+		d.wantRepaired("access:ci")
+	})
+}
+
+func TestAccTagsAll_ReplacementKeepsManagingDefaultTags(t *testing.T) {
+	inDefaultTagged(t, func(t *testing.T, d defaultTagged) {
+		d.Apply(0, replaceAuthority)
+		d.cloud.Untag(d.place, "access")
+		harness.Wants(t, d.Plan(harness.Changes), `+ "access" = "ci"`)
+
+		d.Configure(d.config(`{ access = "ops", cost = "1" }`))
+		d.Apply(0, replaceAuthority)
+		d.wantRepaired("access:ops cost:1")
+
+		d.Configure(d.config(`{ access = "ops" }`))
+		d.Run(0, "taint", harness.Authority)
+		d.Apply(0)
+		d.wantRepaired("access:ops")
+	})
+}
+
+func TestAccTagsAll_ReplacementLeavesKeyChangeToNextPlan(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a"`))
+	s.Apply(0)
+	s.Configure(withSettings(c, "{}", ""))
+	harness.Wants(t, s.Apply(0, replaceAuthority), "Replacement did not change the KMS key")
+	wantSettings(t, c, "alias/a", "", "map[]")
+	harness.Wants(t, s.Apply(0), keyWillChange, "0 added, 1 changed")
+	wantSettings(t, c, "", "", "map[]")
+	s.Plan(harness.Empty)
+}
+
+func TestAccTagsAll_MoveKeepsManagingDefaultTags(t *testing.T) {
+	t.Parallel()
+	old := harness.NewCloud(t)
+	dir, _ := old.Publisher()
+	s := harness.NewSession(t, withSettings(old, `{ access = "ci" }`, ""))
+	old.PublishTo(old.Secret(), dir)
+	s.Apply(0)
+	s.Configure(withSettings(old, `{ access = "ops" }`, "")) // ends the adoption's exemption
+	s.Apply(0)
+
+	next := harness.NewCloud(t)
+	next.PublishTo(next.Secret(), dir) // as the publish command does, without tags
+	s.Configure(withSettings(next, `{ access = "ops" }`, ""))
+	s.Apply(0)
+	defaultTagged{s, next, next.Secret()}.wantRepaired("access:ops")
+}
+
+func TestAccTagsAll_DefaultTagReturnsWhenItsOverrideIsGone(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		s := harness.NewSession(t, storeWith(c, p, `{ access = "ci" }`, `tags = { access = "ops", own = "1" }`))
+		s.Apply(0)
+		c.Untag(p, "access")
+		s.Configure(storeWith(c, p, `{ access = "ci" }`, `tags = { own = "1" }`))
+		s.Apply(0)
+		wantTags(t, c, p, "map[access:ci own:1]")
+	})
+}
+
+func TestAccTagsAll_OwnValueIsRemovedAfterDriftWasUndone(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	set := func(key, team string) {
+		setSecretKey(t, c, key)
+		c.Tag(c.Secret(), "team", team)
+	}
+	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a", tags = { team = "net" }`))
+	s.Apply(0)
+	set("alias/b", "other")
+	s.Apply(0, "-refresh-only")
+	set("alias/a", "net")
+	s.Configure(withSettings(c, "{}", ""))
+	harness.WantsNot(t, s.Apply(0), "set outside")
+	wantSettings(t, c, "", "", "map[]")
+}
+
+func TestAccTagsAll_DeniedFirstWriteIsSentByNextUpdate(t *testing.T) {
+	inDefaultTagged(t, func(t *testing.T, d defaultTagged) {
+		config := d.config(`{ access = "ci", cost = "1" }`)
+		d.Configure(config)
+		d.cloud.Proxy.Inject(moto.Deny(callsOf(d.place).addTags))
+		harness.Wants(t, d.Apply(0), settingsDenied, "Later plans will not")
+		d.Plan(harness.Empty, "-refresh=false")
+		d.cloud.Proxy.Heal()
+		d.Plan(harness.Empty)
+		d.Configure(strings.Replace(config, "deployment =", "mint_if_absent = false\ndeployment =", 1))
+		d.Apply(0)
+		d.wantRepaired("access:ci cost:1")
+	})
+}
+
+func TestAccTagsAll_IsEmptyForSecretThatIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.PublishTo(c.Secret(), dir)
+	s := harness.NewSession(t, withSettings(c, `{ access = "ci" }`, ""))
+	for _, flags := range [][]string{nil, {replaceAuthority}} {
+		s.Apply(0, flags...)
+		wantTags(t, c, c.Secret(), "map[]")
+		wantTagsAll(s, "map[]")
+		s.Plan(harness.Empty, "-refresh-only")
+	}
+}
