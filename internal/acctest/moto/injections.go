@@ -202,6 +202,28 @@ func Replica(primary string) []Fault {
 	return faults
 }
 
+// CrossAccountReplicaOf makes DescribeSecret report a primary secret in another account.
+func CrossAccountReplicaOf(primaryARN, status string) Fault {
+	return Fault{Operation: "DescribeSecret", Act: func(x *Exchange) Response {
+		return x.Forward().Edit(func(object map[string]any) {
+			object["CrossAccountPrimary"] = map[string]string{
+				"PrimarySecretARN": primaryARN, "ReplicationStatus": status,
+			}
+		})
+	}}
+}
+
+// CrossAccountPrimaryOf makes DescribeSecret report a replica in another account.
+func CrossAccountPrimaryOf(replicaARN, status string) Fault {
+	return Fault{Operation: "DescribeSecret", Act: func(x *Exchange) Response {
+		return x.Forward().Edit(func(object map[string]any) {
+			object["CrossAccountReplicas"] = []map[string]string{
+				{"ReplicaSecretARN": replicaARN, "ReplicationStatus": status},
+			}
+		})
+	}}
+}
+
 // SizeLimits enforces the services' limits on the size of a value.
 func SizeLimits() []Fault {
 	tooLarge := func(operation, field string, limit func(*Exchange) int, code string) Fault {

@@ -66,7 +66,7 @@ func (s *Store) deletable(ctx context.Context, expected string) (state, error) {
 		return found, err
 	case found.refusal() != nil:
 		return found, found.refusal()
-	case len(found.replicaRegions) > 0:
+	case found.replicas.exist():
 		return found, s.replicated(found)
 	case found.current == "" || found.current != expected:
 		return found, fmt.Errorf("%w: the current version of %s is %q, not %q, so the secret was not "+

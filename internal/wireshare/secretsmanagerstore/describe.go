@@ -14,16 +14,14 @@ import (
 
 // describe calls DescribeSecret and caches the result. A missing secret is a state, not an error.
 func (s *Store) describe(ctx context.Context) (state, error) {
-	output, err := s.client.DescribeSecret(ctx, &secretsmanager.DescribeSecretInput{
-		SecretId: &s.config.SecretID,
-	})
+	output, err := s.describeVisible(ctx)
 	if isNotFound(err) {
 		s.described.Store(&state{})
 		return state{}, nil
 	}
 	if err != nil {
 		s.described.Store(nil)
-		return state{}, s.site.Fail("DescribeSecret", err)
+		return state{}, err
 	}
 	if err := s.checkARN(output.ARN); err != nil {
 		return state{}, err
@@ -31,7 +29,7 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 	found := state{
 		exists: true, versions: output.VersionIdsToStages, arn: aws.ToString(output.ARN),
 		kmsKeyID: aws.ToString(output.KmsKeyId), description: aws.ToString(output.Description),
-		tags: map[string]string{},
+		tags: map[string]string{}, replica: s.replicaError(output), replicas: replicasOf(output),
 	}
 	for _, tag := range output.Tags {
 		found.tags[aws.ToString(tag.Key)] = aws.ToString(tag.Value)
@@ -41,9 +39,6 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 			found.current = version
 		}
 	}
-	for _, replica := range output.ReplicationStatus {
-		found.replicaRegions = append(found.replicaRegions, aws.ToString(replica.Region))
-	}
 	if output.DeletedDate != nil {
 		found.scheduled = &ScheduledError{
 			Subject: s.site.Subject, SecretID: s.config.SecretID,
@@ -51,15 +46,33 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 			ours: slices.Contains(output.VersionIdsToStages[found.current], s.config.deletionStage()),
 		}
 	}
-	// The service names the primary region of a primary secret, too.
-	if parsed, ok := parseARN(aws.ToString(output.ARN)); ok && aws.ToString(output.PrimaryRegion) != "" &&
-		*output.PrimaryRegion != parsed.region {
-		found.replica = &ReplicaError{
-			Subject: s.site.Subject, PrimaryRegion: *output.PrimaryRegion,
-		}
-	}
 	s.described.Store(&found)
 	return found, nil
+}
+
+// describeVisible calls DescribeSecret. The service is eventually consistent, so the call may not
+// find a secret whose value was just read. That call is repeated briefly, and the secret then
+// counts as missing only if its value is gone too.
+func (s *Store) describeVisible(ctx context.Context) (*secretsmanager.DescribeSecretOutput, error) {
+	for attempt := 0; ; attempt++ {
+		output, err := s.client.DescribeSecret(ctx, &secretsmanager.DescribeSecretInput{
+			SecretId: &s.config.SecretID,
+		})
+		if !isNotFound(err) || !s.valueFound.Load() {
+			return output, s.site.Fail("DescribeSecret", err)
+		}
+		if attempt == visibleAttempts {
+			break
+		}
+		if err := s.sleep(ctx, awscall.Delays()[attempt]); err != nil {
+			return nil, s.site.Fail("DescribeSecret", err)
+		}
+	}
+	if _, err := s.getValue(ctx); err != nil {
+		return nil, err
+	}
+	return nil, fmt.Errorf("DescribeSecret does not find %s, although GetSecretValue does. "+
+		"Secrets Manager is eventually consistent, so try again in a minute", s.site.Subject)
 }
 
 // cachedState returns the result of the last describe, or calls describe. A stale result is safe,

@@ -87,10 +87,19 @@ func (e *BinaryError) Error() string {
 }
 
 // ReplicaError says that the secret is a read-only replica.
-type ReplicaError struct{ Subject, PrimaryRegion string }
+type ReplicaError struct {
+	Subject string
+	// PrimaryRegion is set for a replica of another region's secret. Otherwise the primary secret
+	// is in another account, and has the ARN PrimaryARN.
+	PrimaryRegion, PrimaryARN string
+}
 
-// Error names the region to publish in.
+// Error names the place to publish in.
 func (e *ReplicaError) Error() string {
+	if e.PrimaryRegion == "" {
+		return fmt.Sprintf("%s is a replica and is read-only. Publish or delete its primary "+
+			"secret %s, which is in another account", e.Subject, e.PrimaryARN)
+	}
 	return fmt.Sprintf("%s is a replica and is read-only. Publish or delete the secret in its "+
 		"primary region %s; if secret_id is an ARN, use the primary secret's ARN",
 		e.Subject, e.PrimaryRegion)

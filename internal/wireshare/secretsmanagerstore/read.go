@@ -11,7 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
-// visibleAttempts limits the reads of a value that DescribeSecret already lists.
+// visibleAttempts limits the repeats of a read that misses what another call has shown.
 const visibleAttempts = 3
 
 // ReadAuthority returns the document at AWSCURRENT and its version ID, normally in one call. If the
@@ -55,14 +55,21 @@ func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, e
 	}
 }
 
-// value calls GetSecretValue for AWSCURRENT.
-func (s *Store) value(ctx context.Context) (body []byte, version string, err error) {
+// getValue calls GetSecretValue for AWSCURRENT.
+func (s *Store) getValue(ctx context.Context) (*secretsmanager.GetSecretValueOutput, error) {
 	stage := currentStage
 	output, err := s.client.GetSecretValue(ctx, &secretsmanager.GetSecretValueInput{
 		SecretId: &s.config.SecretID, VersionStage: &stage,
 	})
+	s.valueFound.Store(err == nil)
+	return output, s.site.Fail("GetSecretValue", err)
+}
+
+// value returns the text at AWSCURRENT, and records its version as the last read.
+func (s *Store) value(ctx context.Context) (body []byte, version string, err error) {
+	output, err := s.getValue(ctx)
 	if err != nil {
-		return nil, "", s.site.Fail("GetSecretValue", err)
+		return nil, "", err
 	}
 	if err := s.checkARN(output.ARN); err != nil {
 		return nil, "", err

@@ -77,6 +77,8 @@ type Store struct {
 	owner atomic.Value
 	// lastRead is the version of the last value that was read.
 	lastRead atomic.Pointer[SecretVersion]
+	// valueFound records whether the last GetSecretValue succeeded.
+	valueFound atomic.Bool
 	// mayChangeKey is set by AllowKeyChange.
 	mayChangeKey bool
 	// created and keyChanged record this store's own writes, which DescribeSecret may not show yet.
@@ -102,7 +104,7 @@ type state struct {
 	current   string          // the version at AWSCURRENT, "" if none is
 	versions  map[string][]string
 
-	replicaRegions []string
+	replicas replicas
 
 	arn, kmsKeyID, description string
 	tags                       map[string]string
