@@ -44,6 +44,25 @@ func moveBlock(t *testing.T, text string) string {
 	return pageBlock(t, "templates/guides/stores.md.tmpl", "Move to a different store", text)
 }
 
+// guideMove holds the values of the placeholders in the guide's move. A file has no newRegion.
+type guideMove struct{ newStore, newRegion, oldRegion string }
+
+// block is moveBlock with the placeholders filled in. The later steps run in the shell of step 3,
+// which has defined the check.
+func (m guideMove) block(t *testing.T, text string) string {
+	t.Helper()
+	block := moveBlock(t, text)
+	if strings.HasPrefix(block, "moved &&") {
+		check, _, _ := strings.Cut(moveBlock(t, "moved()"), "terraform apply")
+		block = check + block
+	}
+	if m.newRegion == "" {
+		block = regexp.MustCompile(` --region NEW_REGION|\|\s+grep -F '.*NEW_REGION"'`).ReplaceAllString(block, "")
+	}
+	return strings.NewReplacer("--store NEW_STORE", "--store "+paste.Quote(m.newStore), "NEW_STORE", m.newStore,
+		"NEW_REGION", m.newRegion, "OLD_REGION", m.oldRegion).Replace(block)
+}
+
 // pageBlock returns the only block under a page's heading that contains text.
 func pageBlock(t *testing.T, path, heading, text string) string {
 	t.Helper()
@@ -181,6 +200,37 @@ func (d guideDeployment) status(status int, store string) string {
 	return d.run(status, "terraform-provider-billet status --state-dir /var/lib/billet/server --region eu-west-1 --store "+store)
 }
 
+const notMoved = "Stop: Terraform does not use the new store and region."
+
+func TestAccStoresGuide_MoveToAnotherRegionNeverDeletesSecretInUse(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "aws")
+	d := newGuideDeployment(t)
+	const store = "secrets_manager=billet/ID/node-wire-authority"
+	move := guideMove{newStore: store, newRegion: "us-east-2", oldRegion: "eu-west-1"}
+	edit := func(file, old, replacement string) {
+		t.Helper()
+		text, err := os.ReadFile(d.Path(file))
+		failOn(t, err)
+		harness.Wants(t, string(text), old)
+		d.Write(file, strings.Replace(string(text), old, replacement, 1))
+	}
+	d.run(0, move.block(t, " publish "))
+
+	// The store spells out its region, as in the README, and only local.region is changed.
+	edit("controllers.tf", `"eu-west-1"`, `"us-east-2"`)
+	harness.Wants(t, d.run(1, move.block(t, "terraform apply")), "Apply complete", notMoved)
+	harness.Wants(t, d.run(1, move.block(t, "delete-secret")), notMoved)
+	d.status(0, store)
+
+	edit("main.tf", `"eu-west-1"`, "local.region")
+	harness.Wants(t, d.run(0, move.block(t, "terraform apply")), `"authority_region":"us-east-2"`)
+	d.run(0, move.block(t, "delete-secret"))
+	harness.Wants(t, d.run(0, "aws secretsmanager describe-secret --region eu-west-1 "+
+		"--secret-id billet/ID/node-wire-authority"), "DeletedDate")
+	d.Plan(harness.Empty)
+}
+
 func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	t.Parallel()
 	requirePrograms(t, "aws")
@@ -189,12 +239,14 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	old := d.fingerprint()
 	d.run(0, "terraform output -json ansible_vars >stale.json")
 
+	move := guideMove{newStore: "ssm_parameter=/billet/ID", newRegion: "eu-west-1", oldRegion: "eu-west-1"}
 	setExampleStore(d.Session, moveBlock(t, "store = "))
 	// The publish was skipped.
-	harness.Wants(t, d.run(1, moveBlock(t, "terraform apply")), "Published authority is missing")
-	d.run(0, moveBlock(t, " publish "))
+	harness.Wants(t, d.run(1, move.block(t, "terraform apply")), "Published authority is missing")
+	d.run(0, move.block(t, " publish "))
 	d.play(runner, harness.Changes, moveBlock(t, "--check")) // the apply was skipped
-	harness.Wants(t, d.run(0, moveBlock(t, "terraform apply")), `"ssm_parameter=/billet/`+d.id+`"`)
+	harness.Wants(t, d.run(1, move.block(t, "delete-secret")), notMoved)
+	harness.Wants(t, d.run(0, move.block(t, "terraform apply")), `"ssm_parameter=/billet/`+d.id+`"`)
 
 	backup := harness.Example(t, "backup", "", nil)
 	backUp := func(status int, store string) string {
@@ -206,7 +258,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	backUp(0, moveBlock(t, "store = "))
 
 	d.play(runner, 0, moveBlock(t, "--check"))
-	d.run(0, moveBlock(t, "delete-secret"))
+	d.run(0, move.block(t, "delete-secret"))
 
 	// Whatever still names the old store fails.
 	harness.Wants(t, backUp(1, `store = { secrets_manager = { secret_id = "billet/${var.deployment}/node-wire-authority" } }`),
@@ -228,7 +280,7 @@ func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 	d := newGuideDeployment(t)
 	move := func(flags, store string) {
 		t.Helper()
-		d.run(0, strings.Replace(moveBlock(t, " publish "), "--store ssm_parameter=/billet/ID --region eu-west-1", flags, 1))
+		d.run(0, strings.Replace(moveBlock(t, " publish "), "--store NEW_STORE --region NEW_REGION", flags, 1))
 		setExampleStore(d.Session, "store = { "+store+" }")
 		d.Apply(0)
 	}
@@ -244,7 +296,8 @@ func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 	file := d.cloud.Store
 	move("--store file="+paste.Quote(file), fmt.Sprintf("file = { path = %q }", file))
 	d.wantVariables(map[string]string{"authority_store": "file=" + file})
-	d.run(0, strings.Replace(moveBlock(t, "delete-parameter"), "OLD_PREFIX", prefix, 1))
+	toFile := guideMove{newStore: "file=" + file, oldRegion: "eu-west-1"}
+	d.run(0, strings.Replace(toFile.block(t, "delete-parameter"), "OLD_PREFIX", prefix, 1))
 	harness.Wants(t, d.status(2, "ssm_parameter="+prefix), "absent")
 
 	d.run(0, "terraform-provider-billet publish --deployment ID --state-dir /var/lib/billet/server "+
@@ -253,7 +306,8 @@ func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 		"aws secretsmanager describe-secret --region us-east-2 --query ARN --output text --secret-id "+secret))
 	move("--store secrets_manager="+arn, fmt.Sprintf("secrets_manager = { secret_id = %q }", arn))
 	d.wantVariables(map[string]string{"authority_store": "secrets_manager=" + arn, "authority_region": "us-east-2"})
-	d.run(0, strings.Replace(moveBlock(t, "rm OLD_PATH"), "OLD_PATH", paste.Quote(file), 1))
+	toARN := guideMove{newStore: "secrets_manager=" + arn, newRegion: "us-east-2"}
+	d.run(0, strings.Replace(toARN.block(t, "rm OLD_PATH"), "OLD_PATH", paste.Quote(file), 1))
 	harness.Wants(t, d.status(2, "file="+paste.Quote(file)), "absent")
 
 	move("--store ssm_parameter=/billet/ID --region us-west-2",
