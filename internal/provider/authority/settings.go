@@ -161,6 +161,9 @@ func (op *operation) applySettings(
 	case result.Applied.KMSKeyID != t.wanted.KMSKeyID: // never in a create, which changes no key
 		return &settingsError{&keyChangeError{err, result.Applied.KMSKeyID}}
 	case !failed:
+		if len(unapplied) > 0 { // like the store argument, tags_all shows the denial at the next refresh
+			attrs.SetIfUnknown(&op.plan.TagsAll, tagsValue(t.wanted.Tags))
+		}
 		op.diags.Append(settingsDenied(t.store, unapplied, err))
 	case t.creates: // an error would taint the new instance
 		op.diags.Append(report.AsWarning(settingsFailed(t.store, err)))
