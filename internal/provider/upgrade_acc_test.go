@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -154,6 +155,22 @@ func TestAccUpgrade_AuthorityStatePlansEmpty(t *testing.T) {
 		s := stores.restore(loadUpgradeFixture(t, release, "authority"))
 		defer stores.expectNoWrites()()
 		wantEmptyPlans(s)
+	})
+}
+
+// Most fixtures lack the resource identity, so the exit status of -refresh-only says nothing about the
+// provider. The test compares what else decides that status: the attributes and private state.
+func TestAccUpgrade_RefreshLeavesAuthorityStateUnchanged(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, release string) {
+		s := newUpgradeStores(t).restore(loadUpgradeFixture(t, release, "authority"))
+		privateState := func() []string { return regexp.MustCompile(`"private": ?"[^"]*"`).FindAllString(s.State(), -1) }
+		before := privateState()
+		harness.Wants(t, s.Apply(0, "-refresh-only"), "No changes")
+		// The first three releases did not record what the guards of an AWS store need.
+		if !slices.Contains([]string{firstRelease, secondRelease, thirdRelease}, release) &&
+			(len(before) == 0 || !slices.Equal(before, privateState())) {
+			t.Error("the refresh changed private state")
+		}
 	})
 }
 
@@ -405,6 +422,17 @@ func TestAccUpgrade_SettingsThatDriftedEarlierAreRestored(t *testing.T) {
 			t.Errorf("the secret has the settings %s, want %s", got, want)
 		}
 		s.Plan(harness.Empty, appliedSecret)
+	})
+}
+
+func TestAccUpgrade_DefaultTagsOfMintedSecretAreChecked(t *testing.T) {
+	forEachFixture(t, unchangedFixture, func(t *testing.T, fixture upgradeFixture) {
+		fixture.Settings["secret_minted"].Tags["stage"] = "theirs"
+		stores := newUpgradeStores(t)
+		harness.Wants(t, stores.restore(fixture).Apply(0), `"theirs" -> "prod"`, "0 added, 1 changed")
+		if got := stores.settings("secret_minted").Tags["stage"]; got != "prod" {
+			t.Errorf("the tag is %q, want the default tag", got)
+		}
 	})
 }
 

@@ -107,7 +107,9 @@ func (op *operation) refresh(ctx context.Context) error {
 		observed.Published.Info.Fingerprint == attrs.Fingerprint(state.Fingerprint) {
 		op.recordScope(ctx, state.store(), store)
 	}
-	op.recordVersion(*state, store, observed.Published)
+	if state.comparesVersions() { // -refresh-only would report a version that nothing uses as a change
+		op.recordVersion(*state, store, observed.Published)
+	}
 	op.recordInitialSettings()
 	op.refreshKey(ctx, store, observed.Published)
 	if private.Observation != nil {
