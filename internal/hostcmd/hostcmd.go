@@ -72,6 +72,9 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		if errors.Is(err, context.Canceled) && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			err = fmt.Errorf("%w: %w", ctx.Err(), err) // a credential lookup sees only a cancellation
 		}
+		if errors.Is(err, context.DeadlineExceeded) && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			err = timeoutError{err}
+		}
 	}
 	if err != nil {
 		r.Outcome, r.Error = outcomeFailed, errorText(err, c.location()...)

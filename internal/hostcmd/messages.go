@@ -63,13 +63,24 @@ func withRemedy(text string, err error) string {
 	return strings.TrimSuffix(text, ".") + ". " + remedy
 }
 
+// timeoutError is the failure of a command whose --timeout has passed.
+type timeoutError struct{ error }
+
+func (e timeoutError) Unwrap() error { return e.error }
+
+// timedOut reports whether --timeout ended the command. The error for an unreachable service can
+// match DeadlineExceeded sooner, because net/http has its own time limits.
+func timedOut(err error) bool {
+	return errors.As(err, new(timeoutError)) ||
+		errors.Is(err, context.DeadlineExceeded) && failure.CauseOf(err) != failure.Unreachable
+}
+
 // errorText explains a failure. It names flags where a refusal's own text names Terraform
 // arguments. location is needed for a refusal that offers a consent.
 func errorText(err error, location ...string) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
-	// net/http's own time limits match DeadlineExceeded too, and --timeout does not change them.
-	case errors.Is(err, context.DeadlineExceeded) && failure.CauseOf(err) != failure.Unreachable:
+	case timedOut(err):
 		return "timed out (see --timeout): " + withRemedy(err.Error(), err)
 	case errors.Is(err, context.Canceled):
 		return "interrupted: " + withRemedy(err.Error(), err)

@@ -84,3 +84,15 @@ func TestAdopt_NamesHopLimitIfNoTokenArrives(t *testing.T) {
 	container.dropsTokens.Store(false)
 	h.run(changed, "adopt", dir, "--region=")
 }
+
+func TestAdopt_NamesTimeoutFlagIfItEndsTheRetriesOfAnUnreachableStore(t *testing.T) {
+	t.Parallel()
+	closed := httptest.NewServer(http.NotFoundHandler())
+	closed.Close()
+	h := &hosts{t: t, store: "ssm_parameter=/billet", env: []string{
+		"AWS_ENDPOINT_URL=" + closed.URL, "AWS_EC2_METADATA_DISABLED=true", "AWS_MAX_ATTEMPTS=1000",
+		"AWS_ACCESS_KEY_ID=AKIDHOST", "AWS_SECRET_ACCESS_KEY=" + harness.TestSecretKey,
+	}}
+	output := h.run(failed, "adopt", t.TempDir(), "--region="+harness.TestRegion, "--timeout=1")
+	harness.Wants(t, output, "timed out (see --timeout)")
+}
