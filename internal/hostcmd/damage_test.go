@@ -40,6 +40,8 @@ func TestDamagedHost_AdoptsFromAWholeStore(t *testing.T) {
 	for name, damage := range map[string]string{
 		"empty certificate":            ": >ca/ca.crt",
 		"empty key":                    ": >ca/ca.key",
+		"empty current pair":           ": >ca/ca.crt; : >ca/ca.key",
+		"missing current pair":         "rm ca/ca.crt ca/ca.key",
 		"truncated previous key":       "truncate -s 40 ca/ca-previous.key",
 		"missing previous certificate": "rm ca/ca-previous.crt",
 		"adoption killed after a key":  "rm ca/ca.crt ca/ca-previous.* authority-created",
@@ -102,6 +104,32 @@ func TestDamagedHost_KeepsAnAuthorityThatTheStoreLacks(t *testing.T) {
 			harness.Wants(t, h.run(changed, "publish", dir), `"published":{"stage":"rotating","fingerprint":"`+current)
 		})
 	}
+}
+
+func TestDamagedHost_IsNotCalledNewerIfItMissedAStepOfTheRotation(t *testing.T) {
+	f := harness.NewFleet(t)
+	serving, _ := f.Publisher()
+	h := &hosts{t: t, store: "file=" + f.Store}
+	beforeRotation, beforeRetirement := t.TempDir(), t.TempDir()
+	repair := func(dir, finding string) {
+		t.Helper()
+		shellIn(t, dir, ": >ca/ca.crt")
+		message := h.run(failed, "adopt", dir)
+		harness.Wants(t, message, finding, "Only if the nodes trust")
+		harness.WantsNot(t, message, "newer")
+		repairFromGuide(t, dir)
+		h.run(changed, "adopt", dir)
+		h.run(unchanged, "status", dir)
+	}
+	h.run(changed, "adopt", beforeRotation)
+	old, _ := f.Rotate(serving)
+	h.run(changed, "publish", serving)
+	repair(beforeRotation, "as after a missed rotation or an undo")
+
+	h.run(changed, "adopt", beforeRetirement)
+	f.Retire(serving)
+	h.run(changed, "publish", serving)
+	repair(beforeRetirement, "but not this host's previous authority, "+old)
 }
 
 // consentFlags returns the command and the flags of a printed consent.

@@ -43,26 +43,42 @@ func (e *DamageError) Unwrap() error { return e.cause }
 
 // WithEmptyStore returns the error with the remedy for a store that holds no authority.
 func (e *DamageError) WithEmptyStore() error {
-	return &advisedError{e, e.explain(fmt.Sprintf("The store is empty, so %s may hold the only copy. Keep a copy of "+
-		"that directory, and %s", e.dir, e.repair))}
+	return e.advise(fmt.Sprintf("The store is empty, so %s may hold the only copy. Keep a copy "+
+		"of that directory, and %s", e.dir, e.repair))
 }
 
 // WithPublished returns the error with the remedy for a store that holds a whole authority.
 func (e *DamageError) WithPublished(published Info) error {
-	unpublished := slices.Concat(without(e.current, published.Fingerprint),
-		without(e.previous, published.Fingerprint, published.PreviousFingerprint))
-	var doubt string
+	doubt := e.doubt(published)
+	if doubt == "" {
+		return e.advise(fmt.Sprintf("The store holds a whole copy of this host's authority, %s. To "+
+			"repair the host, %s", published.Fingerprint, e.adopt))
+	}
+	return e.advise(fmt.Sprintf("The store holds %s, but %s. To keep this host's authority, %s."+
+		"\n\nOnly if the nodes trust the published authority, %s",
+		published.Fingerprint, doubt, e.repair, e.adopt))
+}
+
+// doubt says why adopting may change the host's authority, or returns "" if it would not.
+func (e *DamageError) doubt(published Info) string {
+	unpublished := without(e.current, published.Fingerprint, published.PreviousFingerprint)
+	retired := without(e.previous, published.Fingerprint, published.PreviousFingerprint)
 	switch {
 	case len(unpublished) > 0:
-		doubt = "this host has files of " + unpublished[0] + ", which may be newer and have no other copy"
-	case len(e.current) == 0:
-		doubt = "the damaged files do not show whether this host's authority was newer"
-	default:
-		return &advisedError{e, e.explain(fmt.Sprintf("The store holds a whole copy of this host's authority, %s. "+
-			"To repair the host, %s", published.Fingerprint, e.adopt))}
+		return "this host has files of " + unpublished[0] + ", which may be newer and have no other copy"
+	case slices.Contains(e.current, published.PreviousFingerprint):
+		return "this host has its predecessor, as after a missed rotation or an undo"
+	case len(retired) > 0:
+		return "not this host's previous authority, " + retired[0]
+	case len(e.current) == 0 && !slices.Contains(e.previous, published.PreviousFingerprint):
+		// A shared previous authority shows that the host had the published rotation.
+		return "the damaged files do not show whether this host's authority was newer"
 	}
-	return &advisedError{e, e.explain(fmt.Sprintf("The store holds %s, but %s. To keep this host's authority, %s.\n\n"+
-		"Only if the nodes trust the published authority, %s", published.Fingerprint, doubt, e.repair, e.adopt))}
+	return ""
+}
+
+func (e *DamageError) advise(remedy string) error {
+	return &advisedError{e, e.explain(remedy)}
 }
 
 // explain puts a remedy in a paragraph below the finding, which may end with a paste.Block.
@@ -109,7 +125,8 @@ func repairSteps(cause *FileError, files Files, deployment string) string {
 		return steps + ". Without a backup, move only ca-previous.key and ca-previous.crt aside, " +
 			"which disconnects nodes that trust only the previous authority"
 	}
-	if _, err := checkPair(files, PreviousKeyName, PreviousCertificateName, deployment, filepath.Base); err == nil {
+	_, err := checkPair(files, PreviousKeyName, PreviousCertificateName, deployment, filepath.Base)
+	if err == nil {
 		return steps + ". If a rotation was interrupted, ca-previous.key and ca-previous.crt hold the " +
 			"authority in use: rename them to ca.key and ca.crt"
 	}
@@ -130,5 +147,6 @@ func fingerprintsOf(files Files, key, crt string) (found []string) {
 }
 
 func without(fingerprints []string, known ...string) []string {
-	return slices.DeleteFunc(slices.Clone(fingerprints), func(f string) bool { return slices.Contains(known, f) })
+	isKnown := func(f string) bool { return slices.Contains(known, f) }
+	return slices.DeleteFunc(slices.Clone(fingerprints), isKnown)
 }
