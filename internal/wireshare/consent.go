@@ -162,7 +162,8 @@ func isAhead(o Observation) bool {
 // hasRetiredPublished reports whether the local certificate names the published authority as its
 // predecessor, and the host no longer holds a previous pair.
 func (o Observation) hasRetiredPublished() bool {
-	return o.Local.Info.Replaces == o.Published.Info.Fingerprint && o.Local.Info.PreviousFingerprint == ""
+	local := o.Local.Info
+	return local.Replaces == o.Published.Info.Fingerprint && local.PreviousFingerprint == ""
 }
 
 // isBehind reports whether the published authority replaced the local authority. The published

@@ -24,7 +24,8 @@ const notConfigured = "No cluster is configured"
 
 // NewClusterRemedy is for a cluster whose endpoint or access arrives after the cloud has reported
 // the cluster as created.
-const NewClusterRemedy = `A new cluster may need a second apply; the guide "Recipes" shows how to wait.`
+const NewClusterRemedy = "A new cluster may need a second apply; " +
+	`the guide "Recipes" shows how to wait.`
 
 // Diagnostics explains why there is no client for the cluster; nil for any other error.
 func Diagnostics(own types.Object, err error) diag.Diagnostics {

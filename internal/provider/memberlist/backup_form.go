@@ -11,8 +11,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// backupForm is a form in which a backup commonly reaches keys_wo in place of the plain keys. A form
-// only words an error: it never decides whether a value is accepted.
+// backupForm is a form in which a backup commonly reaches keys_wo in place of the plain keys. A
+// form only words an error: it never decides whether a value is accepted.
 type backupForm int
 
 const (

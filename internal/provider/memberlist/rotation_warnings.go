@@ -135,8 +135,9 @@ func promotionSkippedByRestore(a subject, c change) diag.Diagnostic {
 		restored, a.inCluster(), promoted, next)
 }
 
-// backupMayBeNewer warns if a restore moves the first key of keys_wo back. The warning has no line to
-// paste, because the backup looks the same after an unrecorded rotation as before a recorded undo.
+// backupMayBeNewer warns if a restore moves the first key of keys_wo back. The warning has no line
+// to paste, because the backup looks the same after an unrecorded rotation as before a recorded
+// undo.
 func backupMayBeNewer(a subject, c change) diag.Diagnostic {
 	offered, restored := c.supply.primary(), keys.Primary(c.after())
 	if offered == restored {

@@ -142,7 +142,8 @@ func (in instance) afterApply(
 	}
 	promote, accepted := in.promoteKey(), request.Prior.Accepted
 	if promote.Unspent() != primary {
-		// After a loss, Prior.Accepted is the key in use, which promote_key may have no consent to demote.
+		// After a loss, Prior.Accepted is the key in use. promote_key is no consent to demote that key
+		// unless an apply has accepted that key.
 		accepted = in.state.accepted()
 	}
 	if named := promote.Unspent(); named != "" &&
