@@ -1,0 +1,77 @@
+package scenarios_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// These sequences are too rare for a quick random run. Each runs on a secret, which has every
+// setting.
+var settingsSequences = map[string]string{
+	"a denied repair stays in the plan": `default a=1; create
+		aws a=2; apply, denied tag
+		apply`,
+	"a replacement keeps managing": `default a=1; own kms_key_id=1; create
+		default a=2; own kms_key_id=; replace
+		aws a=; apply`,
+	"a move keeps managing": `default a=1; create
+		move to copy`,
+	"a deleted override gives way to the default": `default a=1; own a=2; create
+		aws a=; refresh-only
+		own a=; apply`,
+	"undone drift is ours again": `own a=1; own description=1; own kms_key_id=1; create
+		aws a=2; aws description=2; aws kms_key_id=2; refresh-only
+		aws a=1; aws description=1; aws kms_key_id=1; own a=; own description=; own kms_key_id=; apply`,
+	"a copied value is not ours": `own a=1; own description=1; create
+		aws a=2; aws description=2; own a=2; own description=2; apply
+		own a=; own description=; apply`,
+	"a denied first write is sent again": `create
+		default a=1; apply, denied tag
+		other update`,
+	"a denied own tag is recorded as absent": `create
+		aws a=2; own a=1; apply, denied tag`,
+	"an adoption is left alone until the key changes": `create
+		default a=1; adopt
+		other update
+		replace
+		own kms_key_id=1; apply`,
+	"an import is left alone until a default is added": `create
+		default a=1; default b=1; import
+		default b=; other update
+		default b=2; apply`,
+	"an import with the store's key": `own kms_key_id=1; create
+		default a=1; import`,
+	"a denied removal stays in the plan": `default a=1; own b=1; create
+		default a=; own b=; apply, denied untag
+		refresh=false, denied untag
+		own b=1; apply`,
+	"a denied key change fails": `own kms_key_id=1; create
+		own kms_key_id=2; own a=1; own description=1; apply, denied update
+		own kms_key_id=; apply`,
+	"a denied description does not stop the tags": `create
+		own description=1; default a=1; apply, denied update`,
+	"an update without a refresh": `default a=1; own b=1; create
+		aws a=2; own b=2; refresh=false
+		aws b=1; own b=; refresh=false`,
+	"a removal without a refresh": `own description=1; own kms_key_id=1; create
+		aws description=2; aws kms_key_id=2; own description=; own kms_key_id=; refresh=false`,
+	"a default in agreement becomes ours": `create
+		aws a=1; default a=1; default b=1; apply, denied tag
+		default a=; apply`,
+	"an adoption with a different key": `own kms_key_id=1; create
+		own kms_key_id=2; default a=1; adopt
+		apply`,
+}
+
+func TestStoreSettings_FollowTheModelInRareSequences(t *testing.T) {
+	t.Parallel()
+	for name, sequence := range settingsSequences {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newSettingsRun(t, newEnvironment(t, t.TempDir()), awsStores[0])
+			for line := range strings.Lines(sequence) {
+				r.step(parseStep(line))
+			}
+		})
+	}
+}
