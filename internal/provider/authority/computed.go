@@ -18,7 +18,8 @@ type attribute struct {
 const liveNote = " Null after a failed refresh, so use it only in `check` blocks, inside `try`. " +
 	"Dependents use `fingerprint`."
 
-// computed lists the attributes about the authority. The schema, the plan and the apply use this list.
+// computed lists the attributes about the authority. The schema, the plan and the apply use this
+// list.
 var computed = []attribute{
 	{"id", "`deployment:state_dir`, or `deployment` alone without `state_dir`.",
 		func(m *model) *types.String { return &m.ID }},

@@ -33,8 +33,8 @@ func (op *operation) configuredSettings(s store) awssettings.Settings {
 	return s.config(op.defaultTags()).Settings()
 }
 
-// loadSettings returns the record of the instance in state. A state without a record counts as fully
-// applied.
+// loadSettings returns the record of the instance in state. A state without a record counts as
+// fully applied.
 func (op *operation) loadSettings() settingsRecord {
 	s := op.state.store()
 	switch earlier := op.private.EarlierSettings; {

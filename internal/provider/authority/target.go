@@ -29,8 +29,8 @@ type target struct {
 	newStore, respelled bool
 	// newMode means that state_dir was added or removed.
 	newMode bool
-	// wanted is the store's configured settings. last is the record of the instance in state, or of the
-	// instance that a create replaces, and continues means that last describes the same store.
+	// wanted is the store's configured settings. last is the record of the instance in state, or of
+	// the instance that a create replaces, and continues means that last describes the same store.
 	wanted    awssettings.Settings
 	last      settingsRecord
 	continues bool
