@@ -1,6 +1,9 @@
 package scenarios_test
 
-import "maps"
+import (
+	"maps"
+	"slices"
+)
 
 // settings maps a tag's key, description or kmsKey to its value. An absent setting has no entry.
 type settings map[string]string
@@ -72,6 +75,10 @@ func (m settingsModel) refreshed() settingsModel {
 func (m settingsModel) differs(w wish, name string) bool {
 	excused := w.own[name] == "" && w.all[name] != "" && m.excused[name] == w.all[name]
 	return m.managed[name] != w.all[name] && !excused
+}
+
+func (m settingsModel) agrees(w wish) bool {
+	return !slices.ContainsFunc(settingNames, func(name string) bool { return m.managed[name] != w.all[name] })
 }
 
 func (m settingsModel) plansChange(w wish) bool {

@@ -58,6 +58,11 @@ var settingsSequences = map[string]string{
 	"a default in agreement becomes ours": `create
 		aws a=1; default a=1; default b=1; apply, denied tag
 		default a=; apply`,
+	"a replacement postpones a key that the store has": `create
+		aws kms_key_id=1; own kms_key_id=1; replace`,
+	"an update with nothing to send leaves unseen drift": `own b=1; create
+		own a=1; apply, denied tag
+		aws b=; own a=; refresh=false`,
 	"an adoption with a different key": `own kms_key_id=1; create
 		own kms_key_id=2; default a=1; adopt
 		apply`,

@@ -275,7 +275,16 @@ func (r *settingsRun) command(s settingsStep) {
 
 	var refused []string
 	if !options.RefreshOnly && !plan.Empty() {
+		store, keyWasRead := m.store, m.managed[kmsKey] != ""
+		if options.SkipRefresh && m.agrees(w) { // With nothing to send, the apply reads no settings.
+			m.store = maps.Clone(w.all)
+		}
 		refused = m.apply(w, r.permissions(s, creates))
+		m.store = store
+		if s.command == "replace" && !keyWasRead { // An added key waits for the next plan.
+			delete(m.managed, kmsKey)
+			delete(m.ours, kmsKey)
+		}
 	}
 	if fails := slices.Contains(refused, kmsKey) && !creates; diags.HasErrors() != fails || len(diags.ProviderBugs()) > 0 {
 		r.failf("the apply should fail: %t, but reported: %s", fails, diags)
