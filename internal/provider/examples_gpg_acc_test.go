@@ -48,8 +48,9 @@ type recipient struct {
 func newRecipient(t *testing.T) recipient {
 	t.Helper()
 	keyring, dir := newKeyring(t), t.TempDir()
-	runBash(t, dir, 0, "gpg --batch --passphrase '' --quick-generate-key ops@example.com future-default", keyring)
-	return recipient{keyring, runBash(t, dir, 0, "gpg --armor --export 2>/dev/null", keyring)}
+	const withoutPrompts = `gpg() { command gpg --batch --passphrase '' "$@"; }` + "\n"
+	runBash(t, dir, 0, withoutPrompts+guideRecipe(t, "backup", "Make the backup key"), keyring)
+	return recipient{keyring, runBash(t, dir, 0, "cat ops.asc", keyring)}
 }
 
 // Terraform runs with an empty keyring, so only ops.asc can supply the recipient's key.

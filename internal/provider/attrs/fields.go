@@ -247,3 +247,7 @@ func EphemeralAttribute(f Field) eschema.Attribute {
 func ComputedText(description string) rschema.StringAttribute {
 	return rschema.StringAttribute{Computed: true, MarkdownDescription: description}
 }
+
+// LiveAttributes links a description to the one place that says how to use such attributes.
+const LiveAttributes = "[live attributes](https://github.com/billetdev/terraform-provider-billet/" +
+	"blob/main/docs/guides/ci.md#with-refresh-only-plans)"

@@ -15,8 +15,7 @@ type attribute struct {
 }
 
 // liveNote ends the description of each attribute that reports the last refresh.
-const liveNote = " Null after a failed refresh, so use it only in `check` blocks, inside `try`. " +
-	"Dependents use `fingerprint`."
+const liveNote = " Live attribute."
 
 // computed lists the attributes about the authority. The schema, the plan and the apply use this
 // list.

@@ -34,9 +34,9 @@ func resourceSchema(ctx context.Context) schema.Schema {
 	consents := []validator.String{attrs.IsConsent()}
 	for name, attribute := range map[string]schema.Attribute{
 		"refresh_failed_at": attrs.ComputedText("Time of the last refresh (RFC 3339) if that refresh " +
-			"could not read the host or the store, otherwise null. The `local_` or `published_` " +
-			"attributes of that side are then null. Each such refresh changes the value, so that " +
-			"every refresh-only plan reports drift."),
+			"could not read the host or the store, otherwise null. That side's " + attrs.LiveAttributes +
+			" are then null. Each such refresh changes the value, so that every refresh-only plan " +
+			"reports drift."),
 		"tags_all": schema.MapAttribute{
 			Computed: true, ElementType: types.StringType,
 			MarkdownDescription: "The store's managed tags as last read, including `default_tags`. Null " +

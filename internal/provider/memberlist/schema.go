@@ -23,9 +23,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// onlyForChecks ends the description of each live attribute. A dependent that falls back through
-// try would change with each failed refresh, and change back with the next refresh.
-const onlyForChecks = " For `check` blocks, inside `try`. Dependents use `primary_key_fingerprint`."
+// liveNote ends the description of each attribute that reports the last refresh.
+const liveNote = " Live attribute."
 
 func resourceSchema(ctx context.Context) schema.Schema {
 	replace := []planmodifier.String{replaceIfKnown()}
@@ -137,22 +136,23 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"timeouts": attrs.TimeoutsOrNone(ctx),
 			"id":       attrs.ComputedText("`namespace/name`."),
 			"uid": attrs.ComputedText("UID of the Secret. Null if it is missing or could not be read." +
-				onlyForChecks),
+				liveNote),
 			"origin": attrs.ComputedText("How the Secret got its keys: `created` or `filled` by this " +
 				"resource; `adopted` or `imported` if they were there before."),
 			"live_key_fingerprints": schema.ListAttribute{
 				Computed: true, ElementType: types.StringType,
 				MarkdownDescription: "Fingerprints of the keys, primary first. Empty if there is no key, " +
-					"and null if the Secret could not be read." + onlyForChecks,
+					"and null if the Secret could not be read." + liveNote,
 			},
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
 				MarkdownDescription: "Length of the primary key in bits: 128, 192 or 256. Null if there " +
-					"is no key or the Secret could not be read." + onlyForChecks,
+					"is no key or the Secret could not be read." + liveNote,
 			},
 			"refresh_failed_at": attrs.ComputedText("Time of the last refresh (RFC 3339) if that " +
-				"refresh could not read the Secret, otherwise null. Each such refresh changes the " +
-				"value, so that every refresh-only plan reports drift."),
+				"refresh could not read the Secret, otherwise null. The " + attrs.LiveAttributes +
+				" are then null. Each such refresh changes the value, so that every refresh-only " +
+				"plan reports drift."),
 		},
 	}
 }
