@@ -143,13 +143,16 @@ func (op *operation) applySettings(
 	result := store.ApplySettings(ctx, awssettings.Change{Before: t.before(start), Done: done,
 		Deployment: t.deployment, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)})
 	op.private.KeyVersion = cmp.Or(result.KeyVersion, op.private.KeyVersion)
+	if result.Created { // even an adopted store is no longer someone else's
+		start = settingsRecord{}
+	}
 	record := start.after(t.wanted, result.Applied, t.store.tags)
 	failed := slices.ContainsFunc(result.Failures, func(err error) bool { return !isDenial(err) })
 	if !failed {
 		record.Denied = record.unwrittenDefaults(t.wanted.Tags, t.store.tags)
 	}
 	unapplied := record.differences(t.wanted, t.store.tags)
-	if t.creates && t.movesKey() && done != awssettings.Fill {
+	if t.creates && t.movesKey() && done != awssettings.Fill && !result.Created {
 		record.Applied.KMSKeyID, record.Written.KMSKeyID = start.Applied.KMSKeyID, start.Written.KMSKeyID
 		op.diags.Append(keyChangePostponed(t))
 	} else {

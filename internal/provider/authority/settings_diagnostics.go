@@ -124,10 +124,10 @@ func tagsRejected(s store, err error) diag.Diagnostic {
 
 func defaultTagsUnknown(at storeID) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Unknown default_tags are not applied", fmt.Sprintf(
-		"The provider's default_tags are unknown until apply, so this plan neither compares them with "+
-			"the tags of %s nor changes those tags. The first plan that knows them shows any "+
-			"difference.\n\nIf they are unknown in every plan, as with timestamp(), only another update "+
-			"of this resource applies them. Use values that are known during the plan.", at))
+		"The provider's default_tags are unknown until apply, so this plan does not compare them with "+
+			"the tags of %s, and plans no update for them. The first plan that knows them shows any "+
+			"difference.\n\nIf they are unknown in every plan, as with timestamp(), only a replacement or "+
+			"another update of this resource applies them. Use values that are known during the plan.", at))
 }
 
 func keyChangePostponed(t target) diag.Diagnostic {

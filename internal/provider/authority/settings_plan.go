@@ -29,10 +29,12 @@ func (op *operation) plannedTags(t target) types.Map {
 	case t.unknown, !attrs.Known(op.plan.Store), op.awaitsDefaultTags(t.store),
 		t.adoptionLeavesAlone() && len(t.wanted.Tags) > 0: // only apply knows whether it adopts
 		return types.MapUnknown(types.StringType)
-	case t.continues && t.last.leavesAlone(t.wanted, t.store.tags):
-		return tagsValue(nil)
+	case !t.continues || !t.last.leavesAlone(t.wanted, t.store.tags):
+		return tagsValue(t.wanted.Tags)
+	case op.plan.PublishedAt.IsUnknown() && len(t.wanted.Tags) > 0: // a publish may create the secret
+		return types.MapUnknown(types.StringType)
 	}
-	return tagsValue(t.wanted.Tags)
+	return tagsValue(nil)
 }
 
 // planSettings is the last step in the plan of an update. It plans tags_all, and warns of what the

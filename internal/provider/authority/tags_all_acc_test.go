@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 )
@@ -182,4 +184,27 @@ func TestAccTagsAll_IsEmptyForSecretThatIsLeftAlone(t *testing.T) {
 		wantTagsAll(s, "map[]")
 		s.Plan(harness.Empty, "-refresh-only")
 	}
+}
+
+func TestAccTagsAll_AdoptedSecretIsManagedOnceCreatedAgain(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	dir, _ := c.Publisher()
+	c.PublishTo(c.Secret(), dir)
+	config := func(defaultTags string) string {
+		return c.Provider("skip_credentials_validation = true\ndefault_tags = "+defaultTags) +
+			c.Authority(c.Secret(), dir, "")
+	}
+	s := harness.NewSession(t, config(`{ access = "ci", cost = "1" }`))
+	s.Apply(0)
+	if _, err := c.Secrets.DeleteSecret(t.Context(), &secretsmanager.DeleteSecretInput{
+		SecretId: &c.Name, ForceDeleteWithoutRecovery: new(true)}); err != nil {
+		t.Fatal(err)
+	}
+	s.Apply(0)
+	wantTagsAll(s, "map[access:ci cost:1]")
+	s.Plan(harness.Empty, "-refresh-only")
+	s.Configure(config(`{ access = "ci" }`))
+	s.Apply(0)
+	defaultTagged{s, c, c.Secret()}.wantRepaired("access:ci")
 }

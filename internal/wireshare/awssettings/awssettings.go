@@ -87,6 +87,8 @@ type Result struct {
 	// Applied leaves out the changes that failed.
 	Applied  Settings
 	Failures []error
+	// Created means that this apply has created the store, with all of its settings.
+	Created bool
 	// KeyDoubt is the result of CheckKey, if the store had a reason to check.
 	KeyDoubt error
 	// KeyVersion is the version whose KMS key needs no further lookup, or the zero Version.

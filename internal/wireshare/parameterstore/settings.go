@@ -47,7 +47,7 @@ func (s *Store) tagSite() awscall.Site {
 // ApplySettings implements awssettings.Store. Removing the configured key changes nothing, because
 // the parameter's readers may have no access to the default key.
 func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
-	result := awssettings.Result{Applied: s.config.Settings()}
+	result := awssettings.Result{Applied: s.config.Settings(), Created: s.created.Load()}
 	switch key := s.config.KMSKeyID; {
 	case change.Done != awssettings.Keep:
 		result.KeyDoubt = s.CheckKey(ctx)

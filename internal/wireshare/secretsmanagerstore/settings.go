@@ -32,7 +32,7 @@ func (s *Store) ReadSettings(ctx context.Context) (awssettings.Settings, error) 
 
 // ApplySettings implements awssettings.Store.
 func (s *Store) ApplySettings(ctx context.Context, change awssettings.Change) awssettings.Result {
-	var result awssettings.Result
+	result := awssettings.Result{Created: s.created.Load()}
 	result.Applied, result.Failures = s.update(ctx, change.Before)
 	if result.Applied.KMSKeyID == s.config.KMSKeyID {
 		result.KeyDoubt = s.CheckKey(ctx)
