@@ -9,6 +9,7 @@ terraform {
   }
 }
 
+# Choose the ID once, with "openssl rand -hex 16". It is public, so commit it as the default.
 variable "deployment" {
   description = "Deployment ID: 32 hexadecimal characters."
   type        = string

@@ -15,15 +15,23 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// readmeAuthority returns the README's configuration for billet, without the terraform block.
+// readmeAuthority returns the README's configuration for billet, without the terraform block and
+// the variable.
 func readmeAuthority(t *testing.T) string {
 	t.Helper()
 	return pageBlock(t, "README.md", "billet", "resource ")
+}
+
+// readmeChooseID returns the README's command that declares the variable with a deployment ID.
+func readmeChooseID(t *testing.T) string {
+	t.Helper()
+	return pageBlock(t, "README.md", "billet", "openssl rand")
 }
 
 func readmeSession(t *testing.T, variables ...string) *harness.Session {
@@ -47,6 +55,47 @@ func TestReadme_AuthorityIsSameInIndexAndControllerExample(t *testing.T) {
 	}
 }
 
+func TestAccReadme_PastingAgainKeepsDeploymentID(t *testing.T) {
+	t.Parallel()
+	requirePrograms(t, "openssl")
+	const (
+		id       = wirecerttest.Deployment
+		declared = `variable "deployment" { type = string }` + "\n"
+		other    = `account = "ffffffffffffffffffffffffffffffff"` + "\n"
+		assigned = other + `deployment = "` + id + `"` + "\n"
+	)
+	for name, c := range map[string]struct {
+		main, tfvars string
+		// want matches the ID that a second checkout sees. Terraform asks for an ID that is empty here.
+		want string
+	}{
+		"new user":               {want: "[0-9a-f]{32}"},
+		"other values in tfvars": {tfvars: other, want: "f*[0-9a-e][0-9a-f]*"},
+		"ID in tfvars":           {tfvars: assigned, want: id},
+		"variable in main.tf":    {main: declared, tfvars: assigned},
+		"default in main.tf":     {main: `variable "deployment" { default = "` + id + `" }` + "\n", want: id},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			connecttest.WriteFile(t, dir, "main.tf", c.main)
+			if c.tfvars != "" {
+				connecttest.WriteFile(t, dir, "terraform.tfvars", c.tfvars)
+			}
+			committed := runBash(t, dir, 0, readmeChooseID(t)+"cat *.tf")
+			// Most repositories ignore *.tfvars, so a second checkout lacks them.
+			if again := runBash(t, dir, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"cat *.tf"); again != committed {
+				t.Errorf("the second paste changed\n%s\nto\n%s", committed, again)
+			}
+			if got := deploymentID.FindString(committed); !regexp.MustCompile("^"+c.want+"$").MatchString(got) ||
+				strings.Count(committed, `variable "deployment"`) != 1 {
+				t.Errorf("want one variable whose ID matches %q:\n%s", c.want, committed)
+			}
+		})
+	}
+}
+
+var deploymentID = regexp.MustCompile(`[0-9a-f]{32}`)
+
 // journey is a new user's deployment, with a backup directory and a controller.
 type journey struct {
 	guideDeployment
@@ -67,10 +116,11 @@ func followReadme(t *testing.T) journey {
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
 	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
-	chooseID := pageBlock(t, "README.md", "billet", "terraform.tfvars")
-	runInSession(j.Session, 0, chooseID+"terraform init && terraform apply", motoEnvironment(c)...)
-	runInSession(j.Session, 0, chooseID) // a second paste must keep the ID
-	j.id = regexp.MustCompile(`[0-9a-f]{32}`).FindString(j.run(0, "cat terraform.tfvars"))
+	runInSession(j.Session, 0, readmeChooseID(t)+"terraform init && terraform apply", motoEnvironment(c)...)
+	j.id = deploymentID.FindString(j.run(0, "cat deployment-id.tf"))
+	// A second checkout has no *.tfvars, and pastes the command again.
+	runInSession(j.Session, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"terraform plan -detailed-exitcode",
+		motoEnvironment(c)...)
 	c.Name = "billet/" + j.id + "/node-wire-authority"
 
 	j.backups = harness.Example(t, "backup", "", nil)
@@ -94,6 +144,36 @@ func (j journey) followControllerGuide(runner *ansible.Runner) {
 	j.writeInventory(j.binary)
 	j.play(runner, 0, strings.ReplaceAll(
 		printedBlock(t, "controllers", "2. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
+}
+
+// pin takes the controller guide's last step.
+func (j journey) pin() {
+	t := j.T
+	const resource = `resource "billet_wire_authority" "this" {` + "\n"
+	config, err := os.ReadFile(j.Path("main.tf"))
+	failOn(t, err)
+	j.Write("main.tf", strings.Replace(string(config), resource,
+		resource+printedBlock(t, "controllers", "5. Pin the authority", "mint_if_absent"), 1))
+	harness.Wants(t, j.Apply(0), "0 added, 1 changed, 0 destroyed")
+}
+
+// loseAndRecoverState follows "Recover a lost state": the pin, the plan, and a plain apply.
+func (j journey) loseAndRecoverState(fingerprint string) {
+	t := j.T
+	j.run(0, "rm terraform.tfstate*")
+
+	// A wrong ID names an empty store, which only the pin tells from a first install.
+	refusal := j.run(1, "terraform plan -var deployment="+upgradeDeployment(j.id))
+	harness.Wants(t, refusal, "mint_if_absent")
+
+	plan := j.Plan(harness.Changes)
+	harness.Wants(t, plan, "An existing authority will be adopted", fingerprint)
+	if strings.Contains(refusal+plan, "will be minted") {
+		t.Fatalf("a plan without the state would mint:\n%s\n%s", refusal, plan)
+	}
+	harness.Wants(t, j.run(0, "terraform apply"), "1 added, 0 changed, 0 destroyed")
+	j.wantOnly(fingerprint)
+	j.Plan(harness.Empty)
 }
 
 func (j journey) inBackups(block string) {
@@ -181,6 +261,8 @@ func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
 	j.wantOnly(old)
 	j.Plan(harness.Empty)
 	j.inBackups(backUp)
+	j.pin()
+	j.loseAndRecoverState(old)
 	keys := harness.KeyOf(t, j.stateDir)
 
 	j.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.rotate"))
@@ -223,6 +305,7 @@ func TestAccReadme_PrintedImportsFindTheSecret(t *testing.T) {
 	id := upgradeDeployment(c.Name)
 	variables := append(motoEnvironment(c), "TF_VAR_deployment="+id)
 	s := readmeSession(t, append(variables, harness.StartedByTerraform)...)
+	runInSession(s, 0, readmeChooseID(t)) // TF_VAR_deployment overrides the default
 	s.Apply(0)
 	fingerprint := terraformOutput(t, s, "-raw", "fingerprint")
 	wantImported := func() {

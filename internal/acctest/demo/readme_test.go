@@ -40,7 +40,8 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	if err := acctest.WriteKubeconfig(filepath.Join(home, ".kube", "config"), cluster.Config); err != nil {
 		t.Fatal(err)
 	}
-	text := []byte(readmeConfiguration(t))
+	// The README's shell command declares the variable; the provider's journey test runs that command.
+	text := []byte(readmeConfiguration(t) + `variable "deployment" {}`)
 	if err := os.WriteFile(filepath.Join(directory, "main.tf"), text, 0o600); err != nil {
 		t.Fatal(err)
 	}
