@@ -191,7 +191,7 @@ func (m *memberlistDemo) refused() error {
 		return err
 	}
 	return errors.Join(expect(!exists, "plan made the Secret"),
-		expect(hasDiagnostic(diagnostics, "error", lost, "allow_replacing_key", "agents still use"),
+		expect(hasDiagnostic(diagnostics, "error", lost, "allow_replacing_key", "Agents still use"),
 			"the refusal does not name the key, the reason and the way out"))
 }
 
