@@ -2,26 +2,61 @@ package recipes_test
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-func TestAccRecipe_TerraformTestRotatesLiveKeyUnlessRenamed(t *testing.T) {
-	w := harness.NewEnvironment(t)
-	live := w.Put(harness.KeyLine("a"))
+func TestAccRecipe_ModuleTestLeavesLiveKeyAndStoreAlone(t *testing.T) {
+	checkModuleTest(t)
+}
+
+func TestAccCompatRecipe_ModuleTestUnderOpenTofu(t *testing.T) {
+	t.Setenv("TF_ACC_TERRAFORM_PATH", requireProgram(t, "opentofu"))
+	t.Setenv("TF_ACC_PROVIDER_HOST", "registry.opentofu.org")
+	checkModuleTest(t)
+}
+
+// checkModuleTest runs the recipe on a module that has a pinned key and an authority.
+func checkModuleTest(t *testing.T) {
+	t.Helper()
+	e, c := harness.NewEnvironment(t), harness.NewCloud(t)
+	live, store := e.Put(harness.KeyLine("a")), c.Secret(`region = "eu-west-1"`)
+	w := newWorkspace(t, "AWS_ENDPOINT_URL="+c.Proxy.URL, "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x")
 	blocks := recipe(t, "Test a module without touching the live key")
-	s := harness.NewSession(t, w.Kube()+
-		replace(t, blocks[0], `"antrea" {`, fmt.Sprintf("\"antrea\" {\nnamespace = %q", w.Namespace)))
+	module := requiredProviders + replace(t, replace(t, blocks[0], "FINGERPRINT", harness.Fingerprint("a")),
+		`"antrea" {`, fmt.Sprintf("\"antrea\" {\nnamespace = %q", e.Namespace))
+	module, test := replace(t, module, "~/.kube/config", e.Kubeconfig), blocks[1]
+	withoutOverride := regexp.MustCompile(`(?s)override_resource \{.*?\}`).ReplaceAllString(test, "")
+	run := func(exitCode int, test string) string {
+		t.Helper()
+		w.write("main.tftest.hcl", test)
+		return w.run(exitCode, "test")
+	}
 
-	s.Write("main.tftest.hcl", blocks[1])
-	harness.Wants(t, s.Run(0, "test"), "2 passed")
-	w.Unchanged(live)
-	w.SecretNamed("test-memberlist-keys")
+	w.write("main.tf", module)
+	w.run(0, "init")
+	harness.Wants(t, run(0, withoutOverride), "Key will be rotated", "2 passed")
+	e.SecretNamed("test-memberlist-keys")
+	if acctest.UnderOpenTofu() {
+		harness.Wants(t, run(1, test), "Resource not found")
+	}
 
-	s.Write("main.tftest.hcl", replace(t, blocks[1], `secret_name = "test-memberlist-keys"`, ""))
-	harness.Wants(t, s.Run(0, "test"), "adopts the existing Secret", harness.Fingerprint("a"), "2 passed")
-	if w.HoldsKeys("a")(nil) == nil {
-		t.Error("the test did not rotate the live key, although the guide warns that it does")
+	w.write("authority.tf", fmt.Sprintf(`resource "billet_wire_authority" "this" {
+  deployment = %q
+  store      = %s
+}`, wirecerttest.Deployment, store.Object))
+	harness.Wants(t, run(0, test), "Key will be rotated", "2 passed")
+	e.Unchanged(live)
+	c.Asked()
+
+	// The guide's warning holds without the recipe's precautions.
+	run(0, replace(t, withoutOverride, `secret_name = "test-memberlist-keys"`, ""))
+	if slices.Equal(e.Secret().Data["keys"], live.Data["keys"]) || c.PublishedDocument(store) == "" {
+		t.Error("the test did not rotate the live key and leave a CA, although the guide warns that it does")
 	}
 }
