@@ -150,7 +150,7 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 
 	before := j.env.Secret()
 	j.loseState()
-	harness.Wants(t, j.shell(0, apply), "adopts the existing Secret", rotated)
+	harness.Wants(t, j.paste(0, "backup", "Recover a lost state", apply), "adopts the existing Secret", rotated)
 	j.env.Unchanged(before)
 	j.wantKeys(rotated, old)
 
