@@ -6,7 +6,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -31,7 +30,6 @@ func checkModuleTest(t *testing.T) {
 	module := requiredProviders + replace(t, replace(t, blocks[0], "FINGERPRINT", harness.Fingerprint("a")),
 		`"antrea" {`, fmt.Sprintf("\"antrea\" {\nnamespace = %q", e.Namespace))
 	module, test := replace(t, module, "~/.kube/config", e.Kubeconfig), blocks[1]
-	withoutOverride := regexp.MustCompile(`(?s)override_resource \{.*?\}`).ReplaceAllString(test, "")
 	run := func(exitCode int, test string) string {
 		t.Helper()
 		w.write("main.tftest.hcl", test)
@@ -39,23 +37,20 @@ func checkModuleTest(t *testing.T) {
 	}
 
 	w.write("main.tf", module)
-	w.run(0, "init")
-	harness.Wants(t, run(0, withoutOverride), "Key will be rotated", "2 passed")
-	e.SecretNamed("test-memberlist-keys")
-	if acctest.UnderOpenTofu() {
-		harness.Wants(t, run(1, test), "Resource not found")
-	}
-
 	w.write("authority.tf", fmt.Sprintf(`resource "billet_wire_authority" "this" {
   deployment = %q
   store      = %s
-}`, wirecerttest.Deployment, store.Object))
+}
+output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, wirecerttest.Deployment, store.Object))
+	w.run(0, "init")
 	harness.Wants(t, run(0, test), "Key will be rotated", "2 passed")
 	e.Unchanged(live)
-	c.Asked()
+	e.SecretNamed("test-memberlist-keys")
+	c.WroteNothing(store)
 
 	// The guide's warning holds without the recipe's precautions.
-	run(0, replace(t, withoutOverride, `secret_name = "test-memberlist-keys"`, ""))
+	untargeted := regexp.MustCompile(`(?s)plan_options \{.*?\}`).ReplaceAllString(test, "")
+	run(0, replace(t, untargeted, `secret_name = "test-memberlist-keys"`, ""))
 	if slices.Equal(e.Secret().Data["keys"], live.Data["keys"]) || c.PublishedDocument(store) == "" {
 		t.Error("the test did not rotate the live key and leave a CA, although the guide warns that it does")
 	}
