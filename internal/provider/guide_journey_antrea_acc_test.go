@@ -2,6 +2,7 @@ package provider_test
 
 import (
 	"encoding/base64"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -97,16 +98,20 @@ func (j antreaJourney) loseState() {
 	failOn(j.T, os.Remove(j.Path("terraform.tfstate")))
 }
 
+func gossipKeys(t *testing.T, w *harness.Environment) (held [][]byte, fingerprints []string) {
+	t.Helper()
+	for line := range strings.FieldsSeq(string(w.Secret().Data["keys"])) {
+		key, err := base64.StdEncoding.DecodeString(line)
+		failOn(t, err)
+		held, fingerprints = append(held, key), append(fingerprints, keys.Fingerprint(key))
+	}
+	return held, fingerprints
+}
+
 // wantKeys checks the Secret's fingerprints and that no change is pending. It returns the keys.
 func (j antreaJourney) wantKeys(fingerprints ...string) [][]byte {
 	j.T.Helper()
-	var held [][]byte
-	var got []string
-	for line := range strings.FieldsSeq(string(j.env.Secret().Data["keys"])) {
-		key, err := base64.StdEncoding.DecodeString(line)
-		failOn(j.T, err)
-		held, got = append(held, key), append(got, keys.Fingerprint(key))
-	}
+	held, got := gossipKeys(j.T, j.env)
 	if !slices.Equal(got, fingerprints) {
 		j.T.Fatalf("the Secret holds %v, want %v", got, fingerprints)
 	}
@@ -173,4 +178,30 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 
 	j.tearDown()
 	j.LeaksNothing(secrets...)
+}
+
+func TestAccRotationGuide_StagesKeepAPin(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	old := harness.Fingerprint("a")
+	s := harness.NewSession(t, w.Config("rotate_when_changed = { generation = 1 }"))
+	s.Apply(0)
+	stage := func(promote, pin string) []string {
+		t.Helper()
+		s.Configure(w.Config(fmt.Sprintf(`rotate_when_changed = { generation = 2 }
+  keep_previous_key       = true
+  promote_key             = %q
+  primary_key_fingerprint = %q`, promote, pin)))
+		s.Apply(0)
+		s.Plan(harness.Empty)
+		_, fingerprints := gossipKeys(t, w)
+		if len(fingerprints) != 2 || fingerprints[0] != pin {
+			t.Fatalf("the Secret holds %v, want %s and one more key", fingerprints, pin)
+		}
+		return fingerprints
+	}
+	appended := stage(old, old)[1]
+	stage(appended, appended)
+	stage(old+"#2", old)
 }
