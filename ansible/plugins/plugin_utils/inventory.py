@@ -32,7 +32,8 @@ def expectation(host: Variables, directory: str, *, in_node_group: bool) -> Expe
     try:
         if host.lookup("billet_config", "node", "tls") is not None:
             cert, ca, key = (host.text("billet_config", "node", "tls", name) for name in ("cert", "ca", "key"))
-            return Expectation(NodeTLS(cert or default.cert, ca or default.ca, key), default, None, is_node)
+            tls = NodeTLS(cert or default.cert, ca or default.ca, key)
+            return Expectation(tls, default, None, is_node, in_node_group)
         if is_node:
             dials_loopback = is_loopback(server_address(host))
             verdict = Progress(State.READY, "needs no certificate") if dials_loopback else None
@@ -40,7 +41,7 @@ def expectation(host: Variables, directory: str, *, in_node_group: bool) -> Expe
             verdict = None if in_node_group and not is_set(host, "server") else Progress(State.NOT_A_NODE)
     except Unresolved as error:
         verdict = Progress(State.UNRESOLVED, str(error)) if in_node_group or is_node else Progress(State.NOT_A_NODE)
-    return Expectation(default, default, verdict, is_node)
+    return Expectation(default, default, verdict, is_node, in_node_group)
 
 
 def server_address(host: Variables) -> str:

@@ -38,7 +38,9 @@ class Expectation:
     # The verdict if tls leads to no certificate. None if the inventory expects a certificate.
     without_certificate: Progress | None
     # True if billet_config has a node section, which no file of the host can overrule.
-    has_node: bool = False
+    has_node: bool
+    # True if the host is in one of this deployment's node groups.
+    in_node_group: bool
 
 
 # Reads and judges a node's files.
@@ -64,11 +66,18 @@ class Host:
 def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
     deciding = [judge_config(file, judge) or unusable(file) for file in host.running]
     deciding += filter(None, (judge_config(file, judge) for file in host.enabled))
-    # The retirement does not affect a node of a different deployment that runs on the same host.
-    if own := [verdict for verdict in deciding if verdict.state is not State.OTHER_DEPLOYMENT]:
+    if own := of_this_deployment(deciding):
         return combine(own)
     findings = judge_everything([file for file in host.files if not file.absent], expected, judge)
+    if deciding and not expected.in_node_group:
+        # The host serves a different deployment, so that deployment's files are not stale.
+        findings = of_this_deployment(findings) or findings
     return combine(findings) if len({finding.state for finding in findings}) == 1 else conflict(findings)
+
+
+def of_this_deployment(verdicts: Sequence[Progress]) -> list[Progress]:
+    """The retirement does not affect a node of a different deployment on the same host."""
+    return [verdict for verdict in verdicts if verdict.state is not State.OTHER_DEPLOYMENT]
 
 
 def judge_everything(present: Sequence[File], expected: Expectation, judge: Judge) -> list[Progress]:

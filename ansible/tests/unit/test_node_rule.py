@@ -50,6 +50,11 @@ class Layout(NamedTuple):
             found.append(self.packaged if self.unit == "packaged" else self.unit)
         return {kind for kind in found if kind in ("renewed", "unrenewed", "loopback", "missing")}
 
+    def serves_other_deployment(self):
+        """Whether a host outside the node groups runs a different deployment's node, or has that node enabled."""
+        enabled = (self.unit, self.unit_state, self.packaged) == ("packaged", "enabled", "foreign")
+        return self.group == "other" and (self.process == "foreign" or enabled)
+
     def unit_is_bound(self):
         return (self.process, self.unit) == ("bound", "packaged")
 
@@ -155,8 +160,12 @@ def test_every_layout_follows_the_rule(process, monkeypatch):
             assert refused, layout
 
         # A stopped node may use the file of a different deployment, so that file is not ready either.
-        if not deciding and "foreign" in layout.shown():
+        if not deciding and "foreign" in layout.shown() and not layout.serves_other_deployment():
             assert verdict.state in REMEDIES, layout
+
+        # A host that serves a different deployment is not refused for that deployment's files.
+        if not deciding and layout.serves_other_deployment() and refused:
+            assert State.OTHER_DEPLOYMENT.value not in verdict.detail, layout
 
         # A stopped node whose files agree is ready.
         if not deciding and layout.shown() - {"none", "absent", "server", "packaged"} == {"renewed"}:

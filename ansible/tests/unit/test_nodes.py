@@ -177,6 +177,30 @@ def test_a_file_of_a_different_deployment_conflicts_until_the_node_runs(group, p
     assert inspect(group, None, {})["state"] == state.value
 
 
+# A host's second file with its certificate, and the verdict while only a different deployment's node runs.
+BESIDE_THEIRS = {
+    "no second file": ({}, State.NOT_A_NODE),
+    "leftover loopback file": ({PACKAGED: LOOPBACK}, State.READY),
+    "renewed": ({PACKAGED: NODE, "own/node.crt": RENEWED}, State.READY),
+    "unrenewed": ({PACKAGED: NODE, "own/node.crt": UNRENEWED}, State.NOT_RENEWED),
+    "default certificate": ({DEFAULT: UNRENEWED}, State.NOT_RENEWED),
+    "missing certificate": ({PACKAGED: NODE}, State.NO_CERTIFICATE),
+    "unreadable file": ({f"{PACKAGED}/file": ""}, State.NO_CONFIG),
+}
+
+
+@pytest.mark.parametrize(("files", "state"), BESIDE_THEIRS.values(), ids=BESIDE_THEIRS)
+@pytest.mark.parametrize("running", [False, True], ids=["enabled", "running"])
+def test_a_different_deployments_node_outside_the_groups_is_no_conflict(running, files, state):
+    if running:
+        start("billet", "node", "--config", "custom.yaml")
+    else:
+        install_systemctl("billet node --config custom.yaml", "enabled")
+    theirs = {"custom.yaml": OTHER_NODE, "other/node.crt": OLD.issue(subject="CN=n2,O=theirs")}
+    assert inspect("staging", None, theirs | files)["state"] == state.value
+    assert inspect("linux", None, {})["state"] == (State.CONFLICT if files else State.OTHER_DEPLOYMENT).value
+
+
 STARTS = {
     "drop-in": lambda: start("/usr/bin/billet", "node", "--config", Path("node.yaml").absolute()),
     "relative path, one dash": lambda: start("billet", "node", "-config=node.yaml"),
