@@ -88,7 +88,7 @@ func TestAccIncident_BackupIsNewerThanState(t *testing.T) {
 	const retired = "Warning: Restored key may be a retired key"
 	i := newIncident(t, "")
 	i.env.Put(harness.KeyLine("b") + harness.KeyLine("a"))
-	harness.Wants(t, i.apply(i.loseSecret("ba")), retired, "set promote_key to "+harness.Fingerprint("b"))
+	harness.Wants(t, i.apply(i.loseSecret("ba")), retired, "set promote_key and any pin to "+harness.Fingerprint("b"))
 	must(t, i.env.HoldsKeys("ab")(nil))
 	i.apply(promoteKey("b"))
 	i.endsWith("ba")
@@ -169,6 +169,31 @@ func TestAccIncident_ClusterRestoreBringsPreviousKeyBack(t *testing.T) {
 			i.endsWith("c")
 		})
 	}
+}
+
+func TestAccIncident_PinnedBackupIsNewerThanState(t *testing.T) {
+	t.Parallel()
+	i := newIncident(t, pin("a"))
+	i.env.Remove()
+	i.Write("keys.backup", harness.KeyLine("b")+harness.KeyLine("a"))
+	line := harness.Pasted(t, i.Plan(harness.Refused), "keys_wo")
+	harness.Wants(t, i.apply(pin("a")+line), "set promote_key and any pin to "+harness.Fingerprint("b"))
+	i.apply(pin("b") + promoteKey("b"))
+	i.endsWith("ba")
+}
+
+func TestAccIncident_ControllerGeneratesKeyBeforePinnedRestore(t *testing.T) {
+	t.Parallel()
+	i := newIncident(t, pin("a"))
+	i.env.Remove()
+	i.env.Put(harness.KeyLine("n"))
+	i.Configure(i.env.Config(pin("a") + keysWO("a")))
+	output := i.Plan(harness.Refused)
+	harness.Wants(t, output, "if a restarted antrea-controller replaced a lost key, accept the live key")
+	output = i.apply(harness.Pasted(t, output, "primary_key_fingerprint") + "\n" + keysWO("a"))
+	harness.Wants(t, output, "keys_wo was not used")
+	i.Configure(i.env.Config(pin("n")))
+	i.endsWith("n")
 }
 
 func TestAccIncident_ControllerGeneratesKeyBeforeRestore(t *testing.T) {

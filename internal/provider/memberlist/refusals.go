@@ -31,7 +31,8 @@ func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagn
 		remedy = "Remove promote_key, or pin the promoted key.\n\n"
 	case pinned.Live != "":
 		found = "its primary key is " + pinned.Live
-		remedy = a.howToFindWriter() + "After a rotation or an undo, accept the live key:" +
+		remedy = a.howToFindWriter() + "After a rotation or an undo, or if a restarted " +
+			"antrea-controller replaced a lost key, accept the live key:" +
 			pinBlock(pinned.Live) + "Only after an accident, and if the pinned key has not leaked, " +
 			"decrypt its backup to " + backupFile + ", " +
 			a.restoreCommand(pinned.Pinned, pinned.LiveUID) + restoreDetails + " "

@@ -147,8 +147,8 @@ func backupMayBeNewer(a subject, c change) diag.Diagnostic {
 		"keys_wo begins with %s, but this apply restores %s, the last key that the state recorded, "+
 			"as the primary key of %s. That is right if the backup is older than an undo.\n\nIf "+
 			"someone has rotated since the last apply, agents use the first key of keys_wo, and the "+
-			"restore returns them to the retired key. In that case, set promote_key to %[1]s after "+
-			"the restore, and apply again. To restore the newer key directly, %[4]s",
+			"restore returns them to the retired key. In that case, set promote_key and any pin to "+
+			"%[1]s after the restore, and apply again. To restore the newer key directly, %[4]s",
 		offered, restored, a.inCluster(), seeRestoreGuide)
 }
 
