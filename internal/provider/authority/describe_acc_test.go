@@ -1,6 +1,7 @@
 package authority_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
@@ -14,7 +15,7 @@ const (
 	deletesPublished    = `deletion_policy = "delete_published"`
 )
 
-func TestAccCrossAccount_ReplicaIsReadButNeverWritten(t *testing.T) {
+func TestAccCrossAccount_ReplicaIsReadButNeverPublishedToOrDeleted(t *testing.T) {
 	t.Parallel()
 	s, c, dir := harness.PublishedSecret(t, deletesPublished+"\npublish_rotations = true")
 	c.Proxy.Forget()
@@ -31,6 +32,34 @@ func TestAccCrossAccount_ReplicaIsReadButNeverWritten(t *testing.T) {
 	c.Rotate(dir)
 	harness.Wants(t, s.Plan(harness.Refused), "Refusing to publish to a replica", otherAccountsSecret)
 	c.WroteNothing(c.Secret())
+}
+
+func TestAccCrossAccount_AWSJudgesSettingsOfReplica(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a", tags = { old = "1" }`))
+	s.Apply(0)
+	c.Proxy.Inject(moto.CrossAccountReplicaOf(otherAccountsSecret, "InSync"))
+	c.Proxy.Forget()
+	s.Configure(withSettings(c, `{ stage = "prod" }`, `kms_key_id = "alias/b", description = "one", tags = { new = "1" }`))
+	harness.WantsNot(t, s.Apply(0), settingsDenied)
+	wantSettings(t, c, "alias/b", "one", "map[new:1 stage:prod]")
+	s.Plan(harness.Empty)
+
+	c.Proxy.Inject(moto.Deny("TagResource"))
+	s.Configure(withSettings(c, `{ stage = "prod" }`, `kms_key_id = "alias/b", description = "one", tags = { new = "2" }`))
+	harness.Wants(t, s.Apply(0), settingsDenied, "secretsmanager:TagResource")
+
+	c.Proxy.Heal()
+	c.Proxy.Inject(moto.CrossAccountReplicaOf(otherAccountsSecret, "Detached"),
+		moto.Fault{Operation: "UpdateSecret", Times: 1, Act: func(*moto.Exchange) moto.Response {
+			return moto.Refusal(400, "InvalidRequestException", "the service's own reason")
+		}})
+	s.Configure(withSettings(c, "{}", `kms_key_id = "alias/c", description = "one", tags = { new = "2" }`))
+	harness.Wants(t, s.Apply(1), keyNotChanged, "the service's own reason")
+	s.Apply(0)
+	wantSettings(t, c, "alias/c", "one", "map[new:2]")
+	harness.WantsNot(t, strings.Join(c.Proxy.Calls(), " "), "PutSecretValue")
 }
 
 func TestAccCrossAccount_PrimaryIsDeletedOnlyOnceDetached(t *testing.T) {

@@ -84,7 +84,7 @@ func (s *Store) cachedState(ctx context.Context) (state, error) {
 	return s.describe(ctx)
 }
 
-// refusal returns why the secret cannot be written, or nil.
+// refusal returns why the secret cannot be published to or deleted, or nil.
 func (found state) refusal() error {
 	switch {
 	case found.scheduled != nil:

@@ -86,7 +86,7 @@ func (e *BinaryError) Error() string {
 		"another secret. If the value overwrote an authority, " + wireshare.HowToRestoreVersion
 }
 
-// ReplicaError says that the secret is a read-only replica.
+// ReplicaError says that the secret is a replica, whose value is read-only.
 type ReplicaError struct {
 	Subject string
 	// PrimaryRegion is set for a replica of another region's secret. Otherwise the primary secret
@@ -94,11 +94,13 @@ type ReplicaError struct {
 	PrimaryRegion, PrimaryARN string
 }
 
+func (e *ReplicaError) crossAccount() bool { return e.PrimaryRegion == "" }
+
 // Error names the place to publish in.
 func (e *ReplicaError) Error() string {
-	if e.PrimaryRegion == "" {
-		return fmt.Sprintf("%s is a replica and is read-only. Publish or delete its primary "+
-			"secret %s, which is in another account", e.Subject, e.PrimaryARN)
+	if e.crossAccount() {
+		return fmt.Sprintf("%s is a replica, so its value is read-only. Publish or delete its "+
+			"primary secret %s, which is in another account", e.Subject, e.PrimaryARN)
 	}
 	return fmt.Sprintf("%s is a replica and is read-only. Publish or delete the secret in its "+
 		"primary region %s; if secret_id is an ARN, use the primary secret's ARN",

@@ -56,10 +56,10 @@ func (s *Store) update(
 	}
 	site := s.site
 	site.All = "" // the permissions for publishing would obscure the missing permission
-	// A replica is an error only if a write is needed. It may have the settings from its primary
-	// already.
+	// A regional replica is an error only if a write is needed. It may have the settings from its
+	// primary already.
 	send := func(call string, write func() error) error {
-		err := found.refusal()
+		err := found.settingsRefusal()
 		if err == nil {
 			err = site.Fail(call, write())
 		}
@@ -88,6 +88,15 @@ func (s *Store) update(
 		},
 	}.Update(ctx, before.Tags, wanted.Tags)
 	return applied, failures
+}
+
+// settingsRefusal returns why the secret's settings cannot be changed, or nil. A cross-account
+// replica has its own KMS key and tags, so AWS decides which changes it accepts.
+func (found state) settingsRefusal() error {
+	if found.replica != nil && found.replica.crossAccount() && found.scheduled == nil {
+		return nil
+	}
+	return found.refusal()
 }
 
 // needsKey reports whether a change of the configured KMS key must be sent to AWS. If the
