@@ -2,6 +2,7 @@ package hostcmd_test
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -16,13 +17,24 @@ import (
 type instance struct {
 	// delay precedes each response.
 	delay time.Duration
-	// dropsTokens imitates a hop limit that is too low for a container.
-	dropsTokens atomic.Bool
+	// fault handles the requests with the method faultyMethod, while faultsLeft is positive.
+	fault        http.HandlerFunc
+	faultyMethod string
+	faultsLeft   atomic.Int64
+}
+
+// loseResponse is what a hop limit that is too low for a container does to a token.
+func loseResponse(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+
+func closeConnection(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
+
+func respondWith(status int) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(status) }
 }
 
 func (i *instance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodPut && i.dropsTokens.Load() {
-		<-r.Context().Done()
+	if r.Method == i.faultyMethod && i.faultsLeft.Add(-1) >= 0 {
+		i.fault(w, r)
 		return
 	}
 	select {
@@ -73,16 +85,55 @@ func TestAdopt_DoesNotBlameTimeoutFlagForSilentMetadataService(t *testing.T) {
 
 func TestAdopt_NamesHopLimitIfNoTokenArrives(t *testing.T) {
 	t.Parallel()
-	container, dir := &instance{}, t.TempDir()
-	container.dropsTokens.Store(true)
+	container, dir := &instance{faultyMethod: http.MethodPut, fault: loseResponse}, t.TempDir()
+	container.faultsLeft.Store(math.MaxInt64)
 	h := hostsOn(t, container)
 	for _, region := range []string{harness.TestRegion, ""} {
 		output := h.run(failed, "adopt", dir, "--region="+region)
 		harness.Wants(t, output, "hop limit", "--http-put-response-hop-limit 2")
 		harness.WantsNot(t, output, "attach an IAM role")
 	}
-	container.dropsTokens.Store(false)
+	container.faultsLeft.Store(0)
 	h.run(changed, "adopt", dir, "--region=")
+}
+
+func TestAdopt_RetriesOneFailedMetadataRequest(t *testing.T) {
+	t.Parallel()
+	for name, service := range map[string]*instance{
+		"lost token":        {faultyMethod: http.MethodPut, fault: loseResponse},
+		"closed connection": {faultyMethod: http.MethodPut, fault: closeConnection},
+		"throttled token":   {faultyMethod: http.MethodPut, fault: respondWith(http.StatusTooManyRequests)},
+		"unavailable token": {faultyMethod: http.MethodPut, fault: respondWith(http.StatusServiceUnavailable)},
+		"throttled read":    {faultyMethod: http.MethodGet, fault: respondWith(http.StatusTooManyRequests)},
+		"expired token":     {faultyMethod: http.MethodGet, fault: respondWith(http.StatusUnauthorized)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h := hostsOn(t, service)
+			// The first request is for the credentials or, without a region, for the region.
+			for _, region := range []string{harness.TestRegion, ""} {
+				service.faultsLeft.Store(1)
+				h.run(changed, "adopt", t.TempDir(), "--region="+region)
+				if service.faultsLeft.Load() > 0 {
+					t.Error("no request failed")
+				}
+			}
+		})
+	}
+}
+
+func TestAdopt_DoesNotBlameHopLimitIfTokenIsRefused(t *testing.T) {
+	t.Parallel()
+	for status, region := range map[int]string{http.StatusTooManyRequests: harness.TestRegion, http.StatusForbidden: ""} {
+		t.Run(http.StatusText(status), func(t *testing.T) {
+			t.Parallel()
+			service := &instance{faultyMethod: http.MethodPut, fault: respondWith(status)}
+			service.faultsLeft.Store(math.MaxInt64)
+			output := hostsOn(t, service).run(failed, "adopt", t.TempDir(), "--region="+region)
+			harness.Wants(t, output, "session token", http.StatusText(status))
+			harness.WantsNot(t, output, "hop limit")
+		})
+	}
 }
 
 func TestAdopt_NamesTimeoutFlagIfItEndsTheRetriesOfAnUnreachableStore(t *testing.T) {

@@ -58,8 +58,8 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
 	} else if process, ok := errors.AsType[*credproc.Error](err); ok {
 		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
-	} else if errors.Is(err, errNoMetadataToken) {
-		text = noCredentials + ": " + errNoMetadataToken.Error() + ". " + hopLimitRemedy
+	} else if token, ok := errors.AsType[*metadataTokenError](err); ok {
+		text = noCredentials + ": " + token.Error()
 	} else if role == "" && o.inheritedRole == "" {
 		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " + o.noCredentialsRemedy()
 	} else if cause == failure.Unauthorised {

@@ -53,8 +53,8 @@ func instanceRegion(ctx context.Context, metadata *imds.Client) (string, error) 
 	}
 	missing := &setting.Error{Attribute: "region", Cause: err,
 		Problem: "no region is configured or available from EC2 instance metadata", Remedy: regionRemedy}
-	if errors.Is(err, errNoMetadataToken) {
-		missing.Remedy += ". Also, " + errNoMetadataToken.Error() + ". " + hopLimitRemedy
+	if token, ok := errors.AsType[*metadataTokenError](err); ok {
+		missing.Remedy += ". Also, " + token.Error()
 	}
 	return "", missing
 }
