@@ -3,14 +3,17 @@
 from collections.abc import Iterable
 from contextlib import suppress
 
+from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.display import Display
 
 from ..module_utils.errors import Refusal, Result
 from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
+from ..plugin_utils.inventory import has_node
 from ..plugin_utils.renewal import Progress, State
-from ..plugin_utils.variables import Unresolved
+from ..plugin_utils.unloadable import explain_refusal
+from ..plugin_utils.variables import Unloadable, Unresolved
 
 NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
 
@@ -53,12 +56,14 @@ class ActionModule(Check):
         # Nothing says that these hosts are nodes, so they must not stop the run.
         unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
         progress.update({host: Progress(State.NOT_A_NODE, "not inspected") for host in unasked})
-        uninspected = warn_of_uninspected(unasked, [host for host in unloadable if host not in abandoned])
+        skipped = [host for host in unloadable if host not in abandoned]
+        configured = [host for host in unloadable if self.may_have_node(host)]
+        uninspected = warn_of_uninspected(unasked, skipped)
         # A node that was found on a controller does not show that the inventory lists the fleet.
         listed = [
             host for host, result in results.items() if host not in plan["steps"] or (result or {}).get("listed", True)
         ]
-        has_nodes = any(progress[host].state is not State.NOT_A_NODE for host in listed)
+        has_nodes = bool(configured) or any(progress[host].state is not State.NOT_A_NODE for host in listed)
         if not has_nodes and not self.is_true(plan, "authority_no_nodes"):
             reason = (
                 "The inventory has no nodes in the groups linux and macos, so no renewal can be checked. Add the "
@@ -71,12 +76,14 @@ class ActionModule(Check):
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         comparison = self.compare_admissions(plan, progress)
         report = renewal.summarize(progress, comparison.caveats())
-        reported = host_names(progress) | self.configured_names(host for host in hosts if not progress[host].names)
+        reported = host_names(progress) | self.node_names([*unloadable, *(h for h in hosts if not progress[h].names)])
         warnings = comparison.warnings(reported, host_names(self.variables["groups"]["all"])) + uninspected
         for warning in warnings:
             Display().warning(warning)
             report.append(f"Warning: {warning}")
-        reasons = []
+        # These hosts' nodes are given up, or are refused for a reason of their own.
+        judged = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
+        reasons = explain_refusal(skipped, configured, comparison, self.node_names(judged) - self.node_names(skipped))
         if any(p.state in renewal.REMEDIES for p in progress.values()):
             reasons.append(
                 "The retirement would disconnect the nodes that are not ready. To give a node up, add its name to "
@@ -99,12 +106,21 @@ class ActionModule(Check):
         lists = {host: result for host, result in results.items() if result and not result.get("skipped")}
         return admissions.compare(lists, {name for verdict in progress.values() for name in verdict.names})
 
-    def configured_names(self, hosts: Iterable[str]) -> set[str]:
-        """Returns the node names that the inventory gives to the hosts."""
-        names = set()
+    def may_have_node(self, unloadable_host: str) -> bool:
+        """A billet_config that cannot be computed may take its node from the file that cannot be loaded."""
+        return any(has_node(config) is not False for config in self.readable_configs(unloadable_host))
+
+    def node_names(self, hosts: list[str]) -> set[str]:
+        """Returns the hosts' own names, and the node names that the inventory gives to the hosts."""
+        names = host_names(hosts)
         for host in hosts:
-            with suppress(Unresolved):
-                names.add(self.other_host(host).text("billet_config", "node", "name"))
+            try:
+                configs = [self.other_host(host)]
+            except Unloadable:
+                configs = self.readable_configs(host)[-1:]
+            # Ansible raises its own error for a name that is encrypted inline.
+            with suppress(Unresolved, AnsibleError):
+                names.update(config.text("billet_config", "node", "name") for config in configs)
         return names
 
     def has_pool(self, controller: str) -> bool:

@@ -1,12 +1,15 @@
 """What this collection's action plugins share."""
 
 from collections.abc import Mapping
+from functools import cached_property, reduce
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
+from ansible.utils.vars import combine_vars
 
 from ..module_utils.errors import Refusal, Result
+from .variable_sources import SourceReader
 from .variables import Unloadable, Variables
 
 
@@ -52,6 +55,21 @@ class Action(ActionBase):
         except AnsibleError as error:
             # Ansible's error can quote the file's content.
             raise Unloadable(f"The variables of {host} cannot be loaded.") from error
+        return self.with_templar(values)
+
+    def readable_configs(self, host: str) -> list[Variables]:
+        """Returns a host's readable variables once for each source that sets billet_config, with that value."""
+        sources = self.source_reader.read(host)
+        merged = reduce(combine_vars, sources, {"groups": self.variables["groups"]})
+        configs = [source["billet_config"] for source in sources if "billet_config" in source]
+        return [self.with_templar({**merged, "billet_config": config}) for config in configs]
+
+    @cached_property
+    def source_reader(self) -> SourceReader:
+        inventories = self.variables["ansible_inventory_sources"]
+        return SourceReader(self._task.get_variable_manager(), self._loader, inventories)
+
+    def with_templar(self, values: Mapping[str, Any]) -> Variables:
         return Variables(values, self._templar.copy_with_new_env(available_variables=values))
 
 

@@ -1,6 +1,6 @@
 """Compares the nodes that showed a certificate with the nodes that the controllers have admitted.
 
-A difference is only a warning, because a controller's list also holds machines that are long gone.
+A difference alone is only a warning, because a controller's list also holds machines that are long gone.
 """
 
 from __future__ import annotations

@@ -1,10 +1,13 @@
 """Hosts that retire does not inspect, and admitted nodes that no host showed."""
 
+from types import SimpleNamespace
+
 import pytest
 import support
 from ansible.errors import AnsibleParserError
 from support import run_action
 
+from plugins.plugin_utils.action import Action
 from plugins.plugin_utils.renewal import Progress, State
 
 NODE = {"billet_config": {"node": {}}}
@@ -14,13 +17,17 @@ SERVER = Progress(State.NOT_A_NODE).as_result() | {"listed": False}
 
 @pytest.fixture(autouse=True)
 def _vaults(monkeypatch):
-    """The variables of a host whose name begins with "vault" cannot be loaded."""
+    """The variables of a host whose name begins with "vault" cannot be loaded, except as a single source."""
 
     def load(hostvars, host):
         if host.startswith("vault"):
             raise AnsibleParserError("password: hunter2")
         return hostvars.get(host)
 
+    def reader(action):
+        return SimpleNamespace(read=lambda host: [action.variables["hostvars"].get(host)])
+
+    monkeypatch.setattr(Action, "source_reader", property(reader))
     monkeypatch.setattr(support.HostVars, "raw_get", load)
     monkeypatch.setattr(support.HostVars, "__getitem__", load)
 
@@ -62,6 +69,74 @@ def test_a_host_that_cannot_be_loaded_can_be_given_up():
     assert result["passed"]
     assert "given up (1): vault." in result["report"]
     assert not warnings(result)
+
+
+# Each value is paired with whether it suggests a node.
+READABLE = [
+    ({}, False),
+    ({"billet_config": None}, False),
+    ({"billet_config": {"server": {"listen": "{{ vault_listen }}"}}}, False),
+    ({"billet_config": "{{ other }}", "other": {"server": {}}}, False),
+    (NODE, True),
+    ({"billet_config": {"node": {"name": "{{ vault_name }}"}}}, True),
+    ({"billet_config": {"node": "{{ vault_node }}"}}, True),
+    ({"billet_config": "{{ other }}", "other": {"node": {}}}, True),
+    ({"billet_config": "{{ vault_config }}"}, True),
+]
+LISTS = [
+    (admitted(), False),
+    ({"admitted": []}, False),
+    (admitted("vault"), True),
+    (admitted("another-name"), True),
+    ({"msg": "no DSN"}, True),
+    ({"skipped": True}, True),
+]
+
+
+@pytest.mark.parametrize("abandoned", [[], ["vault"]])
+@pytest.mark.parametrize(("admissions", "list_suggests"), LISTS)
+@pytest.mark.parametrize(("readable", "config_suggests"), READABLE)
+def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node(
+    readable, config_suggests, admissions, list_suggests, abandoned
+):
+    result = retire({"vault": readable}, admissions, abandoned)
+    assert result["passed"] is (bool(abandoned) or not (config_suggests or list_suggests))
+    assert "hunter2" not in str(result)
+    if not result["passed"]:
+        message = result["msg"]
+        for part in ("cannot be loaded (1): vault.", "vault password", "repair", "authority_abandoned_nodes"):
+            assert part in message
+        assert ("billet_config has a node section" in message) is config_suggests
+        assert ("billet nodes deny" in message) is (list_suggests and "admitted" in admissions)
+        assert ("could not be read" in message) is ("admitted" not in admissions)
+
+
+@pytest.mark.parametrize(
+    ("host", "variables", "node", "passed"),
+    [
+        ("x", NODE, "x", True),
+        ("x.example.com", NODE, "x", True),
+        ("x", {"billet_config": {"node": {"name": "y"}}}, "y", True),
+        ("vault1", {}, "vault1", True),
+        ("vault1", {"billet_config": {"node": {"name": "y"}}}, "y", True),
+        ("x", NODE, "y", False),
+        ("vault1", NODE, "y", False),
+        ("vault.example.com", NODE, "vault", False),
+    ],
+)
+def test_a_host_that_is_given_up_accounts_only_for_its_own_node(host, variables, node, passed):
+    assert retire({host: variables, "vault": {}}, admitted(node), abandoned=[host])["passed"] is passed
+
+
+def test_an_unrelated_host_is_not_blamed_for_another_hosts_refusal():
+    assert "cannot be loaded (1): vault1." in retire({"vault1": NODE, "vault2": {}}, admitted())["msg"]
+    assert "cannot be loaded" not in retire({"vault": {}}, admitted(), n1={"unreachable": True})["msg"]
+
+
+def test_an_inventory_whose_only_node_cannot_be_loaded_has_nodes():
+    result = retire({"vault": NODE}, {"admitted": []}, n1=SERVER)
+    assert "may be nodes" in result["msg"]
+    assert "authority_no_nodes" not in result["msg"]
 
 
 def test_an_inventory_without_nodes_names_the_hosts_that_cannot_be_loaded():

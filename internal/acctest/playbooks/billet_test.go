@@ -1,6 +1,8 @@
 package playbooks_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
@@ -31,6 +33,8 @@ type controller struct {
 	// ca runs billet ca.
 	ca    func(arguments ...string)
 	issue func(name string) *node
+	// deny runs billet nodes deny.
+	deny func(name string)
 }
 
 type node struct {
@@ -67,6 +71,10 @@ func (b realBillet) addController(name string) *controller {
 		name: name, stateDir: c.StateDir, config: c.Config, appKey: c.AppKey,
 		serve: c.TryServe, standBy: c.StandBy, stop: c.Stop, exited: c.Exited, cutOffFromGitHub: c.CutOffFromGitHub,
 		ca: func(arguments ...string) { c.MustRun(append([]string{"ca"}, arguments...)...) },
+		deny: func(name string) {
+			table := strings.Fields(c.MustRun("nodes", "pending", "--all"))
+			c.MustRun("nodes", "deny", name, "--fingerprint", table[slices.Index(table, name)+1])
+		},
 		issue: func(name string) *node {
 			n := c.Issue(name)
 			return &node{name: name, config: n.Config, certificate: n.Cert, key: n.Key, trustBundle: n.CA,

@@ -170,6 +170,7 @@ func (s *standIn) addController(name string) *controller {
 		must(s.t, os.WriteFile(filepath.Join(admittedDir(c.stateDir), name), nil, 0o644))
 		return s.issue(name)
 	}
+	c.deny = func(name string) { must(s.t, os.Remove(filepath.Join(admittedDir(c.stateDir), name))) }
 	c.appKey = filepath.Join(s.dir, name, "app.pem")
 	must(s.t, os.WriteFile(c.appKey, nil, 0o600))
 	c.port = s.listen(name)

@@ -23,8 +23,15 @@ const vault = `$ANSIBLE_VAULT;1.1;AES256
 func (f *fleet) addGroupWithVariables(groupName, host, content string) {
 	f.t.Helper()
 	f.inventory.add(groupName, host, &hostVariables{})
-	dir := filepath.Join(f.ansible.Home, "group_vars", groupName)
-	must(f.t, errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(filepath.Join(dir, "vault.yml"), []byte(content), 0o644)))
+	f.writeFile("group_vars/"+groupName+"/vault.yml", content)
+}
+
+// writeFile writes a file below the inventory's directory, and returns the file's path.
+func (f *fleet) writeFile(name, content string) string {
+	f.t.Helper()
+	path := filepath.Join(f.ansible.Home, name)
+	must(f.t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644)))
+	return path
 }
 
 func TestPlaybooks_PassOverUnrelatedHosts(t *testing.T) {

@@ -1,0 +1,1 @@
+billet_config: {node: {name: lazy}

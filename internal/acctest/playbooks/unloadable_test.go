@@ -1,0 +1,148 @@
+package playbooks_test
+
+import (
+	_ "embed"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+)
+
+// becomeVault holds only the become password hunter2. Its vault password is "runners".
+//
+//go:embed testdata/unhealthy/locked-vault/group_vars/runners/vault.yml
+var becomeVault string
+
+const (
+	mayBeNodes    = "These hosts may be nodes, but their variables cannot be loaded "
+	nodeVariables = "billet_config: {node: {}}\n"
+)
+
+// renewedFleet returns a fleet in an overlap, whose node n1 has renewed. Each runner is a node in the
+// group runners that has not renewed.
+func renewedFleet(t *testing.T, runners ...string) *fleet {
+	t.Helper()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	n := f.addNode("linux", "n1")
+	for _, name := range runners {
+		f.addNode("runners", name)
+	}
+	f.rotateByHand()
+	n.renew()
+	return f
+}
+
+// inlineVault returns a YAML value that cannot be decrypted.
+func inlineVault() string { return `!vault "` + strings.ReplaceAll(vault, "\n", `\n`) + `"` }
+
+func TestUnloadable_NodeIsRefusedUntilThePasswordIsPassed(t *testing.T) {
+	t.Parallel()
+	f := renewedFleet(t, "r1")
+	f.writeFile("group_vars/runners/vault.yml", becomeVault)
+	wantsAll(t, f.refuses("retire", mayBeNodes+"(1): r1. billet_config has a node section"),
+		"Pass the vault password, or repair", "authority_abandoned_nodes", "billet nodes deny", "Nothing was changed.")
+	f.wantNodesConnect()
+
+	password := "--vault-password-file=" + f.writeFile("password", "runners")
+	f.refuses("retire", "has not renewed (1): r1", password)
+	f.nodes[1].renew()
+	wantsAll(t, f.play("retire", password), "2 of 2 nodes are ready.", "was retired")
+}
+
+func TestUnloadable_NodeUnderAnotherNameIsRefusedUntilItsFileIsRepaired(t *testing.T) {
+	t.Parallel()
+	f := renewedFleet(t, "r1")
+	delete(f.inventory, "runners")
+	f.inventory.add("runners", "rack7", &hostVariables{BilletConfigFile: f.nodes[1].config})
+	f.writeFile("host_vars/rack7.yml", nodeVariables+"password: [hunter2\n")
+	harness.WantsNot(t, f.refuses("retire", mayBeNodes+"(1): rack7. billet has admitted"), "hunter2")
+
+	f.writeFile("host_vars/rack7.yml", nodeVariables)
+	f.nodes[1].renew()
+	harness.Wants(t, f.changesNothing("retire", "--check"), "2 of 2 nodes are ready.")
+}
+
+func TestUnloadable_NodesCanBeGivenUpBesideAnUnrelatedVault(t *testing.T) {
+	t.Parallel()
+	f := renewedFleet(t, "r1", "r2")
+	f.addGroupWithVariables("databases", "db1", vault)
+	f.writeFile("host_vars/r1.yml", vault)
+	// Ansible loads a file with inline vault values, and fails only when a value is used.
+	f.writeFile("host_vars/r2.yml", "billet_config: {node: {name: "+inlineVault()+"}}\n")
+	f.refuses("retire", "has not renewed (1): r2", "-e", "authority_abandoned_nodes=r1")
+
+	f.nodes, f.variables.Abandoned = f.nodes[:1], []string{"r1", "r2"}
+	wantsAll(t, f.play("retire"), "given up (2): r1, r2.", "cannot be loaded (1): db1.", "was retired")
+}
+
+func TestUnloadable_UnrelatedHostIsSkippedOnlyIfEveryAdmittedNodeWasSeen(t *testing.T) {
+	t.Parallel()
+	f := renewedFleet(t)
+	f.addGroupWithVariables("databases", "db1", vault)
+	f.refuses("retire", mayBeNodes+"(1): db1. The list of admitted nodes could not be read",
+		"-e", "authority_billet_binary=false")
+	f.controllers[0].issue("gone")
+	f.refuses("retire", mayBeNodes+"(1): db1. billet has admitted")
+	f.controllers[0].deny("gone")
+	wantsAll(t, f.play("retire"), "cannot be loaded (1): db1.", "was retired")
+}
+
+// sourcesInventory names each host after the source of its billet_config. billet has admitted none of them.
+const sourcesInventory = `
+locked:
+  vars: {ansible_connection: local}
+  hosts:
+    inventory: {billet_config: {node: {}}}
+    overridden: {billet_config: {node: {}}}
+    host_file:
+    inline:
+    template:
+    from_vault: {billet_config: "{{ vault_config }}"}
+    plugin:
+    not_a_node:
+  children:
+    beside: {hosts: {group_file: }}
+    parent_a: {vars: {billet_config: {node: {}}}, children: {child_a: {hosts: {parent_inventory: }}}}
+    parent_b: {children: {child_b: {hosts: {parent_file: }}}}
+`
+
+const varsPlugin = `
+from ansible.plugins.vars import BaseVarsPlugin
+
+class VarsModule(BaseVarsPlugin):
+    def get_vars(self, loader, path, entities):
+        return {"billet_config": {"node": {}}} if any(e.name == "plugin" for e in entities) else {}
+`
+
+func TestUnloadable_EveryReadableSourceCanShowANode(t *testing.T) {
+	t.Parallel()
+	f := renewedFleet(t)
+	const template = `billet_config: "{{ {'node': {}} if inventory_hostname == runner else {} }}"`
+	for name, content := range map[string]string{
+		"site/hosts.yml":                     sourcesInventory,
+		"site/group_vars/all.yml":            "runner: not_a_node",
+		"site/group_vars/locked/vault.yml":   vault,
+		"site/group_vars/locked/vars.yml":    "runner: template",
+		"site/group_vars/beside/secrets.yml": vault,
+		"site/group_vars/beside/vars.yml":    nodeVariables,
+		"group_vars/parent_b":                nodeVariables,
+		"host_vars/host_file/a.yml":          "password: [hunter2",
+		"host_vars/host_file/b.yml":          "[not, a, mapping]",
+		"host_vars/host_file/c/vars.json":    `{"billet_config": {"node": {}}}`,
+		"host_vars/overridden.yml":           "billet_config: {}",
+		"host_vars/inline.yml":               "billet_config: {node: {name: " + inlineVault() + "}}",
+		"host_vars/template/vars.yml":        template,
+		"host_vars/template/vault.yml":       vault,
+		"host_vars/not_a_node/vars.yml":      template,
+		"host_vars/not_a_node/vault.yml":     vault,
+		".ansible/plugins/vars/custom.py":    varsPlugin,
+	} {
+		f.writeFile(name, content)
+	}
+	harness.WantsNot(t, f.refuses("retire", mayBeNodes+"(10): ", "-i", "site"), "hunter2")
+
+	f.variables.Abandoned = []string{"inventory", "overridden", "host_file", "inline", "template", "from_vault",
+		"plugin", "group_file", "parent_inventory", "parent_file"}
+	harness.Wants(t, f.changesNothing("retire", "--check", "-i", "site"), "cannot be loaded (1): not_a_node.")
+	f.refuses("retire", mayBeNodes+"(1): not_a_node.", "-i", "site/hosts.yml", "-e", "runner=not_a_node")
+}
