@@ -271,7 +271,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 			settingsNotRead(store{kind: secretsManager, place: "billet/authority"}, errors.New("DescribeSecret was denied")),
 			keyChanges(target{store: store{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
 			keyDrifted(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
-			settingsRetried(inAccount), foreignValuesStay(inAccount),
+			settingsRetried(inAccount), foreignValuesStay(inAccount), tagsRemoved(inAccount, []string{"cost", "team"}),
 			defaultTagsUnknown(inAccount), keyChangePostponed(target{storeID: inAccount}),
 			settingsDenied(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
-	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
@@ -146,7 +145,10 @@ func (m *model) resolvedDir() string {
 	return wireshare.ResolvePath(m.dir())
 }
 
-// location is the text of the arguments that select the host and the store.
+// location is the text of the arguments that select the host and the store. The store's settings
+// select nothing.
 func (m *model) location() string {
-	return fmt.Sprint([]attr.Value{m.Deployment, m.StateDir, m.Store})
+	s := m.store()
+	return fmt.Sprintf("%s %s %s %q %q %t", m.Deployment, m.StateDir, s.kind, s.place, s.region,
+		s.locationKnown)
 }

@@ -111,6 +111,7 @@ func (op *operation) refresh(ctx context.Context) error {
 		op.recordVersion(*state, store, observed.Published)
 	}
 	op.recordInitialSettings()
+	op.showRemovedDefaults(ctx)
 	op.refreshKey(ctx, store, observed.Published)
 	if private.Observation != nil {
 		observed = observed.Since(*private.Observation, false)

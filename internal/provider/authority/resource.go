@@ -101,6 +101,9 @@ func (r *authority) ModifyPlan(
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
 	proposed := op.plan
+	if !req.Plan.Raw.IsNull() { // first, because an unknown value would count as a change
+		op.plan.RefreshFailedAt = types.StringNull()
+	}
 	var err error
 	switch {
 	case req.Plan.Raw.IsNull():
@@ -113,9 +116,6 @@ func (r *authority) ModifyPlan(
 		err = op.planReplacement(ctx)
 	default:
 		err = op.planUpdate(ctx)
-	}
-	if !req.Plan.Raw.IsNull() {
-		op.plan.RefreshFailedAt = types.StringNull()
 	}
 	op.finish(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)

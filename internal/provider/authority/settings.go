@@ -188,7 +188,7 @@ func (op *operation) postponeSettings(t target) error {
 }
 
 // isDenial reports whether a retry with the same role would fail again. No role may change a
-// replica.
+// regional replica.
 func isDenial(err error) bool {
 	if _, isReplica := errors.AsType[*secretsmanagerstore.ReplicaError](err); isReplica {
 		return true

@@ -145,6 +145,12 @@ func foreignValuesStay(at storeID) diag.Diagnostic {
 			"needs it.", at))
 }
 
+func tagsRemoved(at storeID, keys []string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Tags of the store will be removed", fmt.Sprintf(
+		"Applying removes the tags %q from %s, because the configuration no longer gives them to that "+
+			"store. The plan's tags_all does not show this removal.", keys, at))
+}
+
 func settingsNotRead(s store, err error) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Store settings were not checked for drift", fmt.Sprintf(
 		"The refresh could not read the settings of %s, so the state keeps their last known values."+

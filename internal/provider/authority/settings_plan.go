@@ -2,6 +2,7 @@ package authority
 
 import (
 	"context"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
@@ -21,17 +22,34 @@ func (op *operation) checkTags(ctx context.Context, t target) error {
 	return nil
 }
 
+// comparableSettings returns the wanted settings, with the last values standing in for an unknown
+// key, description or default tags, because unknown is not different.
+func (op *operation) comparableSettings(t target) awssettings.Settings {
+	wanted := t.wanted
+	if t.store.keyUnknown {
+		wanted.KMSKeyID = t.last.Applied.KMSKeyID
+	}
+	if t.store.descriptionUnknown {
+		wanted.Description = t.last.Applied.Description
+	}
+	if op.awaitsDefaultTags(t.store) {
+		wanted.Tags = awstags.Merge(t.last.managedTags(nil), t.store.tags)
+	}
+	return wanted
+}
+
 // plannedTags returns the value that tags_all has after a successful apply.
 func (op *operation) plannedTags(t target) types.Map {
-	switch {
-	case op.plan.store().kind == inFile:
+	switch planned := op.plan.store(); {
+	case planned.kind == inFile:
 		return types.MapNull(types.StringType)
-	case t.unknown, !attrs.Known(op.plan.Store), op.awaitsDefaultTags(t.store),
+	case t.unknown, !planned.locationKnown, planned.tagsUnknown, op.awaitsDefaultTags(t.store),
 		t.adoptionLeavesAlone() && len(t.wanted.Tags) > 0: // only apply knows whether it adopts
 		return types.MapUnknown(types.StringType)
-	case !t.continues || !t.last.leavesAlone(t.wanted, t.store.tags):
+	case !t.continues || !t.last.leavesAlone(op.comparableSettings(t), t.store.tags):
 		return tagsValue(t.wanted.Tags)
-	case op.plan.PublishedAt.IsUnknown() && len(t.wanted.Tags) > 0: // a publish may create the secret
+	case len(t.wanted.Tags) > 0 && (op.plan.PublishedAt.IsUnknown() || !attrs.Known(op.plan.Store)):
+		// The secret gets its tags if a publish creates it, or if a setting turns out to differ.
 		return types.MapUnknown(types.StringType)
 	}
 	return tagsValue(nil)
@@ -45,18 +63,15 @@ func (op *operation) planSettings(ctx context.Context, t target) {
 		op.plan.TagsAll = planned
 		return
 	}
+	wanted := op.comparableSettings(t)
 	op.warnOfKeyChange(t)
-	wanted := t.wanted
-	if op.awaitsDefaultTags(t.store) { // unknown is not different
-		wanted.Tags = awstags.Merge(t.last.managedTags(nil), t.store.tags)
-	}
 	op.warnOfForeignValues(t, wanted)
 	shown := op.state
 	op.showApplied(ctx, &shown)
+	// With -refresh=false the state still claims a denied change.
+	stale := !shown.Store.Equal(op.state.Store) || !shown.TagsAll.Equal(op.state.TagsAll)
 	switch differs := len(t.last.differences(wanted, t.store.tags)) > 0; {
-	case differs && !(shown.Store.Equal(op.state.Store) && shown.TagsAll.Equal(op.state.TagsAll)):
-		// With -refresh=false the state still claims a denied change, and Terraform calls Update only
-		// for a visible difference.
+	case differs && stale: // Terraform calls Update only for a visible difference
 		op.plan.TagsAll = types.MapUnknown(types.StringType)
 		op.diags.Append(lifecycle.Conditional(settingsRetried(t.storeID), op.assumedArguments()...))
 	case differs:
@@ -65,10 +80,32 @@ func (op *operation) planSettings(ctx context.Context, t target) {
 		if op.awaitsDefaultTags(t.store) {
 			op.diags.Append(defaultTagsUnknown(t.storeID))
 		}
-	case !planned.Equal(op.state.TagsAll):
-		// Any update sends the denied default tags, but the plan during apply may find no update.
+		return
+	case !planned.Equal(op.state.TagsAll), stale && !attrs.Known(op.plan.Store):
+		// Any update sends the denied default tags, but the plan during apply may take any case above.
 		op.plan.TagsAll = types.MapUnknown(types.StringType)
 	}
+	op.warnOfHiddenRemovals(t)
+}
+
+// warnOfHiddenRemovals names the tags that apply removes and that the state does not show. An
+// earlier release's state has no tags_all, and a state without a refresh omits a denied removal.
+func (op *operation) warnOfHiddenRemovals(t target) {
+	shown := awstags.Merge(attrs.TextsOf(op.state.TagsAll), op.state.store().tags)
+	hidden := slices.DeleteFunc(t.last.removedTags(t.wanted), func(key string) bool {
+		return hasKey(shown, key)
+	})
+	if len(hidden) == 0 {
+		return
+	}
+	unknown := op.assumedArguments()
+	if t.store.tagsUnknown {
+		unknown = append(unknown, "tags")
+	}
+	if op.awaitsDefaultTags(t.store) {
+		unknown = append(unknown, "default_tags")
+	}
+	op.diags.Append(lifecycle.Conditional(tagsRemoved(t.storeID, hidden), unknown...))
 }
 
 // warnOfKeyChange warns if kms_key_id no longer names the store's key, and that key can be deleted.

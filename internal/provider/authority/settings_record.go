@@ -77,6 +77,13 @@ func (r settingsRecord) before(wanted awssettings.Settings) awssettings.Settings
 	return before
 }
 
+// removedTags returns the sorted keys of the tags that an apply removes from the store.
+func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.before(wanted).Tags)), func(key string) bool {
+		return hasKey(wanted.Tags, key)
+	})
+}
+
 // leavesAlone reports whether the store has never been tagged by this resource, and an apply has no
 // reason to begin.
 func (r settingsRecord) leavesAlone(wanted awssettings.Settings, own map[string]string) bool {

@@ -38,6 +38,8 @@ func (op *operation) configuredSettings(s store) awssettings.Settings {
 func (op *operation) loadSettings() settingsRecord {
 	s := op.state.store()
 	switch earlier := op.private.EarlierSettings; {
+	case op.private.Settings != nil && earlier != nil:
+		return earlier.supersede(*op.private.Settings, op.state, op.defaultTags())
 	case op.private.Settings != nil:
 		return *op.private.Settings
 	case earlier != nil:

@@ -1,6 +1,8 @@
 package authority
 
 import (
+	"context"
+
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
@@ -45,4 +47,34 @@ func (e *earlierSettings) upgrade(state model, defaultTags map[string]string) se
 		record.Denied = record.unwrittenDefaults(e.DefaultTags, s.tags)
 	}
 	return record
+}
+
+// supersede returns the record of a state that an earlier release has used after this release. Only
+// that order leaves both records, because saveSettings removes the earlier release's record. The
+// earlier release assumes whatever it has not changed, so for those settings the older record holds.
+func (e *earlierSettings) supersede(
+	record settingsRecord, state model, defaultTags map[string]string,
+) settingsRecord {
+	newer := e.upgrade(state, defaultTags)
+	if newer.Applied.KMSKeyID != record.Applied.KMSKeyID {
+		record.Applied.KMSKeyID, record.Written.KMSKeyID = newer.Applied.KMSKeyID, newer.Written.KMSKeyID
+	}
+	if newer.Applied.Description != record.Applied.Description {
+		record.Applied.Description = newer.Applied.Description
+		record.Written.Description = newer.Written.Description
+	}
+	if e.TagsWritten {
+		record.Applied.Tags, record.Written.Tags = newer.Applied.Tags, newer.Written.Tags
+		record.Denied = newer.Denied
+	}
+	return record
+}
+
+// showRemovedDefaults fills in an earlier release's null tags_all once a default tag has left the
+// configuration, so that the plan shows the removal.
+func (op *operation) showRemovedDefaults(ctx context.Context) {
+	if s := op.state.store(); op.state.TagsAll.IsNull() && !op.awaitsDefaultTags(s) &&
+		len(op.settings.removedTags(op.configuredSettings(s))) > 0 {
+		op.showDrift(ctx, op.settings.Applied)
+	}
 }

@@ -26,8 +26,8 @@ type store struct {
 	tags                map[string]string
 	// locationKnown means that kind, place and region are known.
 	locationKnown bool
-	// keyUnknown means that kms_key_id is unknown until apply. kmsKeyID is then empty.
-	keyUnknown bool
+	// These fields mark the settings that are unknown until apply. An unknown text is empty above.
+	keyUnknown, descriptionUnknown, tagsUnknown bool
 	// owner identifies the instance, which must recognize a deletion that it scheduled itself.
 	owner string
 	// appliedScope is set only for the store in state.
@@ -71,9 +71,10 @@ func storeOf(value types.Object) store {
 		region, _ := nested.Attributes()["region"].(types.String)
 		s.locationKnown = !where.IsUnknown() && !region.IsUnknown()
 		key, _ := nested.Attributes()["kms_key_id"].(types.String)
-		s.keyUnknown = key.IsUnknown()
+		description, _ := nested.Attributes()["description"].(types.String)
+		s.keyUnknown, s.descriptionUnknown = key.IsUnknown(), description.IsUnknown()
 		if tags, ok := nested.Attributes()["tags"].(types.Map); ok {
-			s.tags = attrs.TextsOf(tags)
+			s.tags, s.tagsUnknown = attrs.TextsOf(tags), !attrs.Known(tags)
 		}
 		if kind == inFile {
 			s.place = attrs.ExpandHome(s.place)

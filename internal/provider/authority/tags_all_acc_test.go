@@ -208,3 +208,51 @@ func TestAccTagsAll_AdoptedSecretIsManagedOnceCreatedAgain(t *testing.T) {
 	s.Apply(0)
 	defaultTagged{s, c, c.Secret()}.wantRepaired("access:ci")
 }
+
+func TestAccTagsAll_DeniedFirstWritePlansEmptyUnderTheARN(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, withSettings(c, "{}", ""))
+	s.Apply(0)
+	c.Proxy.Inject(moto.Deny("TagResource"))
+	s.Configure(strings.Replace(withSettings(c, `{ cost = "1" }`, ""), c.Name, *c.Described().ARN, 1))
+	harness.Wants(t, s.Apply(0), settingsDenied)
+	s.Plan(harness.Empty)
+}
+
+func TestAccTagsAll_IsKnownBesideUnknownKey(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		config := func(access string) string {
+			return storeWith(c, p, `{ access = "`+access+`" }`, `kms_key_id = terraform_data.key.output, tags = { own = "1" }`) + `
+resource "terraform_data" "key" { input = "alias/a" }`
+		}
+		s := harness.NewSession(t, config("ci"))
+		harness.Wants(t, s.Apply(0), `+ "access" = "ci"`)
+		harness.WantsNot(t, s.Apply(0, "-replace=terraform_data.key"), "tags_all")
+		s.Configure(config("ops"))
+		harness.Wants(t, s.Apply(0, "-replace=terraform_data.key"), `"ci" -> "ops"`)
+		wantTags(t, c, p, "map[access:ops own:1]")
+	})
+}
+
+func TestAccTagsAll_IgnoredSettingsDoNotStopReplacement(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	config := strings.Replace(withSettings(c, `{ service = "billet" }`, `description = "one", tags = { service = "billet" }`),
+		"deployment =", "lifecycle { ignore_changes = [IGNORED] }\ndeployment =", 1)
+	s := harness.NewSession(t, strings.Replace(config, "IGNORED", `store.secrets_manager.tags["service"]`, 1))
+	s.Apply(0)
+	c.Tag(c.Secret(), "service", "theirs")
+	s.Plan(harness.Empty)
+	// Terraform ignores no change in a create, so the plan shows the configured value.
+	harness.Wants(t, s.Apply(0, replaceAuthority), `"theirs" -> "billet"`)
+	s.Plan(harness.Empty)
+
+	s.Configure(strings.NewReplacer("IGNORED", "store", `"one"`, `"two"`).Replace(config))
+	s.Apply(0, replaceAuthority)
+	wantSettings(t, c, "", "two", "map[service:billet]")
+
+	s.Configure(strings.NewReplacer("IGNORED", "store", c.Name, c.Name+"-other").Replace(config))
+	harness.Wants(t, s.Plan(harness.Refused, replaceAuthority), "would manage a different object")
+}

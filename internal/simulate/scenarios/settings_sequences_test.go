@@ -63,6 +63,19 @@ var settingsSequences = map[string]string{
 	"an update with nothing to send leaves unseen drift": `own b=1; create
 		own a=1; apply, denied tag
 		aws b=; own a=; refresh=false`,
+	"a respelled upgrade plans empty": `default a=1; create
+		upgrade
+		respell`,
+	"an upgrade names a removal without a refresh": `default a=1; default b=1; create
+		upgrade
+		default b=; refresh=false`,
+	"an unknown key of an upgraded state is the same key": `default a=1; own kms_key_id=1; create
+		upgrade
+		unknown arguments`,
+	"an unknown key may end an adoption's exemption": `own kms_key_id=1; create
+		default a=1; adopt
+		unknown arguments
+		own kms_key_id=2; unknown arguments`,
 	"an adoption with a different key": `own kms_key_id=1; create
 		own kms_key_id=2; default a=1; adopt
 		apply`,

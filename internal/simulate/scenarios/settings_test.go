@@ -86,7 +86,7 @@ func TestStoreSettings_FollowTheModel(t *testing.T) {
 			steps := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) settingsStep {
 				return drawStep(t, store, "apply", "refresh-only", "apply", "replace", "apply",
 					"refresh=false", "other update", "move", "move to copy", "import", "adopt",
-					"replace, create first")
+					"replace, create first", "respell", "upgrade", "unknown arguments")
 			}), 0, 40)
 			parent := t.TempDir()
 			rapid.Check(t, func(rt *rapid.T) {
@@ -96,6 +96,9 @@ func TestStoreSettings_FollowTheModel(t *testing.T) {
 				}
 				r := newSettingsRun(rt, newEnvironment(t, root), store)
 				r.step(drawStep(rt, store, "create"))
+				if rapid.Bool().Draw(rt, "starts upgraded") {
+					r.step(settingsStep{command: "upgrade"})
+				}
 				for range rounds {
 					for _, step := range steps.Draw(rt, "steps") {
 						r.step(step)
@@ -117,6 +120,10 @@ type settingsRun struct {
 	state         terraform.State
 	model         settingsModel
 	history       []string
+	planWarnings  terraform.Diagnostics
+	respelled     bool // the configuration spells the location in a second way
+	upgraded      bool // the state came from an earlier release, so tags_all may be null
+	unknown       bool // the key and the description are unknown until apply
 }
 
 func newSettingsRun(t rapid.TB, env *environment, store awsStore) *settingsRun {
@@ -166,6 +173,14 @@ func (r *settingsRun) config() terraform.Config {
 	if key := r.own[kmsKey]; key != "" {
 		arguments[kmsKey] = keyARN + key
 	}
+	for _, name := range []string{description, kmsKey} {
+		if r.unknown && slices.Contains(r.store.names, name) {
+			arguments[name] = terraform.Unknown{Value: arguments[name]}
+		}
+	}
+	if r.respelled {
+		resource.Values["state_dir"] = fmt.Sprint(resource.Values["state_dir"], "/")
+	}
 	config := r.env.withProvider(terraform.Config{Resources: []terraform.Resource{resource}})
 	if len(r.defaults) > 0 {
 		config.Providers[""]["aws"].(map[string]any)["default_tags"] = values(r.defaults)
@@ -178,6 +193,13 @@ func (r *settingsRun) step(s settingsStep) {
 		s.denied = "" // These commands send none of the writes that can be denied.
 	}
 	r.history = append(r.history, s.String())
+	switch s.command { // Both commands go on as an apply.
+	case "upgrade":
+		r.rewriteAsEarlierRelease()
+		s.command = "apply"
+	case "respell":
+		r.respelled, s.command = !r.respelled, "apply"
+	}
 	for _, e := range s.edits {
 		switch {
 		case e.where == "own":
@@ -205,7 +227,8 @@ func (r *settingsRun) step(s settingsStep) {
 	if want := model.plansChange(r.wish()); plan.Empty() == want {
 		r.failf("the next plan shows a change: %t, want %t", !want, want)
 	}
-	if got, want := tagsAll(plan.Refreshed), model.managed.tags(); !maps.Equal(got, want) {
+	got, want := tagsAll(plan.Refreshed), model.managed.tags()
+	if !maps.Equal(got, want) && !(r.upgraded && maps.Equal(got, noTagsAll)) {
 		r.failf("tags_all is %v after the next refresh, want %v", got, want)
 	}
 }
@@ -216,6 +239,7 @@ func (r *settingsRun) plan(config terraform.Config, options terraform.Options) *
 	if diags.HasErrors() || len(r.env.account.Writes()) != writes {
 		r.failf("the plan failed or wrote: %s", diags)
 	}
+	r.planWarnings = diags
 	return plan
 }
 
@@ -249,7 +273,9 @@ func (r *settingsRun) command(s settingsStep) {
 	case "replace, create first":
 		*m = adopted(m.store, w)
 	}
+	r.unknown = s.command == "unknown arguments"
 	config := r.config()
+	r.unknown = false
 	config.Resources[0].CreateBeforeDestroy = s.command == "replace, create first"
 	if strings.HasPrefix(s.command, "replace") {
 		options.Replace = []string{settingsAddress}
@@ -272,9 +298,11 @@ func (r *settingsRun) command(s settingsStep) {
 	var diags terraform.Diagnostics
 	r.state, diags = r.env.core.Apply(r.env.t.Context(), plan, r.state)
 	r.env.account.Refuse(nil)
+	r.wantRemovalsNamed(m.store, plan)
 
 	var refused []string
-	if !options.RefreshOnly && !plan.Empty() {
+	// The plan during apply knows every argument, and may find nothing to update.
+	if !options.RefreshOnly && !plan.Empty() && (s.command != "unknown arguments" || m.plansChange(w)) {
 		store, keyWasRead := m.store, m.managed[kmsKey] != ""
 		if options.SkipRefresh && m.agrees(w) { // With nothing to send, the apply reads no settings.
 			m.store = maps.Clone(w.all)
@@ -313,13 +341,15 @@ func (r *settingsRun) permissions(s settingsStep, creates bool) func(name, value
 	}
 }
 
-// tagsAll returns the attribute tags_all.
+var noTagsAll = settings{"tags_all": "no map"}
+
+// tagsAll returns the attribute tags_all, or noTagsAll.
 func tagsAll(state terraform.State) settings {
 	var attributes, elements map[string]tftypes.Value
 	tags := settings{}
 	if state.Instances[settingsAddress].Current.Value.As(&attributes) != nil ||
 		attributes["tags_all"].IsNull() || attributes["tags_all"].As(&elements) != nil {
-		return settings{"tags_all": "no map"}
+		return noTagsAll
 	}
 	for key, element := range elements {
 		var value string
