@@ -103,6 +103,10 @@ func (c *call) run(
 		}
 		err = fmt.Errorf("%w; last error: %w", err, c.last)
 	}
+	// A *CredentialsError has its remedy already.
+	if cause == failure.Untrusted && !errors.As(err, new(*CredentialsError)) {
+		err = fmt.Errorf("%w. %s", err, bundleRemedy)
+	}
 	return out, metadata, &failure.Error{
 		Cause: cause, Outcome: c.outcome, Attempts: c.attempts, Err: newCallError(redactError(c.redactor, err)),
 	}

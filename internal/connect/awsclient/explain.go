@@ -34,6 +34,8 @@ const (
 	credentialsRemedy = "Set AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or attach " +
 		"an IAM role to this machine. In Terraform, you can also set aws.profile"
 	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
+	bundleRemedy = "If a proxy inspects TLS, set AWS_CA_BUNDLE, or aws.custom_ca_bundle in Terraform, " +
+		"to the path of a PEM file that holds the proxy's CA certificate"
 )
 
 // credentialsFailure is the only constructor of a *CredentialsError. The caller has redacted err, and
@@ -53,6 +55,8 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 	text := err.Error()
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
 		text = timeout.Error() + ". Check the network and proxy settings"
+	} else if cause == failure.Untrusted {
+		text += ". " + bundleRemedy
 	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(cause, err) {
 		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
@@ -115,7 +119,9 @@ func (o *opening) identityError(ctx context.Context, err error) error {
 	switch cause {
 	case failure.Unauthenticated, failure.Unauthorised:
 		text = "STS does not accept the credentials: " + text + ". Renew or replace the credentials"
-	case failure.Unreachable, failure.Intercepted, failure.Untrusted, failure.Slow, failure.Busy:
+	case failure.Untrusted: // without the validation, the store's request would fail in the same way
+		text = "cannot validate the credentials because STS is not trusted: " + text + ". " + bundleRemedy
+	case failure.Unreachable, failure.Intercepted, failure.Slow, failure.Busy:
 		text = "cannot validate the credentials because STS is " + cause.String() + ": " + text
 		if len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) == 0 {
 			text += ". If this network has no access to STS, set aws.skip_credentials_validation"

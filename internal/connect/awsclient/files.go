@@ -41,21 +41,24 @@ func (o *opening) readFiles(ctx context.Context) (err error) {
 	}
 	o.tokenFile = tokens[0]
 
-	o.shared, err = config.LoadSharedConfigProfile(ctx, o.profile(),
-		func(l *config.LoadSharedConfigOptions) {
-			l.ConfigFiles, l.CredentialsFiles = o.configFiles, o.credentialsFiles
-		})
+	o.shared, err = o.loadProfile(ctx, o.profile())
 	name := o.profile()
 	if missing, ok := errors.AsType[config.SharedConfigProfileNotExistError](err); ok {
 		name = missing.Profile // LoadDefaultConfig decides later whether the profile may be missing
 	} else if err != nil {
-		return o.loadError(err)
+		return cmp.Or(o.loginSourceError(ctx, err), o.loadError(err))
 	}
 	return cmp.Or(o.checkIgnoredLines(name),
 		checkSize(attrBundle,
 			cmp.Or(o.settings.CustomCABundle, o.sdkEnv.CustomCABundle, o.shared.CustomCABundle)),
 		checkSize("profile", o.sourceProfile().WebIdentityTokenFile),
 		checkSize("", o.env.Get("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")))
+}
+
+func (o *opening) loadProfile(ctx context.Context, name string) (config.SharedConfig, error) {
+	return config.LoadSharedConfigProfile(ctx, name, func(l *config.LoadSharedConfigOptions) {
+		l.ConfigFiles, l.CredentialsFiles = o.configFiles, o.credentialsFiles
+	})
 }
 
 // paths returns the attribute's expanded paths, which must exist. If none is configured, paths

@@ -2,6 +2,8 @@ package awsclient
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // ownCredentials returns the credentials set in the configuration, or nil to let the SDK search. A
@@ -59,6 +62,28 @@ func (o *opening) missingProfile(err error) error {
 	return o.withSudoRemedy(o.profileError(err,
 		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
 		"Check the profile name and the paths of those files"))
+}
+
+// loginSourceError explains the SDK's refusal of a source_profile that has only login_session, and
+// returns nil for any other error. The SDK loads the selected profile even if the environment has
+// credentials, so exportRemedy would not help.
+func (o *opening) loginSourceError(ctx context.Context, err error) error {
+	refused, ok := errors.AsType[config.SharedConfigAssumeRoleError](err)
+	if !ok {
+		return nil
+	}
+	// A profile that cannot be loaded is empty.
+	if source, _ := o.loadProfile(ctx, refused.Profile); source.LoginSession == "" {
+		return nil
+	}
+	name := refused.Profile + "-process"
+	command := paste.Command("aws", "configure", "export-credentials",
+		"--profile", refused.Profile, "--format", "process")
+	return o.profileError(err,
+		fmt.Sprintf("source_profile %q for role %s has only a login_session (from aws login), which "+
+			"the AWS SDK for Go does not accept as the source of a role", refused.Profile, refused.RoleARN),
+		fmt.Sprintf("In the AWS config file, change that source_profile to %q, and add these lines "+
+			"without indentation:", name)+paste.Block("[profile "+name+"]", "credential_process = "+command))
 }
 
 // checkFallback refuses the machine's role in place of a named profile or credentials file. The SDK

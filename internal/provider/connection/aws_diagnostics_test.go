@@ -2,6 +2,7 @@ package connection_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -17,6 +18,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	connsetting "github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
 
@@ -74,6 +76,7 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 		{"expired credentials", prod + profileKeys},
 		{"ignored line", "[profile 'prod']\n" + profileRole},
 		{"missing source profile", prod + profileRole + "source_profile = base\n"},
+		{"login as source profile", prod + profileRole + "source_profile = base\n[profile base]\n" + loginProfile},
 		{"MFA", prod + mfaProfile},
 		{"SSO", prod + ssoProfile},
 	} {
@@ -82,6 +85,11 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 	add("profile without credentials", open(prod, settings{Profile: "prod"}))
 	add("missing file", open(prod, settings{SharedConfigFiles: []string{"absent"}}))
 	add("CA bundle", open(prod, settings{CustomCABundle: "config"}))
+	// The test's own CA bundle keeps the operating system's verifier, and its wording, out of the error.
+	inspector := untrustedServer(t, http.NotFoundHandler())
+	untrusted := open(prod+profileKeys, settings{MaxRetries: new(0), Endpoints: awsclient.Endpoints{STS: inspector.URL},
+		CustomCABundle: connecttest.WriteFile(t, ".", "other.pem", connecttest.NewAuthority(t).PEM)})
+	diags.AddError("(untrusted certificate)", strings.ReplaceAll(fmt.Sprint(untrusted), inspector.URL, "https://sts.test"))
 	add("unknown value", open(prod, settings{Unknown: []string{"region"}}))
 	add("role denied", open(prod+profileKeys, settings{
 		AssumeRole: []awsclient.AssumeRole{{RoleARN: "arn:aws:iam::222222222222:role/billet"}}}))
