@@ -78,13 +78,16 @@ func (u user) credential() (*Credential, *setting.Error) {
 	if strings.HasPrefix(c.Token.Reveal(), "Bearer ") {
 		c.Remedy = "Remove the Bearer prefix from the token"
 	}
+	if c.Token.Reveal() == redactedSecret || c.Password.Reveal() == redactedSecret {
+		c.Remedy = "The credential is kubectl's placeholder. " + rawRemedy
+	}
 	switch {
 	case config.HasCertAuth():
 		var ofCert, ofKey setting.Violation
 		if c.Pair, ofCert, ofKey = setting.ClientPair(u.cert.text, u.key.text); ofCert.Found() {
-			return nil, u.cert.at.err(ofCert)
+			return nil, u.cert.pemError(ofCert)
 		} else if ofKey.Found() {
-			return nil, u.key.at.err(ofKey)
+			return nil, u.key.pemError(ofKey)
 		}
 	case config.HasCertCallback(): // installed only if client-go would run the plugin
 		if violation := setting.CheckPath(u.Exec.Command); violation.Found() {

@@ -130,6 +130,9 @@ var yamlLine = regexp.MustCompile(`\bline [0-9]+\b`)
 func parseKubeconfig(path string, data []byte) (*clientcmdapi.Config, error) {
 	one, err := clientcmd.Load(data)
 	if err != nil {
+		if invalid := findInvalidBase64(data); invalid != nil {
+			return nil, invalid
+		}
 		return nil, &invalidKubeconfig{line: yamlLine.FindString(err.Error())}
 	}
 	for _, cluster := range one.Clusters {

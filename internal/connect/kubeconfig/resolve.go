@@ -184,7 +184,7 @@ func (s resolved) endpoint(env setting.Environment) (*Endpoint, *setting.Error) 
 	}
 	if s.ca.text != "" && server.Scheme == "https" {
 		if violation := setting.CheckBundle(s.ca.text); violation.Found() {
-			return nil, s.ca.at.err(violation)
+			return nil, s.ca.pemError(violation)
 		}
 		e.CA = []byte(s.ca.text)
 	}

@@ -47,6 +47,10 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		}
 		return err
 	}
+	withCA := func(data string) settings {
+		text := strings.Replace(connecttest.Kubeconfig("prod", host, "", "t"), `""`, data, 1)
+		return settings{ConfigPath: connecttest.WriteFile(t, dir, "ca-"+data, text)}
+	}
 	plugin := func(command string, args ...string) settings {
 		return settings{Host: host,
 			Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion, Command: command, Args: args}}
@@ -61,7 +65,7 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		{Host: host, Token: token, Username: "ci"}, {Unknown: []string{"host"}},
 		{Host: host, AllowedClusterUIDs: []string{}}, {Host: host, AllowedClusterUIDs: []string{"UID\n"}},
 		{Host: host, Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion + "alpha1"}},
-		plugin("missing-plugin"),
+		plugin("missing-plugin"), withCA("DATA+OMITTED"), withCA("truncated"),
 	} {
 		for _, d := range connection.Diagnostics(types.ObjectNull(nil), get(k, nil)) {
 			diags.AddError(d.Summary(), strings.ReplaceAll(d.Detail(), dir, "/home/ci/.kube"))
@@ -92,6 +96,8 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		diags.AddError(fragment, get(settings{Host: host, Token: token}, server).Error())
 	}
 	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("Bearer x7Qk")},
+		status(401, "Unauthorized")).Error())
+	diags.AddError(fragment, get(settings{Host: host, Token: input.NewSecret("REDACTED")},
 		status(401, "Unauthorized")).Error())
 	for c := failure.Unreachable; c <= failure.Cancelled; c++ {
 		diags.AddError(fragment, strings.TrimSpace(report.Cause(&failure.Error{Cause: c}, "the API server")))
