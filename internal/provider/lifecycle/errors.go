@@ -82,6 +82,11 @@ func Diagnostic(err error) diag.Diagnostic {
 	return nil
 }
 
+// IfTwoClusters is the remedy for two Secrets that count as one Secret, because an access proxy
+// serves both clusters at one address and chooses between them by the credential.
+const IfTwoClusters = "If these are two clusters behind one address, set allowed_cluster_uids " +
+	"in each resource's kubernetes argument to the UID of its own cluster."
+
 const (
 	ifRenamed = "If the resource was renamed, add a moved block. If the resource is tainted, run " +
 		"terraform untaint. "
@@ -94,7 +99,7 @@ const (
 
 func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 	first, second := e.First, e.Second
-	ifTwoObjects := "If these are two clusters behind one address, set allowed_cluster_uids on both."
+	ifTwoObjects := IfTwoClusters
 	if first.Kind == claims.Authority {
 		ifTwoObjects = "If this is a second host of the deployment, give both hosts the same store."
 	}
@@ -110,12 +115,17 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 		return refusal("Plan deletes an object that is still in use", fmt.Sprintf("Destroying one "+
 			"resource deletes %s, which a second resource keeps or adopts.", first.Label), remedy)
 	case claims.Regenerates:
+		var ifSecondCluster string
+		if second.Kind == claims.GossipKey { // MissingKey has no second claim
+			ifSecondCluster = IfTwoClusters + "\n\n"
+		}
 		return refusal("Key in state would be regenerated", fmt.Sprintf("The state has accepted %s %s "+
 			"for %s. A new or replaced resource does not find that %[1]s and would generate a new %[1]s.",
 			first.Kind, first.Accepted, first.Label),
 			"If the resource is tainted, run this with its address:"+
 				paste.Block("terraform untaint ADDRESS")+"If the resource was renamed, add a moved block "+
 				"instead. Then plan again, without -replace. That plan shows how to recover.\n\n"+
+				ifSecondCluster+
 				`For a rebuilt cluster, a second cluster or a second host, see "Add a moved block" in the `+
 				`provider's guide "Troubleshooting".`)
 	case claims.AdoptsDifferent:

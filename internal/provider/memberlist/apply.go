@@ -90,6 +90,9 @@ func (op *operation) ensure(
 	if err != nil {
 		op.instance = planned.afterFailedApply(request, err)
 		op.diags.Append(report.TimedOut(bounded, timeout)...)
+		if request.Input.Reviewed.Primary != input.Reviewed.Primary {
+			return secondWriterError{err}
+		}
 		return err
 	}
 

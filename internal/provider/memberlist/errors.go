@@ -31,6 +31,12 @@ type refusal struct{ diag.Diagnostic }
 
 func (r refusal) Error() string { return r.Summary() }
 
+// secondWriterError is the failure of a resource that expected the key which a different resource
+// wrote or accepted at the same address earlier in this apply.
+type secondWriterError struct{ error }
+
+func (e secondWriterError) Unwrap() error { return e.error }
+
 // explain turns the error of an operation into diagnostics.
 func (in instance) explain(err error) diag.Diagnostics {
 	if err == nil {

@@ -64,6 +64,15 @@ func (r rebuild) start(t *testing.T, second *acctest.Cluster) *twoClusters {
 // route forwards the recording proxy's requests to the cluster, as its administrator.
 func route(t *testing.T, recorder *acctest.RecordingProxy, cluster *acctest.Cluster) {
 	t.Helper()
+	proxy := asAdministrator(t, cluster)
+	recorder.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
+		proxy.ServeHTTP(w, r)
+		return true
+	})
+}
+
+func asAdministrator(t *testing.T, cluster *acctest.Cluster) http.Handler {
+	t.Helper()
 	target, err := url.Parse(cluster.Config.Host)
 	if err != nil {
 		t.Fatal(err)
@@ -72,10 +81,7 @@ func route(t *testing.T, recorder *acctest.RecordingProxy, cluster *acctest.Clus
 	if proxy.Transport, err = rest.TransportFor(cluster.Config); err != nil {
 		t.Fatal(err)
 	}
-	recorder.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
-		proxy.ServeHTTP(w, r)
-		return true
-	})
+	return proxy
 }
 
 // shutDown answers as an access proxy does for a cluster that was removed.

@@ -2,6 +2,7 @@ package memberlist
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
@@ -80,6 +82,10 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
 	remedy := "Review a new plan, without -refresh=false:" + paste.Block("terraform plan")
+	if errors.As(err, new(secondWriterError)) {
+		remedy = "The expected key comes from a different resource in this apply, which uses the " +
+			"same Secret name and server address. " + lifecycle.IfTwoClusters + "\n\n" + remedy
+	}
 	if changed.Live != "" && len(changed.Added) == 0 {
 		remedy += "If the cluster is unknown in every plan, and agents should use the live key, " +
 			"accept it:" + pinBlock(changed.Live)
