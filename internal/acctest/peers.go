@@ -44,7 +44,7 @@ func RequirePeers(t testing.TB, peers ...Peer) (mirror string) {
 		if os.Getenv("CI") != "" || os.Getenv(compatVariable) != "" {
 			t.Fatal(err)
 		}
-		t.Skip(err)
+		programs.Missing(t, "a peer provider: %v", err)
 	}
 	return mirror
 }

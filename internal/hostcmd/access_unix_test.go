@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
@@ -18,9 +19,7 @@ import (
 const billetID = 4711
 
 func TestStatus_ExitsWith2IfBilletCannotUseAFile(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, to give files to another user")
-	}
+	programs.RequireRoot(t)
 	f, dir := harness.NewFleet(t), filepath.Join(t.TempDir(), "it's billet's")
 	f.Publisher()
 	must(t, os.Mkdir(dir, 0o700))

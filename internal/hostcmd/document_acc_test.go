@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -52,9 +53,7 @@ func TestAccAdopt_SuggestsCommandToDecodeWrappedDocument(t *testing.T) {
 				return
 			}
 			words := strings.Fields(c.filter)
-			if _, err := exec.LookPath(words[0]); err != nil {
-				t.Skip(err)
-			}
+			programs.Require(t, words[0])
 			filter := exec.Command(words[0], words[1:]...)
 			filter.Stdin = strings.NewReader(c.content)
 			unwrapped, err := filter.Output()

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -72,9 +73,7 @@ func TestAdopt_PrintedFlagReadsAMountedKubernetesSecret(t *testing.T) {
 }
 
 func TestPrintedChown_FollowsALinkedStateDirectory(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, to give files to another user")
-	}
+	programs.RequireRoot(t)
 	for _, command := range []string{"adopt", "status"} {
 		f, link := harness.NewFleet(t), filepath.Join(t.TempDir(), "it's linked")
 		f.Publisher()

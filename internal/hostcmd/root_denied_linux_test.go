@@ -1,21 +1,22 @@
 package hostcmd_test
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // Root without its capabilities is denied as on an NFS share that maps root to an anonymous user.
 func TestCommands_SuggestTheOwnerIfRootIsDenied(t *testing.T) {
+	programs.RequireRoot(t)
 	setpriv, err := exec.LookPath("setpriv")
-	if err != nil || os.Geteuid() != 0 {
-		t.Skip("needs root and setpriv")
+	if err != nil {
+		programs.Missing(t, "setpriv on PATH")
 	}
 	for name, test := range map[string]struct{ command, closed string }{
 		"store's directory":        {"adopt", "share"},

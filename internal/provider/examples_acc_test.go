@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -52,7 +53,7 @@ func TestAccDriftCheckExample_AlarmsOnDriftWithReadOnlyAccess(t *testing.T) {
 			harness.Wants(t, check(1), "in production", "the Secret does not exist", "#restore-the-gossip-key", "ALARM")
 			if version == "current" {
 				t.Run("prints no JSON", func(t *testing.T) {
-					requirePrograms(t, "jq")
+					programs.Require(t, "jq")
 					harness.WantsNot(t, rotated, `"@level"`)
 				})
 			}
@@ -146,7 +147,7 @@ func TestAccBackupExample_TakesTheStoreFromItsComment(t *testing.T) {
 
 func TestAccCIGuide_DriftCheckRunsAsPrinted(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "kubectl")
+	programs.Require(t, "kubectl")
 	w := harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a"))
 	s := harness.Example(t, "nightly-drift-check/antrea", "", nil, "kube-system", w.Namespace)

@@ -21,7 +21,7 @@ import (
 func newKeyring(t *testing.T) string {
 	t.Helper()
 	programs.SkipIfShort(t)
-	requirePrograms(t, "gpg", "gpg-agent", "gpgconf")
+	programs.Require(t, "gpg", "gpg-agent", "gpgconf")
 	// The path of t.TempDir can be too long for gpg-agent's socket.
 	dir, err := os.MkdirTemp("", "gpg")
 	if err != nil {

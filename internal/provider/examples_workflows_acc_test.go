@@ -50,9 +50,9 @@ func serveRelease(t *testing.T) []string {
 	t.Helper()
 	programs.SkipIfShort(t)
 	if acctest.UnderOpenTofu() || runtime.GOOS+"_"+runtime.GOARCH != "linux_amd64" {
-		t.Skip("the workflows run Terraform on linux_amd64")
+		programs.Missing(t, "Terraform on linux_amd64, as in the workflows")
 	}
-	requirePrograms(t, "curl", "sha256sum")
+	programs.Require(t, "curl", "sha256sum")
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

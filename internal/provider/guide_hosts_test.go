@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -50,7 +51,7 @@ func TestBackupGuide_RestoresOnlyAcceptedAuthorityOnNewHost(t *testing.T) {
 
 func TestHostCommandsGuide_AlertsOnDriftAndExpiry(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "openssl")
+	programs.Require(t, "openssl")
 	const day = 24 * time.Hour
 	for name, c := range map[string]struct {
 		left   time.Duration

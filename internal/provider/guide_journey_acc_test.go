@@ -15,6 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
@@ -57,7 +58,7 @@ func TestReadme_AuthorityIsSameInIndexAndControllerExample(t *testing.T) {
 
 func TestAccReadme_PastingAgainKeepsDeploymentID(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "openssl")
+	programs.Require(t, "openssl")
 	const (
 		id       = wirecerttest.Deployment
 		declared = `variable "deployment" { type = string }` + "\n"
@@ -252,7 +253,7 @@ func (j journey) tearDown() {
 
 func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "aws", "openssl")
+	programs.Require(t, "aws", "openssl")
 	runner, j := ansible.New(t), followReadme(t)
 	backUp := printedBlock(t, "backup", "Back up the authority", "terraform apply")
 	old := terraformOutput(t, j.Session, "-raw", "fingerprint")

@@ -33,7 +33,7 @@ type antreaJourney struct {
 func followAntreaGuide(t *testing.T) antreaJourney {
 	t.Helper()
 	programs.SkipIfShort(t)
-	requirePrograms(t, "kubectl")
+	programs.Require(t, "kubectl")
 	recipient := newRecipient(t)
 	j := antreaJourney{Session: harness.NewSession(t,
 		printedBlock(t, "antrea", "Create the Secret", "resource "), harness.StartedByTerraform)}

@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
@@ -204,7 +205,7 @@ const notMoved = "Stop: Terraform does not use the new store and region."
 
 func TestAccStoresGuide_MoveToAnotherRegionNeverDeletesSecretInUse(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "aws")
+	programs.Require(t, "aws")
 	d := newGuideDeployment(t)
 	const store = "secrets_manager=billet/ID/node-wire-authority"
 	move := guideMove{newStore: store, newRegion: "us-east-2", oldRegion: "eu-west-1"}
@@ -233,7 +234,7 @@ func TestAccStoresGuide_MoveToAnotherRegionNeverDeletesSecretInUse(t *testing.T)
 
 func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "aws")
+	programs.Require(t, "aws")
 	runner, d := ansible.New(t), newGuideDeployment(t)
 	d.writeInventory(providerBinary(t))
 	old := d.fingerprint()
@@ -276,7 +277,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 
 func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "aws")
+	programs.Require(t, "aws")
 	d := newGuideDeployment(t)
 	move := func(flags, store string) {
 		t.Helper()

@@ -4,7 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,15 +14,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
-
-func requirePrograms(t *testing.T, names ...string) {
-	t.Helper()
-	for _, name := range names {
-		if _, err := exec.LookPath(name); err != nil {
-			t.Skip(err)
-		}
-	}
-}
 
 // runBash runs a script with dir as its working and home directory, and checks the exit status.
 func runBash(t *testing.T, dir string, status int, script string, variables ...string) string {
@@ -62,7 +52,7 @@ func guideBlock(t *testing.T, guide, heading, language string) string {
 
 func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "kubectl", "openssl")
+	programs.Require(t, "kubectl", "openssl")
 	recipient := newRecipient(t)
 	w := harness.NewEnvironment(t)
 	both := harness.KeyLine("a") + harness.KeyLine("b")
@@ -129,7 +119,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 
 func TestBackupExample_RestoresReleasedFormats(t *testing.T) {
 	t.Parallel()
-	requirePrograms(t, "jq", "openssl")
+	programs.Require(t, "jq", "openssl")
 	f := harness.NewFleet(t)
 	host := f.Host()
 	f.Mint(host, wirecerttest.Options{})

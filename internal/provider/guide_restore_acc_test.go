@@ -8,6 +8,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 const (
@@ -26,7 +27,7 @@ type lostKey struct {
 // loseKey also saves the Secret as secret.yaml, secret.json and encoded.
 func loseKey(t *testing.T) lostKey {
 	t.Helper()
-	requirePrograms(t, "kubectl", "openssl")
+	programs.Require(t, "kubectl", "openssl")
 	recipient, w := newRecipient(t), harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
 	l := lostKey{harness.NewSession(t, w.Config(""), harness.StartedByTerraform), w, recipient.keyring}

@@ -213,9 +213,7 @@ func TestLock_CreatesTraversableParentDirectories(t *testing.T) {
 
 // A backup restored by root leaves files that root can read and billet cannot.
 func TestRead_ListsFilesThatDirectoryOwnerCannotRead(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root gives files away, and is told")
-	}
+	programs.RequireRoot(t)
 	_, a := rotating(t)
 	dir := t.TempDir()
 	must(t, os.Chown(dir, serviceUID, serviceUID))

@@ -392,9 +392,7 @@ func TestLock_IsFreedWhenHolderIsKilled(t *testing.T) {
 
 // A read-only lock file can still be locked. An unreadable lock file gives an error with a remedy.
 func TestLock_NeedsOnlyReadAccessToLockFile(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can make a file of another user")
-	}
+	programs.RequireRoot(t)
 	for mode, says := range map[fs.FileMode]string{0o644: "", 0o600: "permission denied: run as"} {
 		dir := filepath.Join(openDir(t), "D")
 		must(t, os.Mkdir(dir, 0o700))

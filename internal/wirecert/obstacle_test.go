@@ -15,17 +15,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// onlyRoot skips the test unless it runs as root, which chown and mount require.
-func onlyRoot(t *testing.T) {
-	t.Helper()
-	if os.Getuid() != 0 {
-		t.Skip("only root can make a file of another user, or mount one")
-	}
-}
-
 // A killed run as root can leave a lock file that belongs to root. The plan must print the remedy.
 func TestObserve_ReportsLockThatUserCannotOpen(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	dir := filepath.Join(openDir(t), "D")
 	must(t, os.Mkdir(dir, 0o700))
 	as := nobody(t, dir)
@@ -45,7 +37,7 @@ func TestObserve_ReportsLockThatUserCannotOpen(t *testing.T) {
 }
 
 func TestObserve_PrintedChownRepairsLock(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	dir := filepath.Join(openDir(t), "it's two  words")
 	must(t, os.Mkdir(dir, 0o700))
 	as := nobody(t, dir)
@@ -65,7 +57,7 @@ func TestObserve_PrintedChownRepairsLock(t *testing.T) {
 // The directory's owner could rename any other file to ca.lock, so root changes the owner only of
 // an empty file with a single link.
 func TestLock_DoesNotChownNonEmptyOrHardLinkedFile(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	for name, prepare := range map[string]func(path string) error{
 		"with content": func(path string) error { return os.WriteFile(path, []byte("secret"), 0o600) },
 		"of two names": func(path string) error {
@@ -88,7 +80,7 @@ func TestLock_DoesNotChownNonEmptyOrHardLinkedFile(t *testing.T) {
 
 // Keys have mode 0600, so billet could not read keys written by a third user.
 func TestObserve_ReportsThatOwnerCouldNotReadNewKeys(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	for owner, says := range map[int]string{
 		serviceUID: fmt.Sprint("belongs to user ", serviceUID), 0: "<nil>",
 	} {
@@ -106,7 +98,7 @@ func TestObserve_ReportsThatOwnerCouldNotReadNewKeys(t *testing.T) {
 
 // snapper creates .snapshots in each subvolume, and only root can read it.
 func TestObserve_IgnoresUnreadableHiddenDirectory(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	dir := filepath.Join(openDir(t), "D")
 	must(t, os.Mkdir(dir, 0o700))
 	user := nobody(t, dir)
@@ -117,12 +109,12 @@ func TestObserve_IgnoresUnreadableHiddenDirectory(t *testing.T) {
 }
 
 func TestObserve_ReportsImmutableCADirectory(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	_, a := rotating(t)
 	dir := t.TempDir()
 	must(t, installed(dir, a))
 	if out, err := programs.Command(t, "chattr", "+i", dir+"/ca").CombinedOutput(); err != nil {
-		t.Skipf("nothing can be made unchangeable here: %v, %s", err, out)
+		programs.Missing(t, "a working chattr +i: %v, %s", err, out)
 	}
 	state, err := wirecert.Observe(t.Context(), dir, deployment)
 	must(t, programs.Command(t, "chattr", "-i", dir+"/ca").Run())
@@ -133,7 +125,7 @@ func TestObserve_ReportsImmutableCADirectory(t *testing.T) {
 
 // A mount point cannot be renamed or replaced, even if it is a bind mount from the same disk.
 func TestObserve_ReportsMountedCADirectory(t *testing.T) {
-	onlyRoot(t)
+	programs.RequireRoot(t)
 	for name, mount := range map[string]func(dir string) error{
 		"another disk": func(dir string) error { return syscall.Mount("none", dir, "tmpfs", 0, "") },
 		"the same disk": func(dir string) error {
@@ -147,7 +139,7 @@ func TestObserve_ReportsMountedCADirectory(t *testing.T) {
 			t.Fatalf("before: %v, %v", before.Obstacle, err)
 		}
 		if err := mount(dir + "/ca"); err != nil {
-			t.Skipf("nothing can be mounted here: %v", err)
+			programs.Missing(t, "permission to mount: %v", err)
 		}
 		state, err := wirecert.Observe(t.Context(), dir, deployment)
 		must(t, syscall.Unmount(dir+"/ca", 0))

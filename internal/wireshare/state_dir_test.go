@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -48,9 +49,7 @@ func TestPublish_RefusesParentOfRealStateDirectory(t *testing.T) {
 // applies do not.
 func TestPublish_WarnsOnceOfRootOwnedStateDirectory(t *testing.T) {
 	t.Parallel()
-	if os.Getuid() != 0 {
-		t.Skip("only root makes a directory of root")
-	}
+	programs.RequireRoot(t)
 	applyAndCheckWarning := func(dir string, store *memory, prior string) (string, bool) {
 		res, err := apply(t, store, dir, wireshare.Plan{Settings: mintSettings(), Accepted: prior})
 		must(t, err)

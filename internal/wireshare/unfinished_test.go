@@ -33,7 +33,7 @@ func leftovers(d wireshare.Decision) []string {
 // authority.
 func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("mv has no -T here")
+		programs.Missing(t, "Linux, for mv -T")
 	}
 	a, dir := newAuthority(t, wirecerttest.Options{}, nil), t.TempDir()
 	store := &memory{body: encode(t, a)}

@@ -70,7 +70,7 @@ func newRunner(t *testing.T) *Runner {
 		if os.Getenv("CI") != "" {
 			t.Fatal(err)
 		}
-		t.Skip(err)
+		programs.Missing(t, "Ansible: %v", err)
 	}
 	r := &Runner{Home: t.TempDir(), t: t, bin: filepath.Dir(playbook)}
 	if err := os.WriteFile(filepath.Join(r.Home, ".ansible.cfg"), []byte(configuration), 0o644); err != nil {

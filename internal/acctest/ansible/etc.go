@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -23,7 +24,7 @@ func PythonWithPackagedConfig(t *testing.T, config []byte) string {
 		unshare = slices.Insert(unshare, 0, "--map-root-user")
 	}
 	if output, err := exec.Command("unshare", append(unshare, "true")...).CombinedOutput(); err != nil {
-		t.Skipf("needs root or a user namespace, to give a host its own /etc: %v: %s", err, output)
+		programs.Missing(t, "root or a user namespace, to give a host its own /etc: %v: %s", err, output)
 	}
 	python := cmp.Or(os.Getenv(hostPythonVariable), "python3")
 	script := "#!/bin/sh\nexec unshare " + paste.Command(append(unshare, python)...) + " \"$@\"\n"

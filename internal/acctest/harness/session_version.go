@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // SkipBelow skips the test if the session's CLI is older than minimum.
@@ -19,7 +20,7 @@ func (s *Session) SkipBelow(minimum *version.Version, feature string) {
 		s.T.Fatal(err)
 	}
 	if cli.Version.Core().LessThan(minimum) {
-		s.T.Skipf("%s needs version %s; this CLI is %s", feature, minimum, &cli.Version)
+		programs.Missing(s.T, "version %s for %s; this CLI is %s", minimum, feature, &cli.Version)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -231,8 +232,9 @@ func (s *site) enrollTwice() {
 }
 
 func TestWithDSN_GivesEachRepairCommandTheExactDSN(t *testing.T) {
+	Require(t)
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
-		t.Skip("systemd-run needs a running systemd")
+		programs.Missing(t, "a running systemd")
 	}
 	const dsn = `postgres://billet:a$HOME$(id)'b";c #d*%40@db/billet?sslmode=verify-full&search_path=billet`
 	s := newSite(t, 1)

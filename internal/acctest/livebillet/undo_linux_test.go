@@ -2,12 +2,12 @@ package livebillet
 
 import (
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -92,9 +92,7 @@ func TestUndo_RestoresAnAWSStoreFromItsHistoryAfterRetiring(t *testing.T) {
 	if Enabled() {
 		t.Skip("make test runs this test; the network namespace of make test-billet cannot install moto")
 	}
-	if _, err := exec.LookPath("aws"); err != nil {
-		t.Skip(err)
-	}
+	programs.Require(t, "aws")
 	const currentVersion = "aws secretsmanager get-secret-value --secret-id NAME " +
 		"--version-stage AWSCURRENT --query VersionId --output text"
 	for _, kind := range []string{"secrets_manager", "ssm_parameter"} {

@@ -74,7 +74,7 @@ func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, newBillet(t, augustStandIn), "a", "b")
 	if output, err := exec.Command("unshare", "--mount", "true").CombinedOutput(); err != nil {
-		t.Skipf("needs root, to create an account in a private copy of /etc: %v: %s", err, output)
+		programs.Missing(t, "root, to create an account in a private copy of /etc: %v: %s", err, output)
 	}
 	root, volume := t.TempDir(), t.TempDir()
 	must(t, exec.Command("cp", "-a", "/etc", root).Run())
@@ -121,9 +121,7 @@ func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
 
 func TestPlaybooks_RefuseAKeyThatBilletCannotRead(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, to give the key to another user")
-	}
+	programs.RequireRoot(t)
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	key := wirecert.Path(f.controllers[0].stateDir, wirecert.KeyName)
 	must(t, os.Chown(key, 0, 0))
@@ -133,9 +131,7 @@ func TestPlaybooks_RefuseAKeyThatBilletCannotRead(t *testing.T) {
 
 func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip(err)
-	}
+	programs.Require(t, "git")
 	repository := t.TempDir()
 	output, err := programs.Command(t, "sh", "-ec", `cp -R "$0/ansible" "$1"; cd "$1"; git init -q; git add .
 		git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm test`,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // serverTemplate stands for the billet.yaml that billet's package installs on every host.
@@ -66,7 +67,7 @@ func TestRetire_TrustsARunningNodeAndNoSingleFileOfAStoppedNode(t *testing.T) {
 func startWithMounts(t *testing.T, n, other *node) {
 	t.Helper()
 	if output, err := exec.Command("unshare", "--mount", "true").CombinedOutput(); err != nil {
-		t.Skipf("needs root, to give a node its own mounts: %v: %s", err, output)
+		programs.Missing(t, "root, to give a node its own mounts: %v: %s", err, output)
 	}
 	// The shell takes its first argument, "node", for a script. That script waits for the end of the test.
 	dir := t.TempDir()

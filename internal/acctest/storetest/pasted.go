@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -16,7 +17,7 @@ func RunPrinted(t *testing.T, server *moto.Server, message, marker string) strin
 	t.Helper()
 	cli, err := exec.LookPath("aws")
 	if err != nil {
-		t.Skip("the AWS CLI is not installed")
+		programs.Missing(t, "aws on PATH")
 	}
 	// Older CLI versions ignore AWS_ENDPOINT_URL, so a shell function passes the flag.
 	wrapper := "aws() { " + paste.Command(cli, "--endpoint-url", server.URL) + ` "$@"; }` + "\n"

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -45,8 +44,8 @@ const noAWS = ""
 // status is ignored, because the tests check the effect.
 func runPasted(t *testing.T, endpoint, script string) string {
 	t.Helper()
-	if _, err := exec.LookPath("aws"); err != nil && strings.Contains(script, "aws ") {
-		t.Skip("the AWS CLI is not installed")
+	if strings.Contains(script, "aws ") {
+		programs.Require(t, "aws")
 	}
 	mirror, err := harness.BuiltProvider()
 	prepare(t, err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -68,9 +69,7 @@ func TestAccPastedRemedy_RepairsHost(t *testing.T) {
 }
 
 func TestAccPastedRemedy_ChownFixesOwnership(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("chown requires root")
-	}
+	programs.RequireRoot(t)
 	t.Parallel()
 	f, dir := awkwardFleet(t)
 	key := filepath.Join(dir, "ca", "ca.key")

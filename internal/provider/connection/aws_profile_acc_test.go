@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
@@ -109,9 +110,7 @@ func TestAccProfile_MatchesAWSCLIIdentityOrNamesLine(t *testing.T) {
 }
 
 func (s *profileSession) wantCLIIdentity(t *testing.T, want string) {
-	if _, err := exec.LookPath("aws"); err != nil {
-		t.Skip("aws is not on PATH")
-	}
+	programs.Require(t, "aws")
 	// Older versions ignore AWS_ENDPOINT_URL. The proxy keeps their AssumeRole on this machine.
 	trap, _ := forbiddenHost(t)
 	cmd := exec.CommandContext(t.Context(), "aws", "sts", "get-caller-identity")

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 const (
@@ -315,9 +315,7 @@ func fromRotationGuide(t *testing.T, marker string) string {
 }
 
 func printedCommandsAffectOnlySilentAgents(t *testing.T) {
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not on PATH")
-	}
+	programs.Require(t, "kubectl")
 	f := newAgentFleet(t)
 	pods := f.env.Cluster.Admin.CoreV1().Pods(f.env.Namespace)
 	for _, node := range []string{"healthy", "broken", "cut-off"} {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // restoreScript marks the printed command that runs the script.
@@ -26,11 +27,7 @@ type operator struct {
 
 func operatorOf(s *harness.Session, w *harness.Environment) operator {
 	s.T.Helper()
-	for _, program := range []string{"bash", "kubectl", "openssl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			s.T.Skip(err)
-		}
-	}
+	programs.Require(s.T, "bash", "kubectl", "openssl")
 	s.Write(restoreScript, acctest.ExampleText(s.T, "restore-key/"+restoreScript))
 	return operator{s, w}
 }

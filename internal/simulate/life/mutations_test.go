@@ -51,6 +51,7 @@ func TestMutations_AreAllCaught(t *testing.T) {
 // The mutations are run only occasionally, so every test run checks that the patches still apply.
 func TestMutations_StillApply(t *testing.T) {
 	programs.SkipIfShort(t)
+	programs.Require(t, "git")
 	patches, err := filepath.Glob(filepath.Join("faults", "*.patch"))
 	if err != nil || len(patches) < 20 {
 		t.Fatalf("%d planted faults, %v", len(patches), err)

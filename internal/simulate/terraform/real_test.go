@@ -60,7 +60,7 @@ func orphanOrderOfCLI(t *testing.T) OrphanOrder {
 		t.Fatalf("%s printed %q: %v", command, output, err)
 	}
 	if product != "Terraform" || minor < 11 {
-		t.Skipf("the core simulates Terraform 1.11 and later, not %s 1.%d", product, minor)
+		programs.Missing(t, "Terraform 1.11 or later, which the core simulates, not %s 1.%d", product, minor)
 	}
 	if minor == 11 {
 		return PlanThenRefresh

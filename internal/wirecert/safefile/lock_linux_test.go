@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // holdLease takes a write lease on the file, as an NFS server does, and releases the lease when
@@ -21,7 +23,7 @@ func holdLease(t *testing.T, path string) {
 	called := make(chan os.Signal, 1)
 	signal.Notify(called, unix.SIGIO)
 	if _, err := unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_WRLCK); err != nil {
-		t.Skipf("this file system lends nothing: %v", err)
+		programs.Missing(t, "a file system with leases: %v", err)
 	}
 	go func() {
 		<-called
@@ -54,7 +56,7 @@ func TestLockFile_TreatsLeasedFileAsBusy(t *testing.T) {
 	}
 	defer f.Close()
 	if _, err := unix.FcntlInt(f.Fd(), unix.F_SETLEASE, unix.F_WRLCK); err != nil {
-		t.Skipf("this file system lends nothing: %v", err)
+		programs.Missing(t, "a file system with leases: %v", err)
 	}
 	if _, err := LockFile(t.Context(), path, 0); !errors.Is(err, ErrLockBusy) {
 		t.Errorf("got %v", err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
@@ -73,9 +74,7 @@ func TestStore_RefusesPathWritableByOthers(t *testing.T) {
 // In a world-writable directory, any user could create the file first and so choose the fleet's
 // authority.
 func TestStore_RefusesOtherUsersFileInStickyDirectory(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can give a file away")
-	}
+	programs.RequireRoot(t)
 	store, path := newStore(t)
 	must(t, store.PutAuthority(t.Context(), []byte("A")))
 	for _, c := range []struct {

@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
@@ -18,7 +19,7 @@ func TestCheckPublish_RefusesMountedFile(t *testing.T) {
 	store := filestore.New(path)
 	must(t, store.CheckPublish(t.Context(), 1))
 	if err := syscall.Mount(source, path, "", syscall.MS_BIND, ""); err != nil {
-		t.Skipf("nothing can be mounted here: %v", err)
+		programs.Missing(t, "permission to mount: %v", err)
 	}
 	err := store.CheckPublish(t.Context(), 1)
 	must(t, syscall.Unmount(path, 0))
@@ -28,9 +29,7 @@ func TestCheckPublish_RefusesMountedFile(t *testing.T) {
 }
 
 func TestCheckPublish_RefusesOtherUsersLockFile(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("only root can make a file of another user")
-	}
+	programs.RequireRoot(t)
 	dir := ordinaryDir(t)
 	must(t, os.WriteFile(filepath.Join(dir, "published.lock"), nil, 0o600))
 	out, err := child(t, "TestChildProcess_ChecksOtherUsersLockFile",
