@@ -90,14 +90,15 @@ func spellConsent(consent wireshare.Consent) (name, line string) {
 // neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
 func neverRefreshed(m model) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Interrupted apply requires a refreshed plan", fmt.Sprintf(
-		"%s. The run that wrote this state was interrupted. %s Plan without -refresh=false.",
+		"%s. The run that wrote this state was interrupted. %s Plan without "+
+			"-refresh=false or -minimal-refresh.",
 		m.heading(), failure.NothingWritten))
 }
 
 func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Unknown AWS settings require a refreshed plan", fmt.Sprintf(
 		"%s. Unknown until apply: %s. Without a refresh, apply cannot detect that these settings "+
-			"select a different store. %s Plan without -refresh=false.",
+			"select a different store. %s Plan without -refresh=false or -minimal-refresh.",
 		m.heading(), connection.SettingNames("aws", unknown), failure.NothingWritten))
 }
 
@@ -131,6 +132,6 @@ func accountChanged(was, now storeID) diag.Diagnostic {
 func spentConsent(argument string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Replacement would reuse a spent consent", fmt.Sprintf(
 		"%s was used before, and this replacement cannot inherit that record. %s\n\nRemove the "+
-			"consent from the configuration, and plan without -refresh=false.",
+			"consent from the configuration, and plan without -refresh=false or -minimal-refresh.",
 		argument, failure.NothingWritten))
 }

@@ -51,7 +51,7 @@ func MissingKey(claim claims.Claim) error {
 
 // Diagnostic explains an error of this package or of package claims. It returns nil for others.
 func Diagnostic(err error) diag.Diagnostic {
-	const refreshFirst = "Run terraform plan again, without -refresh=false."
+	const refreshFirst = "Run terraform plan again, without -refresh=false or -minimal-refresh."
 	if e, ok := errors.AsType[*claims.ConflictError](err); ok {
 		return conflictDiagnostic(e)
 	}

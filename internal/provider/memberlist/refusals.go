@@ -81,7 +81,8 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
-	remedy := "Review a new plan, without -refresh=false:" + paste.Block("terraform plan")
+	remedy := "Review a new plan, without -refresh=false or -minimal-refresh:" +
+		paste.Block("terraform plan")
 	if errors.As(err, new(secondWriterError)) {
 		remedy = "The expected key comes from a different resource in this apply, which uses the " +
 			"same Secret name and server address. " + lifecycle.IfTwoClusters + "\n\n" + remedy

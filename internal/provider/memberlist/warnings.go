@@ -273,8 +273,8 @@ func newClusterWarning(a subject, oldUID, newUID, primary string) diag.Diagnosti
 // apply does not call a resource whose plan is empty.
 func checksMayBeSkipped(unknown []string) diag.Diagnostic {
 	return warningf("Cluster is unknown until apply and may go unchecked",
-		"Not known before apply: %s. With -refresh=false, apply may never read the Secret. Plan "+
-			"without that flag, or plan again after this apply.",
+		"Not known before apply: %s. With -refresh=false or -minimal-refresh, apply may never "+
+			"read the Secret. Plan without those flags, or plan again after this apply.",
 		connection.SettingNames("kubernetes", unknown))
 }
 
