@@ -25,13 +25,26 @@ RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn
 # -vet=off is safe because the linters run vet. GOGC=400 saves time: most test programs are
 # short-lived, and would spend an eighth of their time on garbage collection.
 TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
+# A lock file holds the binary's checksum, so the bytes must not depend on the directory, git, a C
+# compiler or personal Go settings. GOFLAGS has a value, because an empty GOFLAGS would not override
+# go env -w. The build ID is left out, because it changes with the source's line endings.
+REPRODUCIBLE_BUILD = CGO_ENABLED=0 GOFLAGS=-mod=readonly GOWORK=off GOAMD64=v1 GOARM64=v8.0 \
+	go build -trimpath -buildvcs=false -ldflags "-s -w -buildid= -X main.version=$(VERSION)"
+# $(call unavailable,PROGRAM) skips the target that needs the program, or fails in CI.
+unavailable = [ -z "$$CI$$BILLET_TEST_REQUIRE_ALL" ] && echo "SKIP: $(1)" && \
+	printf 'needs %s\tmake %s\n' $(1) $@ >>"$${BILLET_TEST_SKIP_LOG:-/dev/null}"
 
-.PHONY: build install host-binaries quick test test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
+.PHONY: build build-for-checks install host-binaries quick
+.PHONY: test test-steps test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
 .PHONY: test-python test-billet test-playbook-failures test-corpus test-oldest-ansible
 .PHONY: lint lint-go lint-ansible lint-python docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
-	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
+	$(REPRODUCIBLE_BUILD) -o $(PROVIDER) .
+
+# This build shares its compiled packages with go test. The flags of build would compile them all again.
+build-for-checks:
+	go build -buildvcs=false -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
 
 # The binary is replaced by a rename, because macOS may kill a program that was overwritten in place.
 install: build ## the provider, to where Terraform and OpenTofu find it
@@ -40,23 +53,27 @@ install: build ## the provider, to where Terraform and OpenTofu find it
 		mv -f "$$dir/.new" "$$dir/terraform-provider-billet_v$(VERSION)" || { rm -f "$$dir/.new"; exit 1; }; done
 
 host-binaries: ## the binary for Linux controllers of both architectures, into .cache/host-binaries
-	for arch in amd64 arm64; do CGO_ENABLED=0 GOOS=linux GOARCH=$$arch \
-		go build -ldflags "-s -w -X main.version=$(VERSION)" \
+	for arch in amd64 arm64; do GOOS=linux GOARCH=$$arch $(REPRODUCIBLE_BUILD) \
 		-o .cache/host-binaries/terraform-provider-billet_linux_$$arch . || exit 1; done
 
 quick: ## the tests that need only Go
 	go test -short ./...
 
-# go test hides skips, so a missing peer or Ansible is reported here.
-test: build lint-python test-python lint-go lint-ansible ## the linters, all tests, and whether docs/ is up to date
+# go test hides skips, so programs.Missing logs them, and the summary follows even a failure.
+test: export BILLET_TEST_SKIP_LOG := $(CURDIR)/.cache/skipped.log
+test: ## the linters, all tests, and whether docs/ is up to date
+	@mkdir -p .cache && : >"$$BILLET_TEST_SKIP_LOG"
+	@trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG"' EXIT; $(MAKE) --no-print-directory test-steps
+
+# Without a peer or Ansible, the tests that need that program report their own skips.
+test-steps: build-for-checks lint-python test-python lint-go lint-ansible
 	$(PROVIDE) controlplane moto
-	@$(WITH_CLI) for peer in helm kubernetes random time; do \
-		$(PROVIDE) terraform-provider-$$peer || { [ -z "$$CI" ] || exit 1; \
-		echo "SKIP: the tests that need hashicorp/$$peer"; }; done
-	@$(PROVIDE) ansible-core || { [ -z "$$CI" ] && echo "SKIP: the tests that need ansible-core"; }
+	@$(WITH_CLI) for program in terraform-provider-{helm,kubernetes,random,time} ansible-core; do \
+		$(PROVIDE) $$program || [ -z "$$CI" ] || exit 1; done
 	$(MAKE) --no-print-directory -j test-docs test-others test-raced
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
+	@echo "These targets run separately: test-compat, test-billet, test-playbook-failures, testacc-aws, simulate."
 
 test-others:
 	@$(WITH_CLI) all=$$(go list ./... | grep -vE '$(RACED)') && $(TEST) -p 3 $$all | tee .cache/test-others.log
@@ -65,12 +82,12 @@ test-raced:
 	@$(WITH_CLI) all=$$(go list ./... | grep -E '$(RACED)') && $(TEST) -p 2 $(RACE) $$all | tee .cache/test-raced.log
 
 test-python: ## the unit tests of the collection's plugins
-	@if pytest=$$($(PROVIDE) pytest); then "$$pytest"; else [ -z "$$CI" ] && echo "SKIP: pytest"; fi
+	@if pytest=$$($(PROVIDE) pytest); then "$$pytest"; else $(call unavailable,pytest); fi
 
 test-docs:
 	@$(WITH_CLI) tools/docs/generate.sh --check $(PROVIDER)
 
-test-compat: ## the install guide's version table, then hashicorp/aws, the released collections and the oldest Ansible
+test-compat: ## the install guide's version table, then hashicorp/aws, a shared lock file, the released collections and the oldest Ansible
 	for cli in $(VERSIONS); do \
 		$(MAKE) --no-print-directory test-cli CLI=$$cli \
 		ARGS='-v -run TestAccThisVersion ./internal/provider' || exit 1; done
@@ -120,19 +137,19 @@ lint-ansible:
 	@if linter=$$($(PROVIDE) ansible-lint); then cd ansible && \
 		export PATH="$$(dirname "$$linter"):$$PATH" ANSIBLE_HOME="$(CURDIR)/.cache/ansible" && \
 		ansible-galaxy collection install --offline --force . >/dev/null && "$$linter" --nocolor; \
-	else [ -z "$$CI" ] && echo "SKIP: ansible-lint"; fi
+	else $(call unavailable,ansible-lint); fi
 
 lint-python: ## ruff and mypy
 	@if ruff=$$($(PROVIDE) ruff); then "$$ruff" check && "$$ruff" format --check; \
-	else [ -z "$$CI" ] && echo "SKIP: ruff"; fi
-	@if mypy=$$($(PROVIDE) mypy); then "$$mypy"; else [ -z "$$CI" ] && echo "SKIP: mypy"; fi
+	else $(call unavailable,ruff); fi
+	@if mypy=$$($(PROVIDE) mypy); then "$$mypy"; else $(call unavailable,mypy); fi
 
-lint: build lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
+lint: build-for-checks lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
 	linter=$$($(PROVIDE) actionlint) && "$$linter"
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt
 
-docs: build ## docs/, from the schemas, templates/ and examples/
+docs: build-for-checks ## docs/, from the schemas, templates/ and examples/
 	@$(WITH_CLI) tools/docs/generate.sh $(PROVIDER)
 
 simulate: ## random scenarios for SECONDS or until stopped; PLANTED=1 checks that mutations are caught
@@ -143,7 +160,7 @@ demo: ## the provider at work on a real API server, step by step
 	go build -o $(BIN)/demo ./internal/acctest/demo
 	@$(WITH_CLI) $(BIN)/demo
 
-bench: build ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-aws -sizes 1,1000 -runs 5" for more
+bench: build-for-checks ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-aws -sizes 1,1000 -runs 5" for more
 	go build -o $(BIN)/bench ./internal/acctest/bench
 	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 

@@ -10,6 +10,21 @@ from plugins.module_utils import node_sources
 
 
 @pytest.fixture
+def missing(request):
+    """Ends a test whose prerequisite is missing, as programs.Missing does for the Go tests."""
+
+    def end(prerequisite):
+        reason = f"needs {prerequisite}"
+        if os.environ.get("BILLET_TEST_REQUIRE_ALL"):
+            pytest.fail(f"BILLET_TEST_REQUIRE_ALL is set, and this test {reason}")
+        with open(os.environ.get("BILLET_TEST_SKIP_LOG") or os.devnull, "a") as log:
+            log.write(f"{reason}\t{request.node.name}\n")
+        pytest.skip(reason)
+
+    return end
+
+
+@pytest.fixture
 def clock(monkeypatch):
     """Makes sleep advance the clock at once."""
     now = [0.0]

@@ -1,3 +1,4 @@
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -59,9 +60,9 @@ for host in sys.argv[1:]:
 
 
 @pytest.mark.parametrize("nonlocal_bind", ["0", "1"])
-def test_a_floating_address_is_probed_only_by_the_host_that_holds_it(nonlocal_bind):
+def test_a_floating_address_is_probed_only_by_the_host_that_holds_it(nonlocal_bind, missing):
     host = [*NAMESPACE, NETWORK, nonlocal_bind]
-    if sys.platform != "linux" or subprocess.run([*host, "true"], check=False).returncode:
-        pytest.skip("needs a network namespace and iproute2")
+    if not shutil.which("unshare") or subprocess.run([*host, "true"], check=False).returncode:
+        missing("a network namespace and iproute2")
     own = subprocess.check_output([*host, sys.executable, "-c", PROBE, *OWN, *FOREIGN], cwd=Path(__file__).parents[2])
     assert own.decode().split() == OWN

@@ -20,7 +20,7 @@ func RunWithIdentity(t *testing.T, steps ...resource.TestStep) {
 	t.Helper()
 	RunCase(t, resource.TestCase{
 		Steps:                  steps,
-		TerraformVersionChecks: []tfversion.TerraformVersionCheck{tfversion.SkipBelow(tfversion.Version1_12_0)},
+		TerraformVersionChecks: SkipBelow(t, tfversion.Version1_12_0, "resource identity"),
 	})
 }
 

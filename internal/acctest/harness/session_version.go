@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"context"
 	"encoding/json"
+	"testing"
 
 	"github.com/hashicorp/go-version"
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
@@ -19,8 +21,30 @@ func (s *Session) SkipBelow(minimum *version.Version, feature string) {
 	if err := json.Unmarshal([]byte(s.Run(0, "version", "-json")), &cli); err != nil {
 		s.T.Fatal(err)
 	}
-	if cli.Version.Core().LessThan(minimum) {
-		programs.Missing(s.T, "version %s for %s; this CLI is %s", minimum, feature, &cli.Version)
+	versionRequirement{s.T, minimum, feature}.check(&cli.Version)
+}
+
+// SkipBelow is Session.SkipBelow for RunCase. make test would not list a skip by tfversion.SkipBelow.
+func SkipBelow(t *testing.T, minimum *version.Version, feature string) []tfversion.TerraformVersionCheck {
+	return []tfversion.TerraformVersionCheck{versionRequirement{t, minimum, feature}}
+}
+
+type versionRequirement struct {
+	t       *testing.T
+	minimum *version.Version
+	feature string
+}
+
+func (r versionRequirement) CheckTerraformVersion(_ context.Context,
+	request tfversion.CheckTerraformVersionRequest, _ *tfversion.CheckTerraformVersionResponse,
+) {
+	r.check(request.TerraformVersion)
+}
+
+func (r versionRequirement) check(cli *version.Version) {
+	r.t.Helper()
+	if cli.Core().LessThan(r.minimum) {
+		programs.Missing(r.t, "version %s for %s; this CLI is %s", r.minimum, r.feature, cli)
 	}
 }
 

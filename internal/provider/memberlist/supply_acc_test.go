@@ -233,9 +233,7 @@ func TestAccMemberlistSecret_InvalidKeysErrorNamesAcceptedKey(t *testing.T) {
 		return nil
 	})
 	harness.RunCase(t, resource.TestCase{
-		TerraformVersionChecks: []tfversion.TerraformVersionCheck{
-			tfversion.SkipBelow(tfversion.Version1_11_0), // write-only arguments
-		},
+		TerraformVersionChecks: harness.SkipBelow(t, tfversion.Version1_11_0, "write-only arguments"),
 		Steps: []resource.TestStep{{Config: config("1")}, {
 			Config:           config("2"),
 			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
