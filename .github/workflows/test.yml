@@ -30,6 +30,42 @@ jobs:
       - uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
         with: { terraform_version: "${{ matrix.terraform }}", terraform_wrapper: false }
       - run: make test
+  # The job above skips the tests that need root or a namespace. Here a missing prerequisite fails.
+  no-skips:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - *checkout
+      - *go
+      - *micromamba
+      # Some tests switch to the user nobody, who must reach the programs in the checkout.
+      - run: chmod o+x "$HOME"
+      - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
+  # Only the weekly run uses unpinned versions, so that their release cannot block a change.
+  latest:
+    if: github.event_name == 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { cli: terraform, name: terraform }
+          - { cli: tofu, name: opentofu }
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - *checkout
+      - *go
+      - *micromamba
+      - if: matrix.cli == 'terraform'
+        uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
+        with: { terraform_version: latest, terraform_wrapper: false }
+      - if: matrix.cli == 'tofu'
+        uses: opentofu/setup-opentofu@9d84900f3238fab8cd84ce47d658d25dd008be2f # v1.0.8
+        with: { tofu_version: latest, tofu_wrapper: false }
+      # test-cli takes the program on PATH if that program has the requested version.
+      - run: |
+          version=$(${{ matrix.cli }} version -json | jq -er .terraform_version)
+          make test-cli "CLI=${{ matrix.name }}-$version"
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 30
