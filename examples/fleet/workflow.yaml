@@ -4,7 +4,8 @@
 # Before the first run:
 # - Add your state backend to main.tf, give this job its credentials, and apply.
 # - Commit main.tf and clusters.tfvars at the repository's root. If you commit .terraform.lock.hcl,
-#   it must cover linux_amd64: see "Install" in the provider's README.
+#   it must hold the checksum of this job's build:
+#   see "Share a lock file" in the provider's guide "Install".
 # - Store a kubeconfig with the same context names in the repository secret FLEET_KUBECONFIG. Its
 #   users need only get on the Secret, and on the namespace kube-system where a cluster has a uid.
 #   They can read the gossip keys, so prefer a credential plugin to a long-lived token.
@@ -15,11 +16,10 @@ on:
 permissions:
   contents: read
 env:
-  PROVIDER_RELEASES: https://github.com/billetdev/terraform-provider-billet/releases/download
-  PROVIDER_VERSION: 0.1.0
-  # Copy the checksum of the linux_amd64 zip from the release's checksums.txt, once you have verified
-  # that file's signature as the provider's README describes.
-  PROVIDER_SHA256: REPLACE-WITH-THE-CHECKSUM
+  # To download a release instead, see the provider's guide "Run in CI and check for drift".
+  PROVIDER_REPOSITORY: https://github.com/billetdev/terraform-provider-billet.git
+  PROVIDER_COMMIT: REPLACE-WITH-A-COMMIT # git rev-parse HEAD, where you ran make install
+  GO_VERSION: 1.26.8 # go version, where you ran make install
 jobs:
   check:
     runs-on: ubuntu-latest
@@ -27,12 +27,17 @@ jobs:
     - uses: actions/checkout@v4
     - uses: hashicorp/setup-terraform@v3
       with: { terraform_wrapper: false } # the wrapper turns exit status 2 into 0
+    - uses: actions/setup-go@v6
+      with: { go-version: "${{ env.GO_VERSION }}", cache: false }
     - name: Install the provider # until it is in a registry
       run: |
-        zip=terraform-provider-billet_${PROVIDER_VERSION}_linux_amd64.zip
-        plugins=~/.terraform.d/plugins/registry.terraform.io/billetdev/billet
-        curl -sSfL --create-dirs -o "$plugins/$zip" "$PROVIDER_RELEASES/v$PROVIDER_VERSION/$zip"
-        echo "$PROVIDER_SHA256  $plugins/$zip" | sha256sum --check --strict
+        [[ $PROVIDER_COMMIT =~ ^[0-9a-f]{40}$ ]] ||
+          { echo "Set PROVIDER_COMMIT to all 40 digits of a commit's hash."; exit 1; }
+        source=$RUNNER_TEMP/terraform-provider-billet
+        git init --quiet "$source"
+        git -C "$source" fetch --depth=1 "$PROVIDER_REPOSITORY" "$PROVIDER_COMMIT"
+        git -C "$source" checkout --quiet "$PROVIDER_COMMIT"
+        make -C "$source" install
     - name: Write the kubeconfig
       env:
         FLEET_KUBECONFIG: ${{ secrets.FLEET_KUBECONFIG }}

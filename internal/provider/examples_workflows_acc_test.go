@@ -86,6 +86,22 @@ func serveRelease(t *testing.T) []string {
 	)
 }
 
+// releaseStep returns the CI guide's alternative to the workflows' install step.
+func releaseStep(t *testing.T) string {
+	t.Helper()
+	return "set -e\n" + guideRecipe(t, "ci", "Download a release instead")
+}
+
+// TestAccCompatInstall_MachinesShareOneLockFile runs only the fleet's copy of the step.
+func TestExampleWorkflows_ShareTheInstallStep(t *testing.T) {
+	want := workflowStep(t, "fleet", "check", installStep)
+	for _, job := range []string{"check", "record"} {
+		if got := workflowStep(t, "ci/github-actions", job, installStep); got != want {
+			t.Errorf("the %s job installs differently:\n%s", job, got)
+		}
+	}
+}
+
 func TestAccGitHubActionsExample_InstallsOnlyTheVerifiedRelease(t *testing.T) {
 	t.Parallel()
 	release := serveRelease(t)
@@ -95,10 +111,7 @@ func TestAccGitHubActionsExample_InstallsOnlyTheVerifiedRelease(t *testing.T) {
 		connecttest.WriteFile(t, dir, "main.tf", acctest.ExampleText(t, "ci/github-actions/main.tf"))
 		return runBash(t, dir, status, script, slices.Concat(release, variables)...)
 	}
-	install := workflowStep(t, "ci/github-actions", "check", installStep)
-	if record := workflowStep(t, "ci/github-actions", "record", installStep); record != install {
-		t.Errorf("the record job installs differently:\n%s", record)
-	}
+	install := releaseStep(t)
 	harness.Wants(t, run(0, install+"terraform init"), "Installed billetdev/billet v0.1.0")
 	harness.Wants(t, run(1, install, "PROVIDER_SHA256="+strings.Repeat("0", 64)), "FAILED")
 	run(1, install, "PROVIDER_SHA256=REPLACE-WITH-THE-CHECKSUM")
@@ -125,7 +138,7 @@ func TestAccFleetExample_WorkflowAgreesWithApplyFromAnotherHome(t *testing.T) {
 	}
 	step := func(name string) string { return workflowStep(t, "fleet", "check", name) }
 	for _, home := range []string{laptop, runner} {
-		run(home, 0, step(installStep)+step("Write the kubeconfig"))
+		run(home, 0, releaseStep(t)+step("Write the kubeconfig"))
 	}
 	connecttest.WriteFile(t, dir, "main.tf", acctest.ExampleText(t, "fleet/main.tf"))
 	connecttest.WriteFile(t, dir, "clusters.tfvars.example",

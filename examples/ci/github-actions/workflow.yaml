@@ -1,5 +1,6 @@
 # Save as .github/workflows/authority.yaml. Start it by hand once, and again after each publish.
-# If you commit .terraform.lock.hcl, it must cover linux_amd64: see "Install" in the provider's README.
+# If you commit .terraform.lock.hcl, it must hold the checksum of this job's build:
+# see "Share a lock file" in the provider's guide "Install".
 #
 # Limit each role's trust policy by "token.actions.githubusercontent.com:sub":
 #   billet-check, metadata-only policy: "repo:OWNER@OWNER_ID/NAME@REPO_ID:ref:refs/heads/main"
@@ -14,11 +15,10 @@ permissions:
   id-token: write # to request the OIDC token
   contents: read
 env:
-  PROVIDER_RELEASES: https://github.com/billetdev/terraform-provider-billet/releases/download
-  PROVIDER_VERSION: 0.1.0
-  # Copy the checksum of the linux_amd64 zip from the release's checksums.txt, once you have verified
-  # that file's signature as the provider's README describes.
-  PROVIDER_SHA256: REPLACE-WITH-THE-CHECKSUM
+  # To download a release instead, see the provider's guide "Run in CI and check for drift".
+  PROVIDER_REPOSITORY: https://github.com/billetdev/terraform-provider-billet.git
+  PROVIDER_COMMIT: REPLACE-WITH-A-COMMIT # git rev-parse HEAD, where you ran make install
+  GO_VERSION: 1.26.8 # go version, where you ran make install
   TF_VAR_token_file: /tmp/token-of-the-job
   TF_VAR_deployment: 0123456789abcdef0123456789abcdef
   TF_VAR_secret_name: billet/0123456789abcdef0123456789abcdef/node-wire-authority
@@ -35,13 +35,19 @@ jobs:
     - &terraform
       uses: hashicorp/setup-terraform@v3
       with: { terraform_wrapper: false } # the wrapper turns exit status 2 into 0
+    - &go
+      uses: actions/setup-go@v6
+      with: { go-version: "${{ env.GO_VERSION }}", cache: false }
     - &install
       name: Install the provider # until it is in a registry
       run: |
-        zip=terraform-provider-billet_${PROVIDER_VERSION}_linux_amd64.zip
-        plugins=~/.terraform.d/plugins/registry.terraform.io/billetdev/billet
-        curl -sSfL --create-dirs -o "$plugins/$zip" "$PROVIDER_RELEASES/v$PROVIDER_VERSION/$zip"
-        echo "$PROVIDER_SHA256  $plugins/$zip" | sha256sum --check --strict
+        [[ $PROVIDER_COMMIT =~ ^[0-9a-f]{40}$ ]] ||
+          { echo "Set PROVIDER_COMMIT to all 40 digits of a commit's hash."; exit 1; }
+        source=$RUNNER_TEMP/terraform-provider-billet
+        git init --quiet "$source"
+        git -C "$source" fetch --depth=1 "$PROVIDER_REPOSITORY" "$PROVIDER_COMMIT"
+        git -C "$source" checkout --quiet "$PROVIDER_COMMIT"
+        make -C "$source" install
     - &token
       shell: bash # enables pipefail, so a curl error fails the job
       run: |
@@ -61,6 +67,7 @@ jobs:
     steps:
     - *checkout
     - *terraform
+    - *go
     - *install
     - *token
     - run: terraform init && terraform apply -auto-approve
