@@ -100,6 +100,7 @@ func (r *authority) ModifyPlan(
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
+	op.steps().BeginPlan(req.State)
 	proposed := op.plan
 	if !req.Plan.Raw.IsNull() { // first, because an unknown value would count as a change
 		op.plan.RefreshFailedAt = types.StringNull()
@@ -131,12 +132,14 @@ func (r *authority) Create(
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
+	op.claims.BeginCall(claims.Creating, op.private.Run)
 	err := op.create(ctx, timeout)
 	if err == nil || !op.state.Fingerprint.IsNull() {
 		op.plan.fillTagsAll(op.settings)
 		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}
+	op.private.Run = op.claims.EndApply()
 	op.finish(ctx, err, resp.Private)
 }
 
@@ -154,6 +157,7 @@ func (r *authority) Read(
 	resp.Diagnostics.Append(op.state.refreshIdentity(ctx, resp.Identity)...)
 	stored := op.state // after a failed refresh, at least refresh_failed_at changes
 	op.showApplied(ctx, &op.state)
+	op.claims.BeginCall(claims.Reading, op.private.Run)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
@@ -176,6 +180,7 @@ func (r *authority) Update(
 	}
 	op.showApplied(ctx, &op.state) // -refresh=false has skipped Read
 	err := op.update(ctx, timeout)
+	op.private.Run = op.claims.EndApply()
 	op.finish(ctx, err, resp.Private)
 	if _, onlySettings := errors.AsType[*settingsError](err); onlySettings ||
 		!resp.Diagnostics.HasError() {
@@ -199,6 +204,7 @@ func (r *authority) Delete(
 		return
 	}
 	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
+	op.claims.EndApply()
 }
 
 func (r *authority) load(

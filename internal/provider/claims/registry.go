@@ -18,24 +18,21 @@ type Prior[S any] struct {
 	State     S
 }
 
-// Registry holds the claims on one resource type for one configured provider. S is the
+// Registry holds the claims on one resource type for a configured provider's current run. S is the
 // resource's own part of a Prior. A Registry is safe for concurrent use.
 type Registry[S any] struct {
-	mu sync.Mutex
-	// changes is the subset of the field all whose claims plan a change. A claim that plans no
-	// change is compared only with this subset, so that an empty plan takes linear time.
-	all, changes, applied []*Claim
-	owners                map[string]Intent
-	priors                map[string]Prior[S]
-	locks                 map[string]*sync.Mutex
-	refreshed             bool
+	mu      sync.Mutex
+	current *run[S]
+	// sinceApply holds what has arrived since the current run's last apply, and is nil before the
+	// first apply. A new run inherits these records, because its first calls may give no signal.
+	sinceApply *run[S]
+	hasApplied bool
+	locks      map[string]*sync.Mutex
 }
 
 // NewRegistry returns an empty registry.
 func NewRegistry[S any]() *Registry[S] {
-	return &Registry[S]{
-		owners: map[string]Intent{}, priors: map[string]Prior[S]{}, locks: map[string]*sync.Mutex{},
-	}
+	return &Registry[S]{current: newRun[S](), locks: map[string]*sync.Mutex{}}
 }
 
 // Register adds a claim and returns its most serious conflict as a *ConflictError. Every pair of
@@ -43,21 +40,12 @@ func NewRegistry[S any]() *Registry[S] {
 func (r *Registry[S]) Register(claim Claim) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.refreshed = r.refreshed || claim.Intent == Refresh
-	if claim.Owner != "" && claim.Intent != Refresh {
-		// One plan never keeps and deletes the same instance, so a new plan has begun. Stacks sends a
-		// normal plan and a destroy plan without configuring the provider again.
-		if earlier, found := r.owners[claim.Owner]; found && earlier != claim.Intent {
-			r.all, r.changes = nil, nil
-			clear(r.owners)
-		}
-		r.owners[claim.Owner] = claim.Intent
-	}
-	candidates := r.changes
+	r.beginPlan(&claim)
+	candidates := r.current.changes
 	if claim.changes() {
-		candidates, r.changes = r.all, append(r.changes, &claim)
+		candidates = r.current.all
 	}
-	r.all = append(r.all, &claim)
+	r.record(func(in *run[S]) { in.addClaim(&claim) })
 	var worst *ConflictError
 	for _, other := range candidates {
 		found := Conflict(other, &claim)
@@ -75,29 +63,29 @@ func (r *Registry[S]) Register(claim Claim) error {
 func (r *Registry[S]) Planned(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return matching(r.changes, claim.SharesKey)
+	return matching(r.current.changes, claim.SharesKey)
 }
 
-// Refreshed reports whether any instance was refreshed. It is false during apply and in a plan
-// with -refresh=false.
+// Refreshed reports whether any instance was refreshed. It is false in a plan with -refresh=false,
+// and during apply unless the same provider made the plan.
 func (r *Registry[S]) Refreshed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.refreshed
+	return r.current.refreshed
 }
 
 // RecordApplied records a successful create or update. Planned is the resulting fingerprint.
 func (r *Registry[S]) RecordApplied(claim Claim) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.applied = append(r.applied, &claim)
+	r.current.applied = append(r.current.applied, &claim)
 }
 
 // Applied returns the creates and updates of the claim's key or remote object, oldest first.
 func (r *Registry[S]) Applied(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return matching(r.applied, func(other *Claim) bool {
+	return matching(r.current.applied, func(other *Claim) bool {
 		return claim.SharesKey(other) || claim.IDs.Overlap(other.IDs)
 	})
 }
@@ -106,14 +94,7 @@ func (r *Registry[S]) Applied(claim Claim) []Claim {
 func (r *Registry[S]) RecordPrior(ids IDs, prior Prior[S]) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, id := range ids {
-		record, earlier := prior, r.priors[id]
-		if earlier.Destroyed && !prior.Destroyed {
-			record = earlier
-		}
-		record.Consents = prior.Consents.With(earlier.Consents)
-		r.priors[id] = record
-	}
+	r.record(func(in *run[S]) { in.addPrior(ids, prior) })
 }
 
 // Prior returns the record under the first ID that has a record, or the zero Prior.
@@ -121,7 +102,7 @@ func (r *Registry[S]) Prior(ids ...string) Prior[S] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range ids {
-		if prior, found := r.priors[id]; found {
+		if prior, found := r.current.priors[id]; found {
 			return prior
 		}
 	}

@@ -31,6 +31,8 @@ type Private struct {
 	// PlannedLocation passes from the first plan of a replacement to the plan of its create.
 	PlannedLocation string
 	Replacement     Replacement
+	// Run identifies the run of the last create or update.
+	Run claims.Stamp
 }
 
 // Entries binds the fields to their keys. The keys are a stored format and never change.
@@ -38,7 +40,7 @@ func (p *Private) Entries() Entries {
 	return Entries{
 		Bind("consents", &p.Consents.Ledger), p.Refresh.Bind("unread", ConnectionUnknown),
 		Bind("planned_place", &p.PlannedLocation), Bind("replacement", &p.Replacement),
-		Bind("first_refresh", &p.FirstRefresh),
+		Bind("first_refresh", &p.FirstRefresh), Bind("run", &p.Run),
 	}
 }
 

@@ -48,6 +48,15 @@ type Steps[S any] struct {
 	Diags   *diag.Diagnostics
 }
 
+// BeginPlan lets the registry see whether this plan belongs to a new run.
+func (s Steps[S]) BeginPlan(state tfsdk.State) {
+	call := claims.PlanningExisting
+	if state.Raw.IsNull() {
+		call = claims.PlanningCreate
+	}
+	s.Claims.BeginCall(call, s.Private.Run)
+}
+
 // Refresh registers a refreshed instance. Terraform 1.9 to 1.11 plan a destroy before the refresh,
 // so a destroy that is already planned is registered again if the key turns out to be missing.
 func (s Steps[S]) Refresh(claim claims.Claim) error {

@@ -96,6 +96,7 @@ func (r *secret) ModifyPlan(
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
+	op.steps().BeginPlan(req.State)
 	proposed := op.plan
 	if !req.Plan.Raw.IsNull() {
 		// The plan always clears refresh_failed_at. After a failed refresh the plan therefore
@@ -129,6 +130,7 @@ func (r *secret) Create(
 	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
 		return
 	}
+	op.claims.BeginCall(claims.Creating, op.private.Run)
 	err := op.create(ctx, timeout)
 	if prior := op.prior(); err == nil || prior.Destroyed {
 		if err != nil {
@@ -144,6 +146,7 @@ func (r *secret) Create(
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}
+	op.private.Run = op.claims.EndApply()
 	op.finish(ctx, err, resp.Private)
 }
 
@@ -158,6 +161,7 @@ func (r *secret) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 	defer cancel()
 	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
 	stored := op.state.withoutLastRead()
+	op.claims.BeginCall(claims.Reading, op.private.Run)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
@@ -178,6 +182,7 @@ func (r *secret) Update(
 		return
 	}
 	err := op.update(ctx, timeout)
+	op.private.Run = op.claims.EndApply()
 	op.finish(ctx, err, resp.Private)
 	if _, written := errors.AsType[*unconfirmedError](err); written || !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
@@ -197,6 +202,7 @@ func (r *secret) Delete(
 	}
 	stored := op.state.withoutLastRead()
 	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
+	op.claims.EndApply()
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutLastRead())...)
 }
 
