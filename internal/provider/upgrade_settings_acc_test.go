@@ -73,19 +73,22 @@ func TestAccUpgrade_SettingsAppliedByEarlierReleaseCanBeRemoved(t *testing.T) {
 			`"tags":{"own":"tag","stage":"prod"}},"default_tags":{"stage":"prod"}`
 		tagsWritten = `,"tags_written":true`
 	)
-	for scenario, suffix := range map[string]string{"the earlier release wrote no tags": "", "and removed cost": tagsWritten} {
+	const removedCost = "it removed cost"
+	for scenario, suffix := range map[string]string{
+		"it wrote no tags": "", "it wrote a different tag": tagsWritten, removedCost: tagsWritten,
+	} {
 		t.Run(scenario, func(t *testing.T) {
 			fixture := loadUpgradeFixture(t, lastReleaseWithoutTagsAll, unchangedFixture)
 			harness.Wants(t, fixture.state, earlier+tagsWritten)
 			fixture.state = strings.Replace(fixture.state, earlier+tagsWritten,
 				`"settings":{"applied":`+tags+`,"written":`+tags+`},`+earlier+suffix, 1)
-			if suffix == "" {
+			if scenario != removedCost {
 				fixture.Settings[name].Tags["cost"] = "1"
 			}
 			stores := newUpgradeStores(t)
 			s := stores.restore(fixture)
-			if suffix == tagsWritten {
-				s.Plan(harness.Empty, "-refresh-only")
+			if scenario == removedCost {
+				s.Plan(harness.Empty)
 			}
 			s.Configure(stores.provider(recordedDefaultTags) +
 				strings.Replace(stores.expand(fixture.config), `kms_key_id = "alias/own", description = "own", `, "", 1))

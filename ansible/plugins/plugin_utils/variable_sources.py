@@ -18,6 +18,8 @@ Source = Mapping[str, object]
 
 # Before 2.19, ansible-core trusts every template and does not know this argument.
 LOAD_OPTIONS = {} if trust is str else {"trusted_as_template": True}
+# ansible-core 2.16 raises UnicodeError for a file that is not UTF-8.
+LOAD_ERRORS = (AnsibleError, UnicodeError)
 
 
 class SourceReader:
@@ -50,9 +52,9 @@ class SourceReader:
         documents = []
         with suppress(OSError):
             for path in self.loader.find_vars_files(parent, owner.name):
-                with suppress(AnsibleError):
+                with suppress(*LOAD_ERRORS):
                     documents.append(self.loader.load_from_file(path, unsafe=True, **LOAD_OPTIONS))
         # Other vars plugins, such as community.sops, have files of their own.
-        with suppress(AnsibleError):
+        with suppress(*LOAD_ERRORS):
             documents.append(get_vars_from_path(self.loader, directory, [owner], "task"))
         return [document for document in documents if isinstance(document, Mapping)]

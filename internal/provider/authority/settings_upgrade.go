@@ -5,6 +5,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
 
 // earlierSettings is the record that releases without tags_all stored. It is only read.
@@ -50,8 +51,8 @@ func (e *earlierSettings) upgrade(state model, defaultTags map[string]string) se
 }
 
 // supersede returns the record of a state that an earlier release has used after this release. Only
-// that order leaves both records, because saveSettings removes the earlier release's record. The
-// earlier release assumes whatever it has not changed, so for those settings the older record holds.
+// that order leaves both records, because saveSettings removes the earlier release's record.
+// The older record still holds for the settings that the earlier release has not changed.
 func (e *earlierSettings) supersede(
 	record settingsRecord, state model, defaultTags map[string]string,
 ) settingsRecord {
@@ -64,7 +65,9 @@ func (e *earlierSettings) supersede(
 		record.Written.Description = newer.Written.Description
 	}
 	if e.TagsWritten {
-		record.Applied.Tags, record.Written.Tags = newer.Applied.Tags, newer.Written.Tags
+		// The earlier release cannot have removed a default tag that only the older record names.
+		record.Applied.Tags = awstags.Merge(record.Applied.Tags, newer.Applied.Tags)
+		record.Written.Tags = awstags.Merge(record.Written.Tags, newer.Written.Tags)
 		record.Denied = newer.Denied
 	}
 	return record
