@@ -22,6 +22,10 @@
     # Without realpath, Ansible would look for a relative path inside the collection.
     _binary_source: >-
       {{ authority_binary_dir | default('') | expanduser | realpath }}/terraform-provider-billet_linux_{{ _host.architecture }}
+    _mismatch_remedy: >-
+      authority_fingerprint is {{ _fingerprint }}, so nothing was adopted. After a rotation or its undo,
+      run "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run
+      this playbook again. Otherwise check authority_store and authority_region.
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:
@@ -43,6 +47,7 @@
             command: adopt
             target: "{{ _target }}"
             flags: { fingerprint: "{{ _fingerprint }}" }
+            mismatch_remedy: "{{ _mismatch_remedy }}"
           register: _adoption
           when: not ansible_check_mode
 

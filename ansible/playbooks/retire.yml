@@ -32,6 +32,14 @@
       register: _candidates
       run_once: true
 
+    # The check of the nodes prints commands for any controller, and hostvars lacks a play's variables.
+    - name: Record how to run billet
+      ansible.builtin.set_fact:
+        _installation:
+          user: "{{ _user }}"
+          binary: "{{ _billet_binary }}"
+          config: "{{ _billet_config_file }}"
+
     # Unless the server runs, billet would create or migrate its ledger, also under --check.
     - name: List the admitted nodes
       billetdev.authority.admission_info:

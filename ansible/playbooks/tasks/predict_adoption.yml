@@ -14,9 +14,8 @@
       ansible.builtin.assert:
         that: _status.published.fingerprint | default('') == _fingerprint
         fail_msg: >-
-          The store holds {{ _status.published.fingerprint | default('no authority') }}, and
-          authority_fingerprint is {{ _fingerprint }}. Check authority_store and authority_region.
-          After a rotation, run "terraform apply" and export the variables again.
+          The store holds {{ _status.published.fingerprint | default('no authority') }}.
+          {{ _mismatch_remedy }}
         quiet: true
 
     - name: Check that the controller holds no different authority

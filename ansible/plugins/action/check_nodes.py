@@ -24,8 +24,8 @@ def warn_of_uninspected(unasked: list[str], unloadable: list[str]) -> list[str]:
     if unloadable:
         warnings.append(
             f"These hosts were not inspected, because their variables cannot be loaded ({len(unloadable)}): "
-            f"{admissions.abbreviate(unloadable)}. If any of them is a node, pass its vault password or repair its "
-            'variable files; "ansible-inventory --host NAME" shows the error.'
+            f"{renewal.abbreviate(unloadable)}. If any of them is a node, pass its vault password or repair its "
+            'variable files; "ansible-inventory -i INVENTORY --host NAME" shows the error.'
         )
     if unasked:
         warnings.append(
@@ -102,9 +102,13 @@ class ActionModule(Check):
         return {"report": report, "reminders": [f"Warning: {reminder}" for reminder in comparison.reminders()]}
 
     def compare_admissions(self, plan: Result, progress: dict[str, Progress]) -> admissions.Comparison:
-        results = {host: self.host_variable(host, "_admissions") for host in plan["steps"]}
-        lists = {host: result for host, result in results.items() if result and not result.get("skipped")}
-        return admissions.compare(lists, {name for verdict in progress.values() for name in verdict.names})
+        controllers = [plan["active"], *plan["steps"]]
+        results = {self.installation(host): self.host_variable(host, "_admissions") for host in controllers}
+        return admissions.compare(results, {name for verdict in progress.values() for name in verdict.names})
+
+    def installation(self, controller: str) -> admissions.Installation:
+        settings = self.host_variable(controller, "_installation")
+        return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
 
     def may_have_node(self, unloadable_host: str) -> bool:
         """A billet_config that cannot be computed may take its node from the file that cannot be loaded."""

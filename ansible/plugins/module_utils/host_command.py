@@ -18,6 +18,14 @@ TARGET_ARGUMENT = {
 }
 
 
+class CommandFailed(Refusal):
+    """The command ran and failed. report is empty if the command printed no report."""
+
+    def __init__(self, message: str, report: Result) -> None:
+        super().__init__(message)
+        self.report = report
+
+
 def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] = ()) -> Result:
     """Returns the command's JSON report. Refuses a failure, and files that billet cannot read."""
     target = module.params["target"]
@@ -45,7 +53,7 @@ def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] =
         report = None
     # The status command reports a difference with exit status 2.
     if report is None or status not in ((0, 2) if command == "status" else (0,)):
-        raise Refusal(f"{failed} {stderr.strip() or f'The exit status was {status}.'}")
+        raise CommandFailed(f"{failed} {stderr.strip() or f'The exit status was {status}.'}", report or {})
     if "inaccessible" in report:
         raise Refusal(f"{target['host']} was not restarted. {report['inaccessible']['remedy']}")
     return report

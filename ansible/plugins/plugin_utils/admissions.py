@@ -5,32 +5,58 @@ A difference alone is only a warning, because a controller's list also holds mac
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..module_utils.errors import Result
 from .action import describe_failure
-from .renewal import SHOWN_NAMES, shorten
+from .renewal import abbreviate, shorten
 
 UNSEEN = "billet has admitted nodes for which no host showed a certificate"
 UNREAD = "The list of admitted nodes could not be read"
-CLEAR_ADVICE = (
-    'To clear the entry of a machine that is gone, run "billet nodes deny NAME --fingerprint FINGERPRINT" as '
-    'billet\'s user on a controller; "billet nodes pending --all" shows the fingerprint.'
-)
-LIST_ADVICE = (
-    'Compare the inventory with "billet nodes pending --all", run as billet\'s user on a controller. With PostgreSQL, '
-    "that command needs the DSN in /etc/billet/server.env, which retire does not load: see "
-    '"Load the PostgreSQL DSN" in the provider\'s guide "Later billet".'
-)
+
+
+@dataclass(frozen=True)
+class Installation:
+    """How to run billet on a controller."""
+
+    host: str
+    user: str
+    binary: str
+    config: str
+
+    def command(self, *arguments: str) -> str:
+        """Without --config, billet looks in ~/.config. As root, billet can leave files that the server cannot open."""
+        return shlex.join(["sudo", "-u", self.user, self.binary, *arguments, "--config", self.config])
+
+    def clear_advice(self) -> str:
+        pending = self.command("nodes", "pending", "--all")
+        deny = self.command("nodes", "deny", "NAME", "--fingerprint", "FINGERPRINT")
+        return (
+            f'To clear the entry of a machine that is gone, look up its fingerprint on {self.host} with "{pending}", '
+            f'and then run "{deny}" there.'
+        )
+
+    def list_advice(self) -> str:
+        pending = self.command("nodes", "pending", "--all")
+        return (
+            f'Run "{pending}" on {self.host}, and compare the list with the inventory. With PostgreSQL, that command '
+            "needs the DSN in /etc/billet/server.env, which retire does not load: see "
+            '"Load the PostgreSQL DSN" in the provider\'s guide "Later billet".'
+        )
 
 
 @dataclass(frozen=True)
 class Comparison:
     # The admitted nodes for which no host showed a certificate.
     unseen: list[str]
+    # A controller that lists each admitted node. With SQLite, each controller has its own list.
+    admitted_by: Mapping[str, Installation]
     # Why a list could not be read, or empty.
     failure: str
+    # The controller on which to read the list by hand after a failure.
+    unread: Installation
 
     def caveats(self) -> list[str]:
         """Returns the sentences that qualify the count of ready nodes."""
@@ -59,22 +85,26 @@ class Comparison:
     def describe(self, consequence: str) -> list[str]:
         lines = []
         if self.unseen:
-            lines.append(f"{UNSEEN} ({len(self.unseen)}): {', '.join(self.unseen)}. {consequence} {CLEAR_ADVICE}")
+            advice = self.clear_advice(self.unseen)
+            lines.append(f"{UNSEEN} ({len(self.unseen)}): {', '.join(self.unseen)}. {consequence} {advice}")
         if self.failure:
-            lines.append(f"{UNREAD} ({self.failure}), so a node outside the inventory goes unnoticed. {LIST_ADVICE}")
+            advice = self.unread.list_advice()
+            lines.append(f"{UNREAD} ({self.failure}), so a node outside the inventory goes unnoticed. {advice}")
         return lines
 
+    def clear_advice(self, nodes: Sequence[str]) -> str:
+        return " ".join(dict.fromkeys(self.admitted_by[node].clear_advice() for node in nodes))
 
-def compare(lists: Mapping[str, Result], shown: Collection[str]) -> Comparison:
-    """lists holds the result of admission_info for each controller on which billet runs."""
-    admitted = {name for result in lists.values() for name in result.get("admitted", [])}
-    failures = [f"{host}: {shorten(describe_failure(r))}" for host, r in lists.items() if "admitted" not in r]
+
+def compare(results: Mapping[Installation, Result | None], shown: Collection[str]) -> Comparison:
+    """results holds the result of admission_info for each controller. The advice prefers an earlier controller."""
+    lists = {billet: result for billet, result in results.items() if result and not result.get("skipped")}
+    admitted_by = {name: billet for billet in reversed(lists) for name in lists[billet].get("admitted", [])}
+    failed = [billet for billet, result in lists.items() if "admitted" not in result]
+    failures = [f"{billet.host}: {shorten(describe_failure(lists[billet]))}" for billet in failed]
     return Comparison(
-        unseen=sorted(admitted.difference(shown)),
+        unseen=sorted(set(admitted_by).difference(shown)),
+        admitted_by=admitted_by,
         failure="; ".join(failures) if lists else "billet runs on no controller",
+        unread=next(iter(failed or results)),
     )
-
-
-def abbreviate(names: Sequence[str]) -> str:
-    more = f" and {len(names) - SHOWN_NAMES} more" if len(names) > SHOWN_NAMES else ""
-    return ", ".join(names[:SHOWN_NAMES]) + more

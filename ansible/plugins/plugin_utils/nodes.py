@@ -64,7 +64,7 @@ class Host:
 
 
 def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
-    deciding = [judge_config(file, judge) or unusable(file) for file in host.running]
+    deciding = [replace(judge_config(file, judge) or unusable(file), running=True) for file in host.running]
     deciding += filter(None, (judge_config(file, judge) for file in host.enabled))
     if own := of_this_deployment(deciding):
         return combine(own)

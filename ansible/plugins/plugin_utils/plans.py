@@ -14,6 +14,8 @@ from ..module_utils.errors import Refusal
 from ..module_utils.unit import ABSENT
 from .controllers import Controller, Copy, certificate_of, choose_active, copies, describe_copies
 
+EXPORT_COMMANDS = '"terraform apply" and then "terraform output -json ansible_vars >authority.json"'
+
 
 @dataclass(frozen=True)
 class Plan:
@@ -51,8 +53,8 @@ def plan_rotation(controllers: Sequence[Controller], old: str, named_active: set
     if len(successors) > 1 or any(copy.previous != old for copy in successors):
         raise Refusal(
             f"Every controller and the store must hold {old}, or the same rotation away from that authority. "
-            f'{describe_copies(controllers)} If authority_fingerprint is out of date, run "terraform apply" and '
-            "export the variables again. Otherwise run the status command on the controller that differs."
+            f"{describe_copies(controllers)} If authority_fingerprint is out of date, run {EXPORT_COMMANDS}. "
+            "Otherwise run the status command on the controller that differs."
         )
     new = next((copy.fingerprint for copy in successors), None)
     due = [c.name for c in controllers if c.local.fingerprint == old or c.loaded_overlap != new]
@@ -88,7 +90,7 @@ def plan_retirement(controllers: Sequence[Controller], fingerprint: str, named_a
     if previous and fingerprint not in current | previous:
         raise Refusal(
             f"authority_fingerprint is {fingerprint}, which is neither the new nor the previous authority. "
-            f'{describe_copies(controllers)} Run "terraform apply" and export the variables again.'
+            f"{describe_copies(controllers)} Run {EXPORT_COMMANDS}."
         )
     new, old = current.pop(), next(iter(previous), None)
     due = [c.name for c in controllers if old or c.loaded_overlap is not None]

@@ -39,22 +39,28 @@ class State(Enum):
 
 
 BECOME = "If permission is denied, set ansible_become=true for the host."
+FORMER_NODE = "If the host is no longer a node, add its name to authority_abandoned_nodes."
 
 # The states that block the retirement.
 REMEDIES = {
     State.NOT_RENEWED: "Wait for the renewal, or issue a new certificate.",
-    State.EXPIRED: "An expired certificate cannot be renewed. Issue a new certificate.",
+    State.EXPIRED: f"An expired certificate cannot be renewed. Issue a new certificate. {FORMER_NODE}",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
     State.DISTRUSTS: "Issue a new certificate, and install the ca.crt that comes with it.",
     State.WRONG_KEY: f"Install the node.key that comes with the certificate. {BECOME}",
     State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
-    State.NO_CERTIFICATE: "Start the node, or set authority_billet_config to the node's billet.yaml.",
+    State.NO_CERTIFICATE: (
+        "Issue a new certificate, because a node cannot start without a certificate. If the certificate is at a "
+        f"different path, set authority_billet_config to the node's billet.yaml. {FORMER_NODE}"
+    ),
     State.UNREADABLE: f"Check the files, and that authority_billet_config names the node's billet.yaml. {BECOME}",
     State.NO_CONFIG: (
         "Repair the file, or delete the file if it is stale. If the file has moved, or the unit does not name the "
         f"file, start or restart the node. {BECOME}"
     ),
-    State.CONFLICT: f"Start the node, or delete the stale file. {BECOME}",
+    State.CONFLICT: (
+        f"Start the node, or delete the stale file. If the node has no certificate, first issue a certificate. {BECOME}"
+    ),
     State.UNRESOLVED: "Set authority_billet_config to the host's billet.yaml, or define the variable.",
     State.UNREACHABLE: "Restore access.",
     State.FAILED: "Correct the failure.",
@@ -74,13 +80,22 @@ class Progress:
     read: tuple[str, ...] = ()
     # The node names in the certificates that the host showed.
     names: tuple[str, ...] = ()
+    # True if the verdict is about the files of a running node.
+    running: bool = False
 
     def as_result(self) -> Result:
-        return {"state": self.state.value, "detail": self.detail, "read": list(self.read), "names": list(self.names)}
+        return {
+            "state": self.state.value,
+            "detail": self.detail,
+            "read": list(self.read),
+            "names": list(self.names),
+            "running": self.running,
+        }
 
     @classmethod
     def from_result(cls, result: Result) -> Progress:
-        return cls(State(result["state"]), result["detail"], tuple(result["read"]), tuple(result["names"]))
+        read, names = tuple(result["read"]), tuple(result["names"])
+        return cls(State(result["state"]), result["detail"], read, names, result["running"])
 
 
 @dataclass(frozen=True)
@@ -161,12 +176,30 @@ def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> 
     counted = [p.state for p in progress.values() if p.state is State.READY or p.state in REMEDIES]
     lines = [" ".join([f"{counted.count(State.READY)} of {len(counted)} nodes are ready.", *caveats])]
     for state in (*REMEDIES, State.GIVEN_UP, State.NOT_A_NODE, State.READY):
-        hosts = sorted(host for host, p in progress.items() if p.state is state)
-        if hosts:
-            names = ", ".join(describe(host, progress[host]) for host in hosts[:SHOWN_NAMES])
-            more = f" and {len(hosts) - SHOWN_NAMES} more" if len(hosts) > SHOWN_NAMES else ""
-            lines.append(f"{state.value} ({len(hosts)}): {names}{more}. {REMEDIES.get(state, '')}".strip())
+        if hosts := {host: progress[host] for host in sorted(progress) if progress[host].state is state}:
+            names = abbreviate([describe(host, verdict) for host, verdict in hosts.items()])
+            lines.append(f"{state.value} ({len(hosts)}): {names}. {advise(state, hosts)}".strip())
     return lines
+
+
+def advise(state: State, hosts: Mapping[str, Progress]) -> str:
+    """Returns the remedy for the hosts that are in the state."""
+    stopped = [host for host, verdict in hosts.items() if not verdict.running]
+    if state is not State.NOT_RENEWED or not stopped:
+        return REMEDIES.get(state, "")
+    # The files do not tell a stopped node from a former node, so the advice covers both.
+    advice = (
+        f"No running node uses the certificate on {abbreviate(stopped)}, so nothing will renew that certificate. "
+        f"Start the node, or issue a new certificate. {FORMER_NODE}"
+    )
+    if running := [host for host, verdict in hosts.items() if verdict.running]:
+        return f"Wait for the renewal on {abbreviate(running)}, or issue a new certificate. {advice}"
+    return advice
+
+
+def abbreviate(names: Sequence[str]) -> str:
+    more = f" and {len(names) - SHOWN_NAMES} more" if len(names) > SHOWN_NAMES else ""
+    return ", ".join(names[:SHOWN_NAMES]) + more
 
 
 def describe(host: str, progress: Progress) -> str:

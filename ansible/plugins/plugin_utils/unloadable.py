@@ -5,11 +5,13 @@ Ansible can run no task on such a host, so the host is skipped only if nothing s
 
 from collections.abc import Collection, Sequence
 
-from .admissions import CLEAR_ADVICE, UNREAD, UNSEEN, Comparison, abbreviate
+from .admissions import UNREAD, UNSEEN, Comparison
+from .renewal import abbreviate
 
 REMEDY = (
-    'Pass the vault password, or repair the variable file; "ansible-inventory --host NAME" shows the error. If a '
-    "host is not a node, or you want to give its node up, add its inventory name to authority_abandoned_nodes."
+    'Pass the vault password, or repair the variable file; "ansible-inventory -i INVENTORY --host NAME" shows the '
+    "error. If a host is not a node, or you want to give its node up, add its inventory name to "
+    "authority_abandoned_nodes."
 )
 
 
@@ -36,4 +38,4 @@ def explain_refusal(
         sentences.append(f"{UNSEEN} ({len(unseen)}): {abbreviate(unseen)}.")
     if comparison.failure:
         sentences.append(f"{UNREAD}, so billet may have admitted any of these hosts.")
-    return [*sentences, REMEDY, CLEAR_ADVICE] if unseen else [*sentences, REMEDY]
+    return [*sentences, REMEDY, comparison.clear_advice(unseen)] if unseen else [*sentences, REMEDY]

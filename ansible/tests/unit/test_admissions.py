@@ -1,7 +1,12 @@
+import shlex
+
 import pytest
+from support import run_action
 
 from plugins.module_utils.errors import Refusal
 from plugins.modules.admission_info import parse_admitted
+from plugins.plugin_utils.admissions import Installation
+from plugins.plugin_utils.renewal import Progress, State
 
 TABLE = """\
 NODE      FINGERPRINT  STATE     HOW       ASKED
@@ -23,3 +28,42 @@ def test_only_approved_nodes_are_admitted():
 def test_unknown_output_is_not_an_empty_list(output):
     with pytest.raises(Refusal):
         parse_admitted(output)
+
+
+@pytest.mark.parametrize("text", ["two words", "it's", "$HOME;*"])
+def test_a_setting_stays_one_word_of_a_command(text):
+    command = Installation("a", text, text, text).command("nodes")
+    assert shlex.split(command) == ["sudo", "-u", text, text, "nodes", "--config", text]
+
+
+GONE, EMPTY, FAILED, STOPPED = {"admitted": ["gone"]}, {"admitted": []}, {"msg": "no DSN"}, {"skipped": True}
+
+
+@pytest.mark.parametrize(
+    ("standby", "active", "named"),
+    [
+        (GONE, GONE, ["active"]),
+        (GONE, EMPTY, ["standby"]),
+        (GONE, {"admitted": ["other"]}, ["standby", "active"]),
+        (FAILED, EMPTY, ["standby"]),
+        (FAILED, FAILED, ["active"]),
+        (STOPPED, STOPPED, ["active"]),
+    ],
+)
+def test_a_command_has_the_settings_of_the_controller_that_holds_the_list(standby, active, named):
+    hostvars = {
+        host: {
+            "_node": Progress(State.READY).as_result(),
+            "_admissions": result,
+            "_installation": {"user": host, "binary": f"/{host}/billet", "config": f"/{host}.yaml"},
+        }
+        for host, result in {"standby": standby, "active": active}.items()
+    }
+    hosts = list(hostvars)
+    plan = {"active": "active", "restarts": hosts, "steps": dict.fromkeys(hosts)}
+    variables = {"hostvars": hostvars, "groups": {"all": hosts}}
+    result = run_action("check_nodes", variables, plan=plan, hosts=hosts, doubtful=[], unloadable=[], abandoned=[])
+    warning = result["report"][-1]
+    for host in hosts:
+        command = f'"sudo -u {host} /{host}/billet nodes pending --all --config /{host}.yaml"'
+        assert (command in warning) is (f" on {host}" in warning) is (host in named)

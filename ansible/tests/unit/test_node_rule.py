@@ -151,6 +151,10 @@ def test_every_layout_follows_the_rule(process, monkeypatch):
             assert refused, layout
             assert State.NOT_RENEWED.value in verdict.state.value + verdict.detail or "missing" in deciding, layout
 
+        # Only a running node renews, and only its own certificate.
+        advice = renewal.advise(verdict.state, {"h": verdict})
+        assert ("Wait" in advice) is (process == "unrenewed"), layout
+
         # A running, renewed node is never refused for a file that it does not use. An enabled unit is a second node.
         if deciding and deciding <= {"renewed", "loopback"}:
             assert verdict.state is State.READY, layout

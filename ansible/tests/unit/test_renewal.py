@@ -1,5 +1,5 @@
 import pytest
-from support import DAY, NEW, NOW, OLD, run_action
+from support import DAY, INSTALLED, NEW, NOW, OLD, run_action
 
 from plugins.plugin_utils.renewal import REMEDIES, NodeFiles, Progress, State, judge, summarize
 
@@ -47,6 +47,12 @@ def test_a_large_fleet_takes_one_line_for_each_state():
     ]
 
 
+def test_only_the_running_nodes_are_told_to_wait():
+    (_, line) = summarize({host: Progress(State.NOT_RENEWED, running=host == "b") for host in "abc"})
+    assert line.startswith("has not renewed (3): a, b, c. Wait for the renewal on b, or issue")
+    assert "No running node uses the certificate on a, c, so" in line
+
+
 def found(state, **fields):
     return Progress(state).as_result() | {"listed": True} | fields
 
@@ -60,7 +66,7 @@ def check_nodes(a, n1, abandoned=(), admissions=None, doubtful=(), **variables):
         "check_nodes",
         {
             "groups": {"all": ["a", "n1"]},
-            "hostvars": {"a": {"_node": a, "_admissions": admissions}, "n1": {"_node": n1}},
+            "hostvars": {"a": {"_node": a, "_admissions": admissions, **INSTALLED}, "n1": {"_node": n1}},
             **variables,
         },
         plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},

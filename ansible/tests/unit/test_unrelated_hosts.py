@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 import support
 from ansible.errors import AnsibleParserError
-from support import run_action
+from support import INSTALLED, run_action
 
 from plugins.plugin_utils.action import Action
 from plugins.plugin_utils.renewal import Progress, State
@@ -34,7 +34,7 @@ def _vaults(monkeypatch):
 
 def retire(others, admissions, abandoned=(), n1=READY):
     """Runs both actions on the controller a, the node n1 and the other hosts, which are in no group."""
-    hostvars = {"a": {"_node": SERVER, "_admissions": admissions}, "n1": {"_node": n1}, **others}
+    hostvars = {"a": {"_node": SERVER, "_admissions": admissions, **INSTALLED}, "n1": {"_node": n1}, **others}
     variables = {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": ["a", "n1"]}}
     found = run_action("find_nodes", variables, groups=["ours"])
     candidates = {key: found[key] for key in ("hosts", "doubtful", "unloadable")}

@@ -84,7 +84,7 @@ func serveGitHub(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"sessionId": "3f8a1c22-0000-4000-8000-000000000001", "ownerName": "o",
 			"runnerScaleSet": %s, "messageQueueUrl": "https://api.github.com/queue",
 			"messageQueueAccessToken": "q", "statistics": {}}`, scaleSet)
-	case strings.Contains(path, "/sessions/"):
+	case strings.Contains(path, "/sessions/"), r.Method == http.MethodDelete:
 		w.WriteHeader(http.StatusNoContent)
 	case strings.Contains(path, "runnerscalesets"):
 		fmt.Fprintf(w, `{"count": 1, "value": [%s]}`, scaleSet)

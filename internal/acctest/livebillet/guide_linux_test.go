@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -34,11 +33,20 @@ func newSite(t *testing.T, controllers int) *site {
 	// The guide also starts a node, which the hosts of other tests must not see.
 	program := filepath.Join(d.Dir, NodeProgram)
 	must(t, os.Link(d.Billet, program))
-	// Nodes run as the service account here, so that account stands in for root on a node.
+	// Nodes run as the service account here, so that account stands in for root on a node. Every other
+	// command must name billet's account: as the guides spell it, or as the inventory does.
 	s.prelude = fmt.Sprintf(`
-billet() { setpriv --reuid %d --regid %d --clear-groups %s "$@"; }
-sudo() { [ "$1 $2 $3" = "-u billet billet" ] && shift 2 && "$@"; }
-`, d.Account.UID, d.Account.GID, paste.Command(program))
+as_service() { setpriv --reuid %d --regid %d --clear-groups "$@"; }
+billet() { [ "$1" = node ] && as_service %[3]s "$@"; }
+sudo() {
+  case "$1 $2 $3" in
+    "-u billet billet") shift 3 && as_service %[3]s "$@" ;;
+    "-u %[4]s "*) shift 2 && as_service "$@" ;;
+    *) [ "$1" = billet ] && "$@" ;;
+  esac
+}
+`, d.Account.UID, d.Account.GID, paste.Command(program), d.Account.User)
+	s.env = append(s.env, "SSL_CERT_FILE="+shared.githubCA)
 	for i := range controllers {
 		c := d.AddController(fmt.Sprint("controller", i))
 		s.controllers, s.hosts = append(s.controllers, c), append(s.hosts, c.host())
@@ -207,17 +215,9 @@ func (s *site) enrollTwice() {
 	controller, node := s.controllers[0], s.deployment.AddNode("node")
 	s.values["NODE"], s.values["CURRENT"] = node.Name, s.values["OLD"]
 	must(t, node.Enroll(s.values["OLD"]))
-	find := func(pattern, text string) string {
-		t.Helper()
-		match := regexp.MustCompile(pattern).FindStringSubmatch(text)
-		if match == nil {
-			t.Fatalf("no match for %q in:\n%s", pattern, text)
-		}
-		return match[1]
-	}
-	s.values["FORMER_KEY"] = find(`node +(SHA256:\S+)`,
+	s.values["FORMER_KEY"] = s.find(`node +(SHA256:\S+)`,
 		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending")))
-	s.values["TOKEN"] = find(`--join-token (\S+)`,
+	s.values["TOKEN"] = s.find(`--join-token (\S+)`,
 		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes deny")))
 
 	enrolling, err := start(s.command(node.host(), guideBlock(t, enrollHeading, "--enroll")))

@@ -129,11 +129,24 @@ func (o *operator) run(h host, script string) string {
 	return string(output)
 }
 
-func (o *operator) wantFailure(h host, script string) {
+// wantFailure runs a script that must fail, and returns its output.
+func (o *operator) wantFailure(h host, script string) string {
 	o.t.Helper()
-	if output, err := o.command(h, script).CombinedOutput(); err == nil {
+	output, err := o.command(h, script).CombinedOutput()
+	if err == nil {
 		o.t.Fatalf("%s\nsucceeded:\n%s", script, output)
 	}
+	return string(output)
+}
+
+// find returns the last group of the pattern's first match, or the match if there is no group.
+func (o *operator) find(pattern, text string) string {
+	o.t.Helper()
+	match := regexp.MustCompile(pattern).FindStringSubmatch(text)
+	if match == nil {
+		o.t.Fatalf("no match for %q in:\n%s", pattern, text)
+	}
+	return match[len(match)-1]
 }
 
 // provision publishes a new authority as OLD, and adopts it on the hosts.

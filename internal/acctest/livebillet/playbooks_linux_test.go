@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -90,8 +89,8 @@ control_plane:
 	}
 	fmt.Fprint(inventory, "linux:\n  hosts:\n")
 	for _, n := range nodes {
-		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, ca: %q}}}}\n",
-			n.Name, n.Cert, n.CA)
+		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, ca: %q}}}, authority_billet_binary: %q}\n",
+			n.Name, n.Cert, n.CA, n.Program)
 	}
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory.yaml"), []byte(inventory.String()), 0o644))
 }
@@ -158,12 +157,10 @@ func TestDeny_ClearsANodeFromTheWarningOfRetire(t *testing.T) {
 	if output := s.run(host{}, progress); !strings.Contains(output, unseen) {
 		t.Fatalf("the count does not name the node that is gone:\n%s", output)
 	}
-	list := s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending"))
-	row := regexp.MustCompile(`gone +(SHA256:\S+)`).FindStringSubmatch(list)
-	if row == nil {
-		t.Fatalf("the list has no fingerprint of the node that is gone:\n%s", list)
-	}
-	s.controllers[0].MustRun("nodes", "deny", "gone", "--fingerprint", row[1])
+	const heading = "If retire warns about admitted nodes"
+	list := s.run(s.hosts[0], blockOf(t, "ca-rotation", heading, "nodes pending"))
+	s.values["NODE"], s.values["NODE_KEY"] = "gone", s.find(`gone +(SHA256:\S+)`, list)
+	s.run(s.hosts[0], blockOf(t, "ca-rotation", heading, "nodes deny"))
 	if output := s.run(host{}, progress); strings.Contains(output, "Warning:") {
 		t.Errorf("a warning remains:\n%s", output)
 	}

@@ -64,10 +64,12 @@ func TestAdopt_Refusals(t *testing.T) {
 	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
 
 	otherFingerprint := "-eauthority_fingerprint=" + harness.Fingerprint("a")
-	f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint)
-	f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint, "--check")
+	const export = "terraform output -json ansible_vars >authority.json"
+	harness.Wants(t, f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint), export)
+	harness.Wants(t, f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint, "--check"), export)
 	f.mintUnrelated(f.controllers[0])
 	f.refuses("adopt", "hold different authorities", "--check")
+	f.refuses("adopt", "hold different authorities")
 }
 
 func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {

@@ -54,7 +54,8 @@ func TestRetire_TrustsARunningNodeAndNoSingleFileOfAStoppedNode(t *testing.T) {
 	moved.start()
 
 	wantsAll(t, f.refuses("retire", "The retirement would disconnect"),
-		"has not renewed (2): former (/etc/billet/billet.yaml, ", lazy.verdict()+". Wait",
+		"has not renewed (2): former (/etc/billet/billet.yaml, ", lazy.verdict()+". Wait for the renewal on lazy,",
+		"No running node uses the certificate on former,",
 		"its files disagree (2): idle ("+verdict("has not renewed", packagedConfig, stale.certificate)+"; "+
 			verdict("ready", idle.config, idle.certificate)+"), variable (",
 		"ready (needs no certificate; "+packagedConfig+"); "+verdict("has not renewed", variable.certificate)+

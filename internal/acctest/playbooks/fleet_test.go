@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -111,6 +112,12 @@ func (f *fleet) hostCommand(c *controller, arguments ...string) {
 	if err != nil {
 		f.t.Fatalf("%v on %s: %v\n%s", arguments, c.name, err, output)
 	}
+}
+
+// denyCommand is the command that retire prints for an admitted node whose machine is gone.
+func (f *fleet) denyCommand() string {
+	return paste.Command("sudo", "-u", f.billet.account().User, f.billet.binary(), "nodes", "deny", "NAME",
+		"--fingerprint", "FINGERPRINT", "--config", f.controllers[0].config)
 }
 
 // rotateByHand performs the steps of a manual rotation, as far as the controller restart.

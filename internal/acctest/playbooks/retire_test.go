@@ -60,7 +60,8 @@ func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) 
 	f.breakSudo("no-sudo")
 	restore := f.makeUnreachable("away")
 	wantsAll(t, f.refuses("retire", "The retirement would disconnect"), "1 of 6 nodes",
-		"has not renewed (2): "+verdict("a", f.controllers[0].config, colocated.certificate)+", "+lazy.verdict()+". Wait",
+		"has not renewed (2): "+verdict("a", f.controllers[0].config, colocated.certificate)+", "+lazy.verdict()+
+			". No running node uses the certificate on a, n1,",
 		"is unreachable (1): away (", "cannot be read (1): mistyped",
 		"failed (1): no-sudo (", "sudo: account has expired). Correct")
 	restore()

@@ -104,6 +104,6 @@ func TestRetire_NamesTheUnseenNodesInTheCountAndAtTheEnd(t *testing.T) {
 
 	const unseen = "billet has admitted nodes for which no host showed a certificate (2): away, by-hand."
 	report, closing, _ := strings.Cut(f.play("retire"), "TASK [Show the next steps]")
-	wantsAll(t, report, "1 of 1 nodes are ready. "+unseen, "under another name: by-hand.", "billet nodes deny")
-	wantsAll(t, closing, unseen, "is now cut off", "billet nodes deny")
+	wantsAll(t, report, "1 of 1 nodes are ready. "+unseen, "under another name: by-hand.", f.denyCommand())
+	wantsAll(t, closing, unseen, "is now cut off", f.denyCommand())
 }

@@ -1,0 +1,121 @@
+package livebillet
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// printed returns the first quoted command in Ansible's JSON output that contains text.
+func (s *site) printed(text, output string) string {
+	s.t.Helper()
+	return s.find(`\\"([^"\n]*`+text+`[^"\n]*)\\"`, output)
+}
+
+// startOverlap rotates, and returns the guide's command that reports the nodes' progress.
+func (s *site) startOverlap(nodes ...*Node) (progress string) {
+	s.t.Helper()
+	s.useTerraform()
+	s.useAnsible(nodes...)
+	s.env = append(s.env, "TF_CLI_ARGS_apply=-auto-approve")
+	s.run(host{}, "terraform output -json ansible_vars >authority.json")
+	s.rotateByHand()
+	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Rotate", "retire --check"))
+}
+
+func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
+	s := newSite(t, 1)
+	block := func(text string) string { return blockOf(t, "controllers", "3. Start billet and enroll nodes", text) }
+	node := s.deployment.AddNode("node")
+	must(t, os.Remove(node.TLSDir))
+	s.values["NODE"], s.values["FINGERPRINT"] = node.Name, s.values["OLD"]
+	s.values["TOKEN"] = s.find(`--join-token (\S+)`, s.run(s.hosts[0], block("ca token")))
+
+	enrolling, err := start(s.command(node.host(), block("--enroll")))
+	must(t, err)
+	defer enrolling.stop()
+	key, err := enrolling.await(`this node's fingerprint +(\S+)\s`)
+	must(t, err)
+	must(t, s.controllers[0].awaitRequest(key[1], enrolling))
+	s.values["NODE_KEY"] = key[1]
+	s.run(s.hosts[0], block("nodes approve"))
+	must(t, enrolling.wait())
+	s.wantConnected(node)
+
+	// billet asks for the organization's name.
+	s.find("deleted scale set", s.run(s.hosts[0], "echo acme | "+blockOf(t, "teardown", "Destroy", "billet teardown")))
+}
+
+func TestRetire_PrintsBilletCommandsThatRunAsPrinted(t *testing.T) {
+	s := newSite(t, 1)
+	controller := s.controllers[0]
+	// The path of this configuration needs quotes.
+	moved := filepath.Join(filepath.Dir(controller.Config), "my $billet.yaml")
+	must(t, os.Link(controller.Config, moved))
+	controller.Config = moved
+	kept := controller.Issue("kept")
+	controller.Issue("gone")
+	controller.Issue("sold")
+	progress := s.startOverlap(kept) + " -i others.yaml"
+	s.issueByGuide(kept)
+	s.run(host{}, `echo 'databases: {hosts: {db: {ansible_connection: local}}}' >others.yaml &&
+		mkdir host_vars && echo 'invalid: [' >host_vars/db.yml`)
+
+	output := s.wantFailure(host{}, progress)
+	for name, message := range map[string]string{"gone": "Warning: billet has.*", "sold": `"msg": "These hosts may be.*`} {
+		advice := s.find(message, output)
+		list := s.run(host{}, s.printed("nodes pending", advice))
+		s.values["NAME"], s.values["FINGERPRINT"] = name, s.find(name+` +(SHA256:\S+)`, list)
+		s.run(host{}, s.printed("nodes deny", advice))
+	}
+	s.values["INVENTORY"], s.values["NAME"] = "others.yaml", "db"
+	s.find("YAML", s.wantFailure(host{}, s.printed("ansible-inventory", output)))
+	s.find(`"1 of 1 nodes are ready\."`, s.run(host{}, progress))
+
+	controller.Stop()
+	advice := s.find("Warning: The list of admitted nodes could not be read.*", s.wantFailure(host{}, progress))
+	s.find(`kept +SHA256:\S+ +approved`, s.run(host{}, s.printed("nodes pending", advice)))
+}
+
+func TestRetire_AdviceWorksForNodesThatDoNotRenew(t *testing.T) {
+	s := newSite(t, 1)
+	controller := s.controllers[0]
+	reinstalled, stopped, former := controller.Issue("reinstalled"), controller.Issue("stopped"), controller.Issue("former")
+	progress := s.startOverlap(reinstalled, stopped, former)
+	s.run(reinstalled.host(), "rm /etc/billet/tls/*")
+	s.wantCutOff(reinstalled)
+	must(t, os.Remove(former.Config))
+
+	output := s.wantFailure(host{}, progress)
+	s.find(`has no certificate \(1\): reinstalled \S+ Issue a new certificate`, output)
+	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Start the node.*`+
+		`no longer a node, add its name to authority_abandoned_nodes`, output)
+
+	s.issueByGuide(reinstalled)
+	stopped.Renew()
+	s.find("2 of 2 nodes are ready", s.run(host{},
+		strings.TrimSuffix(progress, "--check")+"-e authority_abandoned_nodes=former"))
+	s.wantConnected(reinstalled, stopped)
+	s.wantCutOff(former)
+}
+
+func TestAdopt_AdviceReplacesStaleVariables(t *testing.T) {
+	s := newSite(t, 1)
+	added := s.deployment.AddController("added")
+	s.controllers = append(s.controllers, added)
+	s.startOverlap()
+
+	const adopt = "ansible-playbook -i inventory.yaml -e @authority.json billetdev.authority.adopt --limit added"
+	output := s.wantFailure(host{}, adopt)
+	finding := fmt.Sprintf("The store holds %s. authority_fingerprint is %s", s.values["NEW"], s.values["OLD"])
+	if !strings.Contains(output, finding) || strings.Contains(output, "--fingerprint") {
+		t.Errorf("the refusal is not in terms of the playbook's variable:\n%s", output)
+	}
+	remedy := s.printed("terraform apply", output) + " && " + s.printed("terraform output", output)
+	// The rotation guide prints the same commands.
+	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", remedy))
+	s.run(host{}, adopt)
+	s.run(added.host(), "authority status --fingerprint NEW")
+}
