@@ -7,6 +7,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
@@ -14,9 +15,7 @@ const savedKubeconfig = `kubernetes = { config_path = "saved" }`
 
 func TestAccKubeconfig_SavedWithoutRawNamesTheFlag(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("kubectl"); err != nil {
-		t.Skip("kubectl is not on PATH")
-	}
+	programs.Require(t, "kubectl")
 	e, dir := harness.NewEndpoint(t), t.TempDir()
 	proxy := e.RecordingProxy
 	tokenOnly := strings.Replace(connecttest.Kubeconfig("c", proxy.URL, "", e.Account.Token),
