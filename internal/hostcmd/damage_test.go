@@ -111,11 +111,11 @@ func TestDamagedHost_IsNotCalledNewerIfItMissedAStepOfTheRotation(t *testing.T) 
 	serving, _ := f.Publisher()
 	h := &hosts{t: t, store: "file=" + f.Store}
 	beforeRotation, beforeRetirement := t.TempDir(), t.TempDir()
-	repair := func(dir, finding string) {
+	repair := func(dir, finding, condition string) {
 		t.Helper()
 		shellIn(t, dir, ": >ca/ca.crt")
 		message := h.run(failed, "adopt", dir)
-		harness.Wants(t, message, finding, "Only if the nodes trust")
+		harness.Wants(t, message, finding, condition)
 		harness.WantsNot(t, message, "newer")
 		repairFromGuide(t, dir)
 		h.run(changed, "adopt", dir)
@@ -124,12 +124,12 @@ func TestDamagedHost_IsNotCalledNewerIfItMissedAStepOfTheRotation(t *testing.T) 
 	h.run(changed, "adopt", beforeRotation)
 	old, _ := f.Rotate(serving)
 	h.run(changed, "publish", serving)
-	repair(beforeRotation, "as after a missed rotation or an undo")
+	repair(beforeRotation, "as after a missed rotation or an undo", "Only if the nodes trust")
 
 	h.run(changed, "adopt", beforeRetirement)
 	f.Retire(serving)
 	h.run(changed, "publish", serving)
-	repair(beforeRetirement, "but not this host's previous authority, "+old)
+	repair(beforeRetirement, "but not this host's previous authority, "+old, "Only if a node still needs")
 }
 
 // consentFlags returns the command and the flags of a printed consent.

@@ -23,7 +23,7 @@ var remedyUnexpected = "Check --store and --state-dir. After a rotation or its u
 
 const (
 	remedyEmptyStore = "Check --store and --region. Then run publish on " +
-		wireshare.ServingController + " or, for a new deployment, terraform apply."
+		wireshare.ServingController + ". " + wireshare.HowToFillWithoutController
 
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +

@@ -141,7 +141,7 @@ func addPrevious(info *Info, cert *x509.Certificate, place func(string) string) 
 	if info.PreviousFingerprint == info.Fingerprint {
 		return &FileError{Place: place(PreviousCertificateName), Err: ErrNotAuthority,
 			Detail: "the previous and current authorities have the same key, as after an interrupted rotation",
-			Repair: "move ca-previous.key and ca-previous.crt aside, then rotate again"}
+			Repair: restartRotation}
 	}
 	info.PreviousCertificateSHA256 = derSum(cert)
 	info.PreviousNotAfter = cert.NotAfter.UTC()

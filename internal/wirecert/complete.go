@@ -7,8 +7,6 @@ import (
 	"strconv"
 )
 
-const restorePair = "restore both files from the same backup"
-
 // plainName matches a file name that is safe to print: each part is too short to hold a key.
 var plainName = regexp.MustCompile(`^[\w-]{0,20}(\.[\w-]{1,10}){0,2}$`)
 

@@ -68,10 +68,10 @@ func (r *Refusal) Explain(w Wording) string {
 // therefore change nothing, or check its own precondition. Neither the state nor the store's
 // history can tell an overwrite from a rotation, so the command asks the serving controller.
 func (r *Refusal) firstCommand(w Wording) string {
+	location, note := onController(w.Location)
 	command := func(name string, flags ...string) string {
-		location, note := onController(w.Location)
 		return paste.Block(paste.Command(
-			slices.Concat([]string{"terraform-provider-billet", name}, location, flags)...)) + note
+			slices.Concat([]string{"terraform-provider-billet", name}, location, flags)...))
 	}
 	// A host that holds the accepted authority may have missed a rotation, and publish would succeed
 	// there.
@@ -86,11 +86,16 @@ func (r *Refusal) firstCommand(w Wording) string {
 		!slices.Contains(held, r.Accepted):
 		return "Run this on " + ServingController + ", and on no other host. The command publishes " +
 			"only the accepted authority or its successor:" + command("publish", slices.Concat(
-			w.PublishFlags, []string{"--fingerprint", r.Accepted, "--allow-replacing-published", r.Published})...)
+			w.PublishFlags, []string{"--fingerprint", r.Accepted, "--allow-replacing-published", r.Published})...) + note
+	case r.isAny(ErrPublishedMissing, ErrGone, ErrLost, ErrAcceptedGone) && r.Published == "" && r.Accepted != "":
+		// status comes first, because publish would also fill a store whose name is wrong.
+		return compare + "If that controller holds the accepted authority, run this there. The command " +
+			"refuses any other authority:" +
+			command("publish", slices.Concat(w.PublishFlags, []string{"--fingerprint", r.Accepted})...) + note
 	case r.isAny(ErrDiffer):
-		return "Keeping the wrong authority disconnects every node. " + compare
-	case len(r.Consents) > 0, r.isAny(ErrPublishedMissing, ErrGone, ErrLost):
-		return compare
+		return "Keeping the wrong authority disconnects every node. " + compare + note
+	case len(r.Consents) > 0, r.isAny(ErrPublishedMissing, ErrGone, ErrLost, ErrNothingToAdopt):
+		return compare + note
 	}
 	return ""
 }

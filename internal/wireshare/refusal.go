@@ -15,6 +15,11 @@ const (
 	// without checking the nodes.
 	HowToRetire = `To check the nodes and then retire, follow "Rotate" in the provider's guide ` +
 		`"Rotate billet's CA".`
+	// HowToFillWithoutController follows the advice to publish to an empty store. Without a state, a
+	// new deployment and a lost authority look alike.
+	HowToFillWithoutController = "If every controller has lost the authority, restore a backup: see " +
+		`"Restore the authority" in the provider's guide "Back up and restore". Only for a new ` +
+		"deployment, run terraform apply once with mint_if_absent = true, and then set it to false."
 	// HowToRestoreVersion is the advice for a store that holds no valid document. The last valid
 	// version may hold a retired authority.
 	HowToRestoreVersion = `follow "Restore a damaged store" in the provider's guide "Stores and KMS ` +

@@ -16,34 +16,56 @@ import (
 
 func TestGolden_DamagedHostRemediesAreUnchanged(t *testing.T) {
 	host, _, _ := exampleStates()
-	var diags []diag.Diagnostic
-	for _, damage := range []func(dir string) error{
-		func(dir string) error { return os.Truncate(wirecert.Path(dir, wirecert.CertificateName), 0) },
-		func(dir string) error { return os.Remove(wirecert.Path(dir, wirecert.MarkerName)) },
+	old, oldErr := wirecerttest.NewPair(wirecerttest.Options{})
+	next, nextErr := wirecerttest.NewPair(wirecerttest.Options{})
+	if err := errors.Join(oldErr, nextErr); err != nil {
+		t.Fatal(err)
+	}
+	var (
+		empty   wirecert.Info
+		before  = wirecert.Info{Fingerprint: old.Fingerprint}
+		overlap = wirecert.Info{Fingerprint: next.Fingerprint, PreviousFingerprint: old.Fingerprint}
+		retired = wirecert.Info{Fingerprint: next.Fingerprint}
+		ahead   = wirecert.Info{Fingerprint: otherPrint, PreviousFingerprint: next.Fingerprint}
+		behind  = wirecert.Info{Fingerprint: old.Fingerprint, PreviousFingerprint: otherPrint}
+		diags   []diag.Diagnostic
+	)
+	truncate := func(path string) error { return os.Truncate(path, 0) }
+	for _, c := range []struct {
+		previous *wirecerttest.Pair
+		damage   func(path string) error
+		files    []string
+		stores   []wirecert.Info
+	}{
+		{nil, truncate, []string{wirecert.CertificateName}, []wirecert.Info{retired, before, empty, overlap, ahead}},
+		{nil, truncate, []string{wirecert.CertificateName, wirecert.KeyName}, []wirecert.Info{overlap}},
+		{&old, os.Remove, []string{wirecert.MarkerName}, []wirecert.Info{overlap, behind, empty, retired}},
+		{&old, os.Remove, []string{wirecert.CertificateName}, []wirecert.Info{before, retired, empty}},
+		{&old, os.Remove, []string{wirecert.PreviousKeyName}, []wirecert.Info{behind}},
+		{&old, os.Remove, []string{wirecert.CertificateName, wirecert.KeyName}, []wirecert.Info{retired}},
 	} {
 		dir := t.TempDir()
-		_, minted := wirecerttest.Mint(dir, wirecerttest.Options{})
-		state, read := wirecert.Read(dir, wirecerttest.Deployment)
-		if err := errors.Join(minted, read, damage(dir)); err != nil {
+		err := wirecerttest.Write(dir, wirecerttest.Files(wirecerttest.Deployment, next, c.previous))
+		for _, name := range c.files {
+			err = errors.Join(err, c.damage(wirecert.Path(dir, name)))
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
-		_, err := wirecert.Read(dir, wirecerttest.Deployment)
+		_, err = wirecert.Read(dir, wirecerttest.Deployment)
 		damaged, ok := errors.AsType[*wirecert.DamageError](err)
 		if !ok {
 			t.Fatalf("got %v, want a DamageError", err)
 		}
-		held := state.Authority.Info()
-		stable := strings.NewReplacer(dir, host.dir(), held.Fingerprint, newPrint)
-		for _, c := range []struct {
-			cause     error
-			published string
-		}{
-			{damaged.WithPublished(held), newPrint},
-			{damaged.WithPublished(wirecert.Info{Fingerprint: oldPrint}), oldPrint},
-			{damaged.WithEmptyStore(), ""},
-		} {
+		stable := strings.NewReplacer(dir, host.dir(), next.Fingerprint, newPrint, old.Fingerprint, oldPrint).Replace
+		for _, published := range c.stores {
+			cause := damaged.WithEmptyStore()
+			if published != empty {
+				cause = damaged.WithPublished(published)
+			}
 			diags = append(diags, operationFailed(host, host, &wireshare.Refusal{Err: wireshare.ErrLocalUnreadable,
-				Cause: errors.New(stable.Replace(c.cause.Error())), Published: c.published}))
+				Cause: errors.New(stable(cause.Error())), Published: stable(published.Fingerprint),
+				PublishedPrevious: stable(published.PreviousFingerprint)}))
 		}
 	}
 	golden.Check(t, "authority_damaged_host", diags)

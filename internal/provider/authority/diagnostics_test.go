@@ -86,6 +86,7 @@ func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 			Staging: host.dir() + "/ca.installing"}, absent},
 		{host, unreadable, old}, {storeOnly, noHost, unreadable},
 		{storeOnly, noHost, absent}, {storeOnly, noHost, other}, {created, noHost, absent},
+		{host, other, absent},
 	} {
 		refuse(c.state, wireshare.Observation{Local: c.local, Published: c.published},
 			wireshare.Settings{Remembers: true})

@@ -200,7 +200,8 @@ func operationFailed(planned, state model, err error) diag.Diagnostic {
 		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
 			planned.heading(), finding(err), written, causeOf(err), remedyOf(err)))
 	}
-	if errors.Is(refusal, wireshare.ErrDiffer) { // the accepted authority helps the reader to choose
+	// These refusals do not depend on the accepted authority, but their remedies do.
+	if errors.Is(refusal, wireshare.ErrDiffer) || errors.Is(refusal, wireshare.ErrLost) {
 		refusal.Accepted = attrs.Fingerprint(state.Fingerprint)
 	}
 	detail := refusal.Explain(refusalWording(planned, refusal, written))

@@ -37,7 +37,7 @@ const (
 var remedies = map[error]string{
 	wireshare.ErrLost:             howToRestore,
 	wireshare.ErrGone:             howToRestore,
-	wireshare.ErrNothingToAdopt:   howToFillStore,
+	wireshare.ErrNothingToAdopt:   howToFillStore + " " + wireshare.HowToFillWithoutController,
 	wireshare.ErrPublishedMissing: howToFillStore,
 	wireshare.ErrPlanChanged:      "Plan again and review the new plan.",
 	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
