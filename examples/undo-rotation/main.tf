@@ -8,6 +8,9 @@
 #   terraform apply -var promote=SHA256:... # undoes it
 #   terraform apply                         # removes the consent
 #
+# Never set generation back: that rotates again, and discards the old key. If you add
+# primary_key_fingerprint, move that pin to the promoted key in the apply that undoes the rotation.
+#
 # An agent that cannot reach the API server misses a rotation, and cannot communicate with the other
 # agents. The undo returns those agents to the key that the stale agent still holds.
 terraform {

@@ -159,11 +159,14 @@ func (h History) Inherit(predecessor History) History {
 // Prior returns the History's part of a decision. Once a read has found the key lost, the key in
 // use takes the accepted key's place: restoring the accepted key would be an unplanned rotation.
 func (h History) Prior() Prior {
-	prior := Prior{Accepted: h.Accepted, AcceptedUID: h.AcceptedUID, NeverRead: h.NeverRead, Drop: h.Kept}
+	prior := Prior{
+		Accepted: h.Accepted, AcceptedUID: h.AcceptedUID, Previous: h.Previous, NeverRead: h.NeverRead, Drop: h.Kept,
+	}
 	switch inUse := h.InUse(); {
+	case inUse == h.Accepted:
 	case h.Found == "":
-		prior.Accepted = inUse
-	case inUse != h.Accepted:
+		prior.Accepted, prior.Previous = inUse, h.Accepted
+	default:
 		prior.LastSeen = inUse
 	}
 	return prior
@@ -177,6 +180,8 @@ type Prior struct {
 	// AcceptedUID affects no decision. It lets a message tell a changed key from a recreated Secret
 	// or a different cluster.
 	AcceptedUID types.UID
+	// Previous is the primary key before Accepted. It affects no decision, only the remedy.
+	Previous string
 	// LastSeen is the key in use, if that key is not Accepted.
 	LastSeen string
 	// NeverRead is History.NeverRead.

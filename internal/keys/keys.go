@@ -7,8 +7,8 @@
 // Outside this package, keys are known only by their fingerprints.
 //
 // EnsureSecret reads the Secret, decides, writes, and reads back a write that failed. Decide is its
-// decision table. Run watches the Secret afterwards and restores lost keys. DeleteAccepted deletes
-// the Secret, and Reveal only reads it.
+// decision table, and WithRemedy chooses the way out of a refusal. Run watches the Secret afterwards
+// and restores lost keys. DeleteAccepted deletes the Secret, and Reveal only reads it.
 package keys
 
 import (
@@ -103,7 +103,7 @@ func (r Request) decide(observed Observation) (Action, *Keyring, error) {
 		return Restore, r.Deleted, nil
 	}
 	action, err := Decide(observed, r.Supplied.Fingerprints(), r.Input)
-	return action, r.Supplied, err
+	return action, r.Supplied, WithRemedy(err, observed, r.Supplied.Fingerprints(), r.Input)
 }
 
 // checkRestored fails if the restored primary key is not the pinned key or the planned key. The
@@ -112,7 +112,7 @@ func checkRestored(restored Observation, in Input) error {
 	identity, primary := identify(restored, in.Prior), restored.Primary()
 	switch {
 	case !in.Settings.allowsPrimary(primary):
-		return &PinnedError{Identity: identity, Pinned: in.Settings.Pinned, Live: primary}
+		return WithRemedy(&PinnedError{Identity: identity, Pinned: in.Settings.Pinned, Live: primary}, restored, nil, in)
 	case in.Reviewed.Primary != "" && in.Reviewed.Primary != primary:
 		return &ChangedError{Identity: identity, Planned: in.Reviewed.Primary, Live: primary}
 	}

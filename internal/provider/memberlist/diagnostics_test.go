@@ -158,10 +158,8 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	var diags []diag.Diagnostic
 	for _, err := range []error{
 		&keys.GoneError{Accepted: oldKey}, &keys.GoneError{Accepted: oldKey, Identity: recreated},
-		&keys.PinnedError{Pinned: oldKey, Live: newKey, Identity: keys.Identity{LiveUID: "UID-1"}}, &keys.PinnedError{Pinned: oldKey},
-		&keys.PinnedError{Pinned: oldKey, Rotation: true}, &keys.PinnedError{Pinned: oldKey, Promote: newKey},
 		secondWriterError{&keys.ChangedError{Planned: newKey}},
-		&keys.ChangedError{Planned: oldKey, Live: newKey}, &keys.SameKeysError{Live: oldKey},
+		&keys.ChangedError{Planned: oldKey, Live: newKey},
 		&keys.PromoteError{Promote: newKey, Live: []string{oldKey}},
 		&keys.PromoteError{Promote: newKey, Live: []string{oldKey, newKey}, Rotation: true},
 		&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime},

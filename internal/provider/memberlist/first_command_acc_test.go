@@ -106,14 +106,19 @@ func TestAccFirstLine_RestoresOnlyKeyInUse(t *testing.T) {
 		"rotated elsewhere, then deleted": {func(o operator) { o.rotateElsewhere(); o.env.Remove() }, missing, "c", ""},
 		"deleted, pinned":                 {func(o operator) { o.env.Remove() }, missing, "a", pin("a")},
 		"deleted, pinned, no state": {
-			func(o operator) { o.forget(""); o.env.Remove() }, "Primary key does not match", "a", pin("a")},
+			func(o operator) { o.forget(""); o.env.Remove() }, pinRefusal, "a", pin("a")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			o, w := newOperator(t, labels)
 			test.incident(o)
 			o.Configure(w.Config(labels + test.pin))
-			line, before := firstCommand(t, o.Plan(harness.Refused), test.summary), w.Secrets()
+			output := o.Plan(harness.Refused)
+			line, before := firstCommand(t, output, test.summary), w.Secrets()
+			if test.summary == pinRefusal { // without a state, the backup may be a different cluster's backup
+				o.changesNothing(name, line)
+				line = harness.Pasted(t, output, "keys_wo")
+			}
 			o.Configure(w.Config(labels + test.pin + line))
 			for backup, refusal := range map[string]string{
 				harness.KeyLine("r"): "keys_wo does not", harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",

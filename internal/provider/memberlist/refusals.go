@@ -18,43 +18,17 @@ import (
 
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
-func pinBlock(fingerprint string) string {
-	return paste.Block(fmt.Sprintf("primary_key_fingerprint = %q", fingerprint))
-}
-
 func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagnostic {
-	var found, remedy string
-	switch {
-	case pinned.Rotation:
-		found = a.triggerChange.String() + ", which requests a different key"
-		remedy = "Remove primary_key_fingerprint, or pin the first key of keys_wo.\n\n"
-	case pinned.Promote != "":
-		found = "promote_key requests " + pinned.Promote
-		remedy = "Remove promote_key, or pin the promoted key.\n\n"
-	case pinned.Live != "":
-		found = "its primary key is " + pinned.Live
-		remedy = a.howToFindWriter() + "After a rotation or an undo, or if a restarted " +
-			"antrea-controller replaced a lost key, accept the live key:" +
-			pinBlock(pinned.Live) + "Only after an accident, and if the pinned key has not leaked, " +
-			"decrypt its backup to " + backupFile + ", " +
-			a.restoreCommand(pinned.Pinned, pinned.LiveUID) + restoreDetails + " "
-	case a.inUse != "" && a.inUse != pinned.Pinned:
-		// keys_wo restores only the key in use, which the pin refuses.
-		found = "it has lost key " + a.inUse + ", which agents use"
-		remedy = "To restore that key, pin it and plan again:" + pinBlock(a.inUse)
-	default:
-		found = "it holds no key"
-		if a.suppliesKeys {
-			found += ", and keys_wo does not begin with the pinned key"
-		}
-		remedy = howToRecoverLost + "Only if no agent uses the key, remove primary_key_fingerprint." +
-			"\n\nFor Terraform before 1.11, " + seeRestoreGuide + " "
-	}
+	words := a.wordRemedy(keys.RemedyOf(err), pinned.LiveUID)
 	// With ignore_changes, Terraform passes the fingerprint in state as if the user had configured it.
+	ifIgnored := ""
+	if pinned.Pinned == a.history.Accepted {
+		ifIgnored = " If you did not set primary_key_fingerprint, remove it from ignore_changes."
+	}
 	return errorAt("primary_key_fingerprint", "Primary key does not match primary_key_fingerprint",
-		"%s is pinned to %s, but %s.%s %s\n\n%sIf you did not set primary_key_fingerprint, "+
-			"remove it from ignore_changes.",
-		a.inCluster(), pinned.Pinned, found, uidChange(pinned.Identity), outcome(err), remedy)
+		"%s is pinned to %s, but %s.%s %s\n\n%s%s%s %s",
+		a.inCluster(), pinned.Pinned, words.finding, uidChange(pinned.Identity), outcome(err),
+		words.advice, howToFinishDestroy, ifIgnored, words.guide)
 }
 
 func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic {
@@ -62,22 +36,26 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 	if gone.LiveUID != "" {
 		summary, found = "Memberlist Secret has lost its key", "now holds no key"
 	}
-	supplied, unpin := "", ""
-	if a.suppliesKeys {
-		supplied = " keys_wo does not contain that key."
+	found = fmt.Sprintf("%s held key %s and %s.%s",
+		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity))
+	if remedy := keys.RemedyOf(err); remedy.First == keys.RestorePinned {
+		words := a.wordRemedy(remedy, gone.LiveUID)
+		return errorAt(consentAttribute, summary,
+			"%s The pin and the state differ: the pin is %s. %s\n\n%s%s %s",
+			found, remedy.Pinned, outcome(err), words.advice, howToFinishDestroy, words.guide)
 	}
+	replace := "set this."
 	if gone.Pinned {
-		unpin = "remove primary_key_fingerprint (also from ignore_changes) and "
+		replace = "remove primary_key_fingerprint (also from ignore_changes), set this, and apply. " +
+			pinAgain
 	}
 	return errorAt(consentAttribute, summary,
-		"%s held key %s and %s.%s Agents still use that key, or a newer key if someone has rotated "+
-			"since the last apply. %s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, "+
-			"%sset this.%s%sTo finish a destroy, run it again with -refresh=false. For a newer key, or "+
-			"Terraform before 1.11, %s",
-		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity)+supplied, outcome(err),
-		howToRecoverLost, unpin,
+		"%s%s Agents still use that key, or a newer key if someone has rotated since the last apply. "+
+			"%s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, %s%s%s%s For a newer "+
+			"key, or Terraform before 1.11, %s",
+		found, a.lacksKey(gone.Accepted), outcome(err), howToRecoverLost, replace,
 		cmp.Or(a.ifRebuilt, " For clusters that are rebuilt often, see allow_new_cluster."),
-		a.allow.HowToConsent(gone.Accepted), seeRestoreGuide)
+		a.allow.HowToConsent(gone.Accepted), howToFinishDestroy, seeRestoreGuide)
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
@@ -97,10 +75,9 @@ func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Di
 
 func sameKeysDiagnostic(a subject, err error, same *keys.SameKeysError) diag.Diagnostic {
 	return errorAt(rotateAttribute, "Rotation has no new key",
-		"%s, but %s already holds keys_wo, with primary key %s. %s\n\nPut "+
-			"a new key in keys_wo, or remove it to generate a key. If the rotation is already done, "+
-			"remove rotate_when_changed, apply, and set it again.",
-		a.triggerChange, a, same.Live, outcome(err))
+		"%s, but %s already holds keys_wo, with primary key %s. %s\n\n%s%s",
+		a.triggerChange, a, same.Live, outcome(err), a.wordRemedy(keys.RemedyOf(err), "").advice,
+		howToFinishDestroy)
 }
 
 func promoteDiagnostic(a subject, err error, promote *keys.PromoteError) diag.Diagnostic {
@@ -108,13 +85,14 @@ func promoteDiagnostic(a subject, err error, promote *keys.PromoteError) diag.Di
 		cmp.Or(strings.Join(promote.Live, ", "), "no key"))
 	if !promote.Rotation {
 		return errorAt(promoteAttribute, "Key to promote is not in the Secret",
-			"%s %s\n\nRemove promote_key, or name a key that the Secret holds.", found, outcome(err))
+			"%s %s\n\nRemove promote_key, or name a key that the Secret holds. %s",
+			found, outcome(err), howToFinishDestroy)
 	}
 	return errorAt(promoteAttribute, "Cannot rotate and promote in one apply",
 		"%s rotate_when_changed also requests a new key. %s\n\nTo promote, revert "+
 			"rotate_when_changed to its last applied value. To rotate, remove promote_key. To stage "+
-			"the new key as a secondary key, set:%s",
-		found, outcome(err), a.howToStage(promote.Live[0]))
+			"the new key as a secondary key, set:%s%s",
+		found, outcome(err), a.howToStage(promote.Live[0]), howToFinishDestroy)
 }
 
 func notAcceptedDiagnostic(a subject, err error, found *keys.NotAcceptedError) diag.Diagnostic {

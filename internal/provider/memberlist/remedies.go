@@ -10,6 +10,7 @@ import (
 const backupFile = "keys.backup"
 
 const (
+	supplyBackup    = `keys_wo = [file("` + backupFile + `")]`
 	seeRestoreGuide = `see "Restore the gossip key" in the provider's guide "Back up and restore".`
 	restoreDetails  = "For the script and the other cases, " + seeRestoreGuide
 )
@@ -23,18 +24,22 @@ var howToRecoverLost = "A running antrea-controller restores the Secret: do not 
 	"wait a minute, and plan again. Otherwise decrypt your newest backup to " + backupFile + ", " +
 	"set this for this instance only, and apply. A backup without that key is refused. " +
 	"Afterwards, remove the line and the file:" +
-	paste.Block(`keys_wo = [file("`+backupFile+`")]`)
+	paste.Block(supplyBackup)
 
 // restoreCommand runs the script for the cases that keys_wo does not cover. uid is the Secret whose
 // keys the script may overwrite, or "" for none. The command is one line without shell syntax, so
 // that every shell can run it.
 func (a subject) restoreCommand(fingerprint string, uid ktypes.UID) string {
+	return "point kubectl at this cluster, and run the script from examples/restore-key:" +
+		a.restoreBlock(fingerprint, uid)
+}
+
+func (a subject) restoreBlock(fingerprint string, uid ktypes.UID) string {
 	words := []string{"bash", "restore-key.sh", backupFile, a.where(), fingerprint}
 	if uid != "" {
 		words = append(words, string(uid))
 	}
-	return "point kubectl at this cluster, and run the script from examples/restore-key:" +
-		paste.Block(paste.Command(words...))
+	return paste.Block(paste.Command(words...))
 }
 
 // howToRestore restores the key that the state or the configuration names. Without such a key, no

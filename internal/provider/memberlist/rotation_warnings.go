@@ -117,8 +117,9 @@ func promotionSkippedByRestore(a subject, c change) diag.Diagnostic {
 	if promoted == "" || promoted == restored {
 		return nil
 	}
-	next := "promote_key stays pending. Apply again to promote that key, before you remove " +
-		"promote_key or turn off keep_previous_key."
+	next := "promote_key stays pending. Apply again to promote that key, with any " +
+		"primary_key_fingerprint moved to that key, before you remove promote_key or " +
+		"turn off keep_previous_key."
 	if !c.supply.known {
 		next, after = "If keys_wo contains that key, "+next, []string{restored, promoted}
 	}

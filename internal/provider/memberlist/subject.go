@@ -32,6 +32,8 @@ type subject struct {
 	keep           types.Bool
 	// suppliesKeys and checksAgents say that keys_wo and require_healthy_agents may take effect.
 	suppliesKeys, checksAgents bool
+	// supplied lists the keys of keys_wo, and is empty while they are unknown.
+	supplied []string
 	// ifRebuilt is instance.whyNotRebuilt.
 	ifRebuilt string
 	// triggerChange says that rotate_when_changed changed, and in which entries.
@@ -45,7 +47,7 @@ func (in instance) subject() subject {
 		history: history, live: in.state.liveKeys(),
 		inUse: cmp.Or(history.InUse(), in.config.accepted()),
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
-		suppliesKeys: !in.config.KeysWO.IsNull(),
+		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,
 		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
 		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
 	}

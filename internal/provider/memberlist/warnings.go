@@ -3,6 +3,7 @@ package memberlist
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -202,10 +203,14 @@ func mayReplaceKey(a subject, key string) diag.Diagnostic {
 }
 
 func newKeyWarning(a subject, lost string) diag.Diagnostic {
+	effect := "The old key is not kept."
+	if slices.Contains(a.supplied, lost) {
+		effect = "Apply writes keys_wo, in which the old key is a secondary key."
+	}
 	return warningAt(consentAttribute, "A new key will be written",
-		"%s has lost key %s, and allow_replacing_key permits a new key. The old key is not kept. "+
+		"%s has lost key %s, and allow_replacing_key permits a new key. %s "+
 			"This apply spends the consent.\n\n%s",
-		a.inCluster(), lost, partitionRisk)
+		a.inCluster(), lost, effect, partitionRisk)
 }
 
 // destroyWarning says what becomes of the Secret in state. target describes its cluster.

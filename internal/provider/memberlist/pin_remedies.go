@@ -1,0 +1,195 @@
+package memberlist
+
+import (
+	"fmt"
+	"slices"
+
+	ktypes "k8s.io/apimachinery/pkg/types"
+
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+const (
+	howToFinishDestroy = "To finish a destroy, run it again with -refresh=false."
+	pinAgain           = "Then pin the new key and back it up."
+	revertTrigger      = "set rotate_when_changed back to its last applied value"
+)
+
+// wording puts one keys.Step into words.
+type wording struct {
+	// finding completes the sentence "The Secret is pinned to a key, but ...".
+	finding string
+	// advice ends with a blank line.
+	advice string
+	// guide names the guide that has the remaining cases.
+	guide string
+}
+
+// wordRemedy puts the remedy into words. uid is the live Secret's UID.
+func (a subject) wordRemedy(remedy keys.Remedy, uid ktypes.UID) wording {
+	words := a.wordStep(remedy.First, remedy, uid)
+	words.advice += a.wordStep(remedy.Otherwise, remedy, uid).advice
+	return words
+}
+
+func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording {
+	const (
+		rotationGuide = `See the provider's guide "Rotate the gossip key".`
+		restoreGuide  = `See the provider's guide "Back up and restore".`
+		scriptGuide   = `For Terraform before 1.11, see the provider's guide "Back up and restore".`
+	)
+	live := "its primary key is " + r.InUse
+	rotates := a.triggerChange.String() + ", which requests a different key"
+	keepLive := "To keep the live key, " + revertTrigger + ", and set:" + pinBlock(r.InUse)
+	lost := "it holds no key" + pinDiffers(r)
+	switch step {
+	case keys.SupplyNewKey:
+		return wording{advice: "To rotate, " + a.keepOldKey() + "put a new key in keys_wo, or " +
+			"remove keys_wo to generate a key. If the rotation is already done, remove " +
+			"rotate_when_changed, apply, and set it again.\n\n"}
+	case keys.RotateUnpinned:
+		return wording{finding: rotates, guide: rotationGuide,
+			advice: "To rotate, " + a.keepOldKey() + "remove primary_key_fingerprint, and apply. " +
+				pinAgain + " With keys_wo, you can pin its first key at once. If you rotate on a " +
+				"schedule, leave the pin out.\n\nTo keep the key, " + revertTrigger + ".\n\n"}
+	case keys.UndoByPromotion:
+		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
+			advice: "The pinned key is a secondary key. Reverting a rotation's commit does not undo " +
+				"the rotation: it rotates again, which discards that key. To return to the pinned " +
+				"key, unless it has leaked, keep the pin, " + revertTrigger + ", and set:" +
+				paste.Block(a.promote.Assignment(r.Pinned)) + keepLive}
+	case keys.UndoFromBackup:
+		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
+			advice: "The Secret does not hold the pinned key" + a.suppliesOther(r.Pinned) +
+				". To return to that key, unless it has leaked, keep the pin, and decrypt a backup " +
+				"that begins with that key to " + backupFile + ". Set this for this instance only, " +
+				"and apply. Afterwards, remove keys_wo and the file:" +
+				paste.Block("keep_previous_key = true", supplyBackup) + keepLive}
+	case keys.PinPromoted:
+		return wording{finding: "promote_key requests " + a.promote.Fingerprint, guide: rotationGuide,
+			advice: "If that key should be the primary key, move the pin too:" +
+				pinBlock(a.promote.Fingerprint) + "Otherwise remove promote_key.\n\n"}
+	case keys.PromotePinned:
+		return wording{finding: live, guide: rotationGuide,
+			advice: "The pinned key is a secondary key. To make it the primary key, unless it has " +
+				"leaked, keep the pin and set" + a.inPlaceOfSpent(r.Pinned) + ":" +
+				paste.Block(a.promote.Assignment(r.Pinned))}
+	case keys.PromoteAfterAccepting:
+		return wording{advice: "The pinned key is a secondary key. To make it the primary key, " +
+			"unless it has leaked, first accept the live key and apply. Then put the pin back, and " +
+			"the plan prints the promote_key line.\n\n"}
+	case keys.OverwriteFromBackup:
+		return wording{advice: "Only after an accident, and if the pinned key has not leaked, " +
+			"decrypt its backup to " + backupFile + ", and run the script from examples/restore-key:" +
+			a.restoreBlock(r.Pinned, uid)}
+	case keys.KeepLive:
+		return wording{advice: "If the pin is out of date, as after a rotation, pin the live key:" +
+			pinBlock(r.InUse)}
+	case keys.AcceptLive:
+		return wording{finding: live, guide: restoreGuide,
+			advice: a.howToFindWriter() + "After a rotation or an undo, or if a restarted " +
+				"antrea-controller replaced a lost key, accept the live key:" + pinBlock(r.InUse)}
+	case keys.AcceptPrevious:
+		return wording{finding: "the previous key is back: " + r.InUse, guide: rotationGuide,
+			advice: "Someone undid the last key change, or restored the cluster, as with etcd or " +
+				"Velero. " + a.howToFindWriter() + "After a restore, restart the agents, which may " +
+				"still use the newer key. Accept the live key, and if that key had leaked, rotate " +
+				"again afterwards:" + pinBlock(r.InUse)}
+	case keys.AdoptLive:
+		return wording{finding: live, guide: restoreGuide,
+			advice: "If this is the wrong cluster, correct the connection. " + a.howToFindWriter() +
+				"If the pin was copied from a different cluster's configuration, or the key has been " +
+				"rotated or replaced, accept the live key and back it up:" + pinBlock(r.InUse)}
+	case keys.IdentifyCluster:
+		return wording{finding: "it holds no key" + a.suppliesOther(r.Pinned), guide: scriptGuide,
+			advice: a.howToIdentifyCluster()}
+	case keys.RestoreLost:
+		return wording{finding: lost + a.suppliesOther(r.Pinned), guide: scriptGuide,
+			advice: howToRecoverLost + "Only if no agent uses the key, remove " +
+				"primary_key_fingerprint and apply. " + pinAgain + "\n\n"}
+	case keys.PinLost:
+		return wording{finding: lost, guide: restoreGuide,
+			advice: "keys_wo also begins with the state's key. To restore that key, pin it and plan " +
+				"again:" + pinBlock(r.InUse)}
+	case keys.RestorePinned:
+		return wording{finding: lost + a.suppliesOther(r.Pinned), guide: scriptGuide,
+			advice: a.howToRestorePinned(r)}
+	}
+	return wording{}
+}
+
+// howToIdentifyCluster begins with a command that changes nothing, because a backup that is
+// restored to a new cluster shares the first cluster's key.
+func (a subject) howToIdentifyCluster() string {
+	return "Without a state for this cluster, a wrong context, a new cluster and a lost key look " +
+		"alike. Point kubectl at this cluster, and see whether agents run:" +
+		paste.Block(paste.Command(
+			"kubectl", "-n", a.namespace, "get", "pods", "-l", "component=antrea-agent")) +
+		"For a wrong context, correct the connection. For a new cluster, as with a copied " +
+		"configuration, remove primary_key_fingerprint and any copied keys_wo, and apply. " + pinAgain +
+		"\n\nIf this cluster has lost the key, do not restart antrea-controller, which restores the " +
+		"Secret. If the key stays lost, decrypt this cluster's newest backup to " + backupFile +
+		", set this for this instance only, and apply. Afterwards, remove the line and the file:" +
+		paste.Block(supplyBackup)
+}
+
+// howToRestorePinned can offer the consent first, because the pin refuses every other key.
+func (a subject) howToRestorePinned(r keys.Remedy) string {
+	lines := []string{supplyBackup}
+	if !a.allow.Allows(r.InUse) {
+		lines = append(lines, a.allow.Assignment(r.InUse))
+	}
+	return "A running antrea-controller restores the Secret: do not restart it. Otherwise, if " +
+		"someone rotated and moved the pin, decrypt your newest backup to " + backupFile + ", set " +
+		"this for this instance only, and apply. The backup must begin with the pinned key. " +
+		"Afterwards, remove these lines and the file:" +
+		paste.Block(lines...) +
+		"If agents use the state's key, pin that key and plan again:" + pinBlock(r.InUse) +
+		"Only if no agent uses either key, remove primary_key_fingerprint, and apply with " +
+		"allow_replacing_key alone. " + pinAgain + "\n\n"
+}
+
+// pinDiffers continues a sentence if the pin does not name the lost key.
+func pinDiffers(r keys.Remedy) string {
+	if r.Pinned == r.InUse {
+		return ""
+	}
+	return ". The pin and the state differ: the state's key is " + r.InUse
+}
+
+// suppliesOther continues a sentence if keys_wo is known to begin with a different key.
+func (a subject) suppliesOther(pinned string) string {
+	if len(a.supplied) == 0 || a.supplied[0] == pinned {
+		return ""
+	}
+	return ", and keys_wo does not begin with the pinned key"
+}
+
+// lacksKey returns a sentence if keys_wo is known not to contain the lost key.
+func (a subject) lacksKey(lost string) string {
+	if len(a.supplied) == 0 || slices.Contains(a.supplied, lost) {
+		return ""
+	}
+	return " keys_wo does not contain that key."
+}
+
+// keepOldKey returns a clause if a rotation would discard the key that a stale agent still uses.
+func (a subject) keepOldKey() string {
+	if a.keep.ValueBool() {
+		return ""
+	}
+	return "first set keep_previous_key = true, which allows an undo. Next, "
+}
+
+// inPlaceOfSpent explains why a promote_key that already names the key has no effect.
+func (a subject) inPlaceOfSpent(key string) string {
+	if !a.promote.Names(key) {
+		return ""
+	}
+	return " this, because promote_key is already spent"
+}
+
+func pinBlock(fingerprint string) string {
+	return paste.Block(fmt.Sprintf("primary_key_fingerprint = %q", fingerprint))
+}
