@@ -4,11 +4,14 @@ import (
 	"encoding/base64"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+	"k8s.io/client-go/tools/clientcmd"
+	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -16,7 +19,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-const pinRefusal = "Primary key does not match primary_key_fingerprint"
+const (
+	pinRefusal = "Primary key does not match primary_key_fingerprint"
+
+	// The kubeconfigs are in the session's directory, which is also the home directory.
+	antreaAdminKubeconfig     = ".kube/admin"
+	antreaTerraformKubeconfig = ".kube/config"
+)
 
 // antreaJourney is a new user's cluster. It has its own API server, so that the guides' blocks can
 // name kube-system and cluster-wide roles. Terraform has only the documented roles, and kubectl is
@@ -38,22 +47,68 @@ func followAntreaGuide(t *testing.T) antreaJourney {
 	j := antreaJourney{Session: harness.NewSession(t,
 		printedBlock(t, "antrea", "Create the Secret", "resource "), harness.StartedByTerraform)}
 	j.SkipBelow(tfversion.Version1_11_0, "write-only arguments")
-	cluster, err := acctest.StartCluster()
-	failOn(t, err)
-	t.Cleanup(func() { failOn(t, cluster.Stop()) })
-	j.env = harness.EnvironmentAt(t, cluster, "kube-system")
-	j.variables = []string{"KUBECONFIG=" + cluster.Kubeconfig(t), recipient.keyring,
-		"SOURCE=" + cluster.Limited(t, "terraform", "default")}
+	j.variables = []string{"KUBECONFIG=" + j.Path(antreaAdminKubeconfig), recipient.keyring}
 
 	j.Write("ops.asc", recipient.publicKey)
 	j.Write("role.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: Role\n"))
 	j.Write("agents.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: ClusterRole\n"))
+	j.env = j.addCluster("prod")
+	created := j.paste(0, "antrea", "Create the Secret", "terraform apply")
+	_, fingerprints := gossipKeys(t, j.env)
+	j.wantShown(created, "antrea", "Create the Secret", fingerprints...)
+	return j
+}
+
+// addCluster starts a cluster, makes it the current context, and grants the documented roles.
+func (j antreaJourney) addCluster(name string) *harness.Environment {
+	t := j.T
+	t.Helper()
+	cluster, err := acctest.StartCluster()
+	failOn(t, err)
+	t.Cleanup(func() { failOn(t, cluster.Stop()) })
+	antreaAddContext(t, j.Path(antreaAdminKubeconfig), name, cluster.Kubeconfig(t))
+	antreaAddContext(t, j.Path(antreaTerraformKubeconfig), name, cluster.Limited(t, "terraform", "default"))
 	for _, grant := range []string{"-f role.yaml", "-f agents.yaml", "clusterrole billet-cluster-uid"} {
 		j.paste(0, "permissions", "Kubernetes", grant)
 	}
-	j.shell(0, `mkdir -p ~/.kube && cp "$SOURCE" ~/.kube/config`)
-	harness.Wants(t, j.paste(0, "antrea", "Create the Secret", "terraform apply"), "1 added")
-	return j
+	return harness.EnvironmentAt(t, cluster, "kube-system")
+}
+
+// antreaAddContext copies the source's current context into the kubeconfig at path, and selects it.
+func antreaAddContext(t *testing.T, path, name, source string) {
+	t.Helper()
+	added, err := clientcmd.LoadFromFile(source)
+	failOn(t, err)
+	// Loading rules treat a missing file as an empty kubeconfig.
+	config, err := (&clientcmd.ClientConfigLoadingRules{Precedence: []string{path}}).Load()
+	failOn(t, err)
+	current := added.Contexts[added.CurrentContext]
+	config.Clusters[name] = added.Clusters[current.Cluster]
+	config.AuthInfos[name] = added.AuthInfos[current.AuthInfo]
+	config.Contexts[name] = &clientcmdapi.Context{Cluster: name, AuthInfo: name}
+	config.CurrentContext = name
+	failOn(t, clientcmd.WriteToFile(*config, path))
+}
+
+// wantShown requires the output that a guide shows under the heading. A line of three dots stands
+// for omitted lines, and the shortened fingerprints stand for the given fingerprints, in order.
+func (j antreaJourney) wantShown(printed, guide, heading string, fingerprints ...string) {
+	j.T.Helper()
+	shown := guideBlock(j.T, guide, heading, "text")
+	shown = strings.ReplaceAll(shown, "/home/you", j.Path(""))
+	kubeconfig, err := clientcmd.LoadFromFile(j.Path(antreaTerraformKubeconfig))
+	failOn(j.T, err)
+	for name, cluster := range kubeconfig.Clusters {
+		shown = strings.ReplaceAll(shown, "https://"+name+".example.com", strings.TrimSuffix(cluster.Server, "/"))
+	}
+	shortened := regexp.MustCompile(`SHA256:\w+\.{3}`).FindAllString(shown, -1)
+	if len(shortened) != len(fingerprints) {
+		j.T.Fatalf("%q shows %d fingerprints, want %d", heading, len(shortened), len(fingerprints))
+	}
+	for i, short := range shortened {
+		shown = strings.Replace(shown, short, fingerprints[i], 1)
+	}
+	harness.Wants(j.T, printed, strings.Split(shown, "\n...\n")...)
 }
 
 func (j antreaJourney) shell(status int, script string) string {
@@ -74,8 +129,14 @@ func (j antreaJourney) paste(status int, guide, heading, text string) string {
 // set replaces the resource's arguments.
 func (j antreaJourney) set(arguments string) {
 	j.T.Helper()
-	j.Configure(strings.Replace(printedBlock(j.T, "antrea", "Create the Secret", "resource "),
-		`"antrea" {}`, "\"antrea\" {\n"+arguments+"}", 1))
+	j.Configure(j.config(arguments))
+}
+
+// config returns the guide's main.tf, with the arguments in its resource.
+func (j antreaJourney) config(arguments string) string {
+	j.T.Helper()
+	return strings.Replace(printedBlock(j.T, "antrea", "Create the Secret", "resource "),
+		`"antrea" {}`, "\"antrea\" {\n"+arguments+"}", 1)
 }
 
 func (j antreaJourney) pin(fingerprint string) string {
@@ -91,6 +152,17 @@ func (j antreaJourney) checkDrift(status int) string {
 func (j antreaJourney) backUp() {
 	j.T.Helper()
 	j.paste(0, "backup", "Back up the gossip key", "--encrypt")
+}
+
+// restore follows the restore guide for a resource with the arguments, and returns apply's output.
+func (j antreaJourney) restore(arguments string) string {
+	j.T.Helper()
+	j.paste(0, "backup", restoreHeading, "gpg --output")
+	j.set(arguments + guideBlock(j.T, "backup", restoreHeading, "terraform"))
+	printed := j.paste(0, "backup", restoreHeading, "terraform apply")
+	j.set(arguments)
+	j.paste(0, "backup", restoreHeading, "rm keys.backup")
+	return printed
 }
 
 func (j antreaJourney) loseState() {
@@ -115,7 +187,7 @@ func (j antreaJourney) wantKeys(fingerprints ...string) [][]byte {
 	if !slices.Equal(got, fingerprints) {
 		j.T.Fatalf("the Secret holds %v, want %v", got, fingerprints)
 	}
-	j.checkDrift(harness.Empty)
+	j.wantShown(j.checkDrift(harness.Empty), "antrea", "Check for drift")
 	return held
 }
 
@@ -147,8 +219,10 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	j.set(second + j.pin(old))
 	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal)
 	j.set(second)
-	harness.Wants(t, j.shell(0, apply), "Key will be rotated", old)
+	rotation := j.shell(0, apply)
+	harness.Wants(t, rotation, "Key will be rotated", old)
 	rotated := j.paste(0, "key-rotation", "Rotate", "terraform output")
+	j.wantShown(rotation, "key-rotation", "Rotate", rotated)
 	j.set(second + j.pin(rotated))
 	j.backUp()
 	secrets := j.wantKeys(rotated, old)
@@ -159,14 +233,17 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	j.env.Unchanged(before)
 	j.wantKeys(rotated, old)
 
+	j.env.Put(harness.KeyLine("a"))
+	j.wantShown(j.checkDrift(harness.Refused), "ci", "Check for drift", rotated, harness.Fingerprint("a"))
+
+	j.env.Remove()
+	j.wantShown(j.restore(second+j.pin(rotated)), "backup", restoreHeading, rotated)
+	j.wantKeys(rotated, old)
+
 	j.loseState()
 	j.env.Remove()
 	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal, "it holds no key")
-	j.paste(0, "backup", restoreHeading, "gpg --output")
-	j.set(second + j.pin(rotated) + guideBlock(t, "backup", restoreHeading, "terraform"))
-	j.shell(0, apply)
-	j.set(second + j.pin(rotated))
-	j.paste(0, "backup", restoreHeading, "rm keys.backup")
+	harness.Wants(t, j.restore(second+j.pin(rotated)), "1 added", rotated)
 	j.wantKeys(rotated, old)
 
 	undo := printedBlock(t, "key-rotation", "Undo a rotation", "promote_key")
@@ -178,6 +255,50 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 
 	j.tearDown()
 	j.LeaksNothing(secrets...)
+}
+
+func TestAccJourney_GivesSecondClusterItsOwnKeyPinAndBackup(t *testing.T) {
+	t.Parallel()
+	j := followAntreaGuide(t)
+	const heading, stagingFile = "Add a second cluster", "../staging/main.tf"
+	configFor := func(name, arguments string) string {
+		t.Helper()
+		return regexp.MustCompile(`(?s)provider "billet" \{.*?\n\}\n`).ReplaceAllLiteralString(
+			j.config(arguments), printedBlock(t, "antrea", heading, fmt.Sprintf("config_context = %q", name)))
+	}
+	inStaging := func(status int, guide, section, text string) string {
+		t.Helper()
+		return j.shell(status, "set -e\ncd ../staging\n"+printedBlock(t, guide, section, text))
+	}
+	prodKey := j.paste(0, "antrea", "Pin the key", "terraform output")
+	before := j.env.Secret()
+	staging := j.addCluster("staging")
+	// Only kubectl returns to prod, so the first directory depends on its config_context.
+	j.shell(0, "kubectl config use-context prod")
+
+	j.Configure(configFor("prod", j.pin(prodKey)))
+	j.paste(0, "antrea", heading, "mkdir")
+	j.Write(stagingFile, configFor("staging", j.pin(prodKey)))
+	harness.Wants(t, inStaging(harness.Refused, "antrea", "Create the Secret", "terraform apply"), pinRefusal)
+	j.Write(stagingFile, configFor("staging", ""))
+	j.wantShown(inStaging(0, "antrea", "Create the Secret", "terraform apply"), "antrea", heading)
+
+	stagingKey := inStaging(0, "antrea", "Pin the key", "terraform output")
+	if _, held := gossipKeys(t, staging); stagingKey == prodKey || !slices.Equal(held, []string{stagingKey}) {
+		t.Fatalf("staging holds %v, want only %s, which must differ from %s", held, stagingKey, prodKey)
+	}
+	j.Write(stagingFile, configFor("staging", j.pin(stagingKey)))
+	inStaging(0, "antrea", heading, "use-context")
+	inStaging(0, "backup", "Back up the gossip key", "--encrypt")
+	inStaging(harness.Empty, "antrea", "Check for drift", "terraform plan")
+
+	inStaging(0, "backup", restoreHeading, "gpg --output")
+	backup := j.shell(0, "cat ../staging/keys.backup")
+	if strings.TrimSpace(backup) != strings.TrimSpace(string(staging.Secret().Data["keys"])) {
+		t.Error("the backup in staging's directory does not hold staging's key")
+	}
+	j.env.Unchanged(before)
+	j.wantKeys(prodKey)
 }
 
 func TestAccRotationGuide_StagesKeepAPin(t *testing.T) {
