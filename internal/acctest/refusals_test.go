@@ -44,10 +44,17 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 }
 
 func TestReadme_QuotesRealDiagnostic(t *testing.T) {
-	_, rest, _ := strings.Cut(pages(t)["README.md"], "```text\n")
-	refusal, _, _ := strings.Cut(rest, "```")
-	if !strings.HasPrefix(refusal, "Error: ") || !strings.Contains(goldenDiagnostics(t), strings.TrimSpace(refusal)) {
-		t.Errorf("no golden file has the README's refusal:\n%s", refusal)
+	blocks := strings.Split(pages(t)["README.md"], "```text\n")[1:]
+	if len(blocks) != 2 {
+		t.Fatalf("the README shows %d refusals, want one for each resource", len(blocks))
+	}
+	for _, rest := range blocks {
+		refusal, _, _ := strings.Cut(rest, "```")
+		// Three dots stand for the rest of a line.
+		pattern := strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(refusal)), `\.\.\.`, ".*")
+		if !strings.HasPrefix(refusal, "Error: ") || !regexp.MustCompile(pattern).MatchString(goldenDiagnostics(t)) {
+			t.Errorf("no golden file has the README's refusal:\n%s", refusal)
+		}
 	}
 }
 

@@ -16,14 +16,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
+// localController defines stand-ins that run a controller's commands on this machine. Like the real
+// ssh, the stand-in joins its arguments and lets a shell parse them again.
+const localController = `ssh() { (shift && eval "$*"); }
+sudo() { "${1#/usr/local/bin/}" "${@:2}"; }
+install() { command install "$1" "${@:6}"; } # drops -o billet -g billet
+`
+
 // onController runs a guide's script for a controller with the given state directory, without root
 // and without billet's account.
 func onController(t *testing.T, dir string, status int, script string) string {
 	t.Helper()
 	functions := fmt.Sprintf(`terraform-provider-billet() { %s "$@"; }
-sudo() { "$@"; }
-install() { command install "$1" "${@:6}"; } # drops -o billet -g billet
-`, paste.Quote(providerBinary(t)))
+`, paste.Quote(providerBinary(t))) + localController
 	script = strings.NewReplacer(" ID ", " "+wirecerttest.Deployment+" ", "/var/lib/billet/server", dir).Replace(script)
 	return runBash(t, t.TempDir(), status, functions+script, wirecert.HostRootVariable+"="+t.TempDir())
 }

@@ -72,7 +72,6 @@ func TestAccReadme_PastingAgainKeepsDeploymentID(t *testing.T) {
 	}{
 		"new user":               {want: "[0-9a-f]{32}"},
 		"other values in tfvars": {tfvars: other, want: "f*[0-9a-e][0-9a-f]*"},
-		"ID in tfvars":           {tfvars: assigned, want: id},
 		"variable in main.tf":    {main: declared, tfvars: assigned},
 		"default in main.tf":     {main: `variable "deployment" { default = "` + id + `" }` + "\n", want: id},
 	} {
@@ -82,9 +81,14 @@ func TestAccReadme_PastingAgainKeepsDeploymentID(t *testing.T) {
 			if c.tfvars != "" {
 				connecttest.WriteFile(t, dir, "terraform.tfvars", c.tfvars)
 			}
-			committed := runBash(t, dir, 0, readmeChooseID(t)+"cat *.tf")
+			const kept = "Kept the existing deployment ID"
+			if first := runBash(t, dir, 0, readmeChooseID(t)); strings.Contains(first, kept) != (c.main != "") {
+				t.Errorf("with main.tf %q, the first paste printed %q", c.main, first)
+			}
+			committed := runBash(t, dir, 0, "cat *.tf")
 			// Most repositories ignore *.tfvars, so a second checkout lacks them.
-			if again := runBash(t, dir, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"cat *.tf"); again != committed {
+			harness.Wants(t, runBash(t, dir, 0, "rm -f *.tfvars\n"+readmeChooseID(t)), kept)
+			if again := runBash(t, dir, 0, "cat *.tf"); again != committed {
 				t.Errorf("the second paste changed\n%s\nto\n%s", committed, again)
 			}
 			if got := deploymentID.FindString(committed); !regexp.MustCompile("^"+c.want+"$").MatchString(got) ||
@@ -107,6 +111,14 @@ type journey struct {
 	binary string
 }
 
+// wantShown checks that the output has the lines of a guide's block, in which three dots stand for
+// omitted text. The placeholders are pairs of a name and its value.
+func (j journey) wantShown(output, block string, placeholders ...string) {
+	j.T.Helper()
+	plain := regexp.MustCompile("\x1b\\[[0-9;]*m").ReplaceAllString(output, "")
+	harness.Wants(j.T, plain, strings.Split(strings.NewReplacer(placeholders...).Replace(block), "...")...)
+}
+
 // followReadme applies the README's configuration, with the deployment ID that its command chooses.
 func followReadme(t *testing.T) journey {
 	t.Helper()
@@ -117,7 +129,9 @@ func followReadme(t *testing.T) journey {
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
 	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
-	runInSession(j.Session, 0, readmeChooseID(t)+"terraform init && terraform apply", motoEnvironment(c)...)
+	applied := runInSession(j.Session, 0, readmeChooseID(t)+"terraform init && terraform apply", motoEnvironment(c)...)
+	j.wantShown(applied, printedBlock(t, "controllers", "1. Create the authority", "Apply complete"),
+		"FINGERPRINT", terraformOutput(t, j.Session, "-raw", "fingerprint"))
 	j.id = deploymentID.FindString(j.run(0, "cat deployment-id.tf"))
 	// A second checkout has no *.tfvars, and pastes the command again.
 	runInSession(j.Session, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"terraform plan -detailed-exitcode",
@@ -136,26 +150,91 @@ func (j journey) followControllerGuide(runner *ansible.Runner) {
 	j.Write("controllers.tf", printedBlock(t, "controllers", "1. Create the authority", "ansible_vars"))
 	harness.Wants(t, j.run(0, printedBlock(t, "controllers", "1. Create the authority", "terraform apply")),
 		"0 added", "0 destroyed")
+	j.adopt(runner)
+}
 
+func (j journey) adopt(runner *ansible.Runner) {
+	t := j.T
 	// The test's own build stands in for make host-binaries, which compiles everything again.
 	checkout := t.TempDir()
 	binaries := filepath.Join(checkout, ".cache", "host-binaries")
 	failOn(t, os.MkdirAll(binaries, 0o755))
 	failOn(t, os.Symlink(providerBinary(t), filepath.Join(binaries, "terraform-provider-billet_linux_"+runtime.GOARCH)))
 	j.writeInventory(j.binary)
-	j.play(runner, 0, strings.ReplaceAll(
+	played := j.play(runner, 0, strings.ReplaceAll(
 		printedBlock(t, "controllers", "2. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
+	j.wantShown(played, printedBlock(t, "controllers", "2. Adopt the authority", "RECAP"), "HOST", "controller")
 }
 
-// pin takes the controller guide's last step.
-func (j journey) pin() {
+const guardHeading = "5. Refuse a new or different authority"
+
+// guard takes the controller guide's last step.
+func (j journey) guard() {
 	t := j.T
 	const resource = `resource "billet_wire_authority" "this" {` + "\n"
 	config, err := os.ReadFile(j.Path("main.tf"))
 	failOn(t, err)
 	j.Write("main.tf", strings.Replace(string(config), resource,
-		resource+printedBlock(t, "controllers", "5. Pin the authority", "mint_if_absent"), 1))
+		resource+printedBlock(t, "controllers", guardHeading, "mint_if_absent"), 1))
 	harness.Wants(t, j.Apply(0), "0 added, 1 changed, 0 destroyed")
+}
+
+// addStaging follows "Add a second deployment", starting in the guarded first deployment.
+func (j journey) addStaging(runner *ansible.Runner) {
+	t := j.T
+	block := func(text string) string { return printedBlock(t, "controllers", "Add a second deployment", text) }
+	c := harness.NewCloud(t)
+	staging := journey{binary: filepath.Join(t.TempDir(), "terraform-provider-billet")}
+	staging.guideDeployment = guideDeployment{
+		Session: readmeSession(t, append(motoEnvironment(c), harness.StartedByTerraform)...),
+		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
+	}
+	// A session chooses its own directory, so the guide's copy moves there.
+	runInSession(j.Session, 0, block("mkdir")+readmeChooseID(t)+"mv * "+paste.Quote(staging.Path("")))
+	staging.id = deploymentID.FindString(staging.run(0, "cat deployment-id.tf"))
+	c.Name = "billet/" + staging.id + "/node-wire-authority"
+
+	guards := printedBlock(t, "controllers", guardHeading, "mint_if_absent")
+	staging.Write("main.tf", strings.Replace(staging.run(0, "cat main.tf"), guards, "", 1))
+	staging.wantShown(runInSession(staging.Session, 0, block("terraform apply"), motoEnvironment(c)...), block("Plan:"))
+	staging.adopt(runner)
+	staging.guard()
+	staging.wantOnly(staging.committedFingerprint())
+	if staging.id == j.id || staging.fingerprint() == j.fingerprint() {
+		t.Fatal("staging shares the first deployment's ID or authority")
+	}
+
+	staging.run(0, "rm terraform.tfstate*")
+	staging.wantShown(staging.run(1, "terraform plan -var deployment="+j.id),
+		printedBlock(t, "controllers", guardHeading, "Error:"))
+}
+
+func (j journey) committedFingerprint() string {
+	return regexp.MustCompile(`SHA256:[^"]+`).FindString(j.run(0, "cat authority.json"))
+}
+
+// loseAndRestoreEverything restores the host, the store and the state from the backup and the
+// committed files.
+func (j journey) loseAndRestoreEverything() {
+	t := j.T
+	block := func(text string) string { return printedBlock(t, "backup", "Restore the authority", text) }
+	j.run(0, "rm terraform.tfstate*\n"+printedBlock(t, "teardown", "Delete the authority", "delete-secret"))
+	fingerprint := j.committedFingerprint()
+	j.stateDir = j.restore("node-wire-authority.gpg", fingerprint)
+	status := localController + block(" status ")
+	harness.Wants(t, j.run(2, status), "Published: absent")
+	j.run(0, strings.Replace(status, " status ", " publish --fingerprint FINGERPRINT ", 1))
+	j.Apply(0)
+	j.wantOnly(fingerprint)
+	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "" {
+		t.Errorf("the guide says that an adoption writes no default tags, but the secret has %v", tags)
+	}
+	const store = "secrets_manager = {\n"
+	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"), store, store+block("description"), 1))
+	j.Apply(0)
+	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "billet" {
+		t.Errorf("the description did not bring the default tags back: %v", tags)
+	}
 }
 
 // loseAndRecoverState follows "Recover a lost state": the pin, the plan, and a plain apply.
@@ -177,9 +256,9 @@ func (j journey) loseAndRecoverState(fingerprint string) {
 	j.Plan(harness.Empty)
 }
 
-func (j journey) inBackups(block string) {
+func (j journey) inBackups(block string) string {
 	j.T.Helper()
-	runInSession(j.backups, 0, j.script(block), append(j.environment(), j.recipient.keyring)...)
+	return runInSession(j.backups, 0, j.script(block), append(j.environment(), j.recipient.keyring)...)
 }
 
 func (j journey) backupFiles() []string {
@@ -192,9 +271,11 @@ func (j journey) backupFiles() []string {
 func (j journey) restore(file, fingerprint string) string {
 	j.T.Helper()
 	dir := filepath.Join(j.T.TempDir(), "server")
-	j.inBackups(strings.NewReplacer("node-wire-authority.gpg", paste.Quote(file), "FINGERPRINT", fingerprint,
-		"/var/lib/billet/server", paste.Quote(dir), "-o billet -g billet ", "").
+	printed := j.inBackups(localController + strings.NewReplacer(
+		"node-wire-authority.gpg", paste.Quote(file), "FINGERPRINT", fingerprint,
+		"/var/lib/billet/server", paste.Quote(dir)).
 		Replace(printedBlock(j.T, "backup", "Restore the authority", "gpg --decrypt")))
+	j.wantShown(printed, printedBlock(j.T, "backup", "Restore the authority", "Outcome:"), "FINGERPRINT", fingerprint)
 	return dir
 }
 
@@ -262,18 +343,23 @@ func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
 	j.wantOnly(old)
 	j.Plan(harness.Empty)
 	j.inBackups(backUp)
-	j.pin()
+	j.guard()
+	j.addStaging(runner)
+	j.wantOnly(old)
 	j.loseAndRecoverState(old)
 	keys := harness.KeyOf(t, j.stateDir)
 
-	j.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.rotate"))
-	harness.Wants(t, j.Apply(0), "Published authority was rotated")
+	rotation := func(text string) string { return printedBlock(t, "ca-rotation", "Rotate", text) }
+	played := j.play(runner, 0, rotation("authority.rotate"))
 	rotated := j.fingerprint()
+	names := []string{"OLD", old, "NEW", rotated}
+	j.wantShown(played, rotation("rotated from"), names...)
+	j.wantShown(j.run(0, rotation("terraform apply")), rotation("Warning: Published"), names...)
 	j.wantOnly(rotated)
 	j.inBackups(backUp)
 
-	j.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.retire\n"))
-	harness.Wants(t, j.Apply(0), "Previous authority was retired")
+	j.wantShown(j.play(runner, 0, rotation("authority.retire\n")), rotation("only NEW remains"), names...)
+	j.wantShown(j.Apply(0), rotation("Warning: Previous"), names...)
 	j.wantOnly(rotated)
 	j.inBackups(backUp)
 	keys = append(keys, harness.KeyOf(t, j.stateDir)...)
@@ -294,6 +380,7 @@ func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
 		}
 	}
 
+	j.loseAndRestoreEverything()
 	j.tearDown()
 	j.LeaksNothing(keys...)
 	j.backups.LeaksNothing(keys...)

@@ -25,10 +25,29 @@ func (s *site) startOverlap(nodes ...*Node) (progress string) {
 	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Rotate", "retire --check"))
 }
 
+const startHeading = "3. Start billet and enroll nodes"
+
+// useGuideConfigs gives both hosts the guide's billet.yaml, and restarts the controller.
+func (s *site) useGuideConfigs(c *Controller, n *Node) {
+	s.t.Helper()
+	dir := filepath.Dir(n.Config)
+	local := strings.NewReplacer("ADDRESS:7717", s.deployment.address, "NODE", n.Name,
+		"/var/lib/billet/server", c.StateDir, "/var/lib/billet/app-private-key.pem", c.AppKey,
+		"acme/app/.github/workflows/ci.yml@refs/heads/main", workflow, "label: small", "label: t",
+		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
+		"/etc/billet/tls", n.TLSDir)
+	for path, text := range map[string]string{c.Config: "tiers:", n.Config: "server_addr:"} {
+		config := local.Replace(blockIn(s.t, "yaml", "controllers", startHeading, text))
+		must(s.t, os.WriteFile(path, []byte(config), 0o644))
+	}
+	c.Serve()
+}
+
 func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
 	s := newSite(t, 1)
-	block := func(text string) string { return blockOf(t, "controllers", "3. Start billet and enroll nodes", text) }
+	block := func(text string) string { return blockOf(t, "controllers", startHeading, text) }
 	node := s.deployment.AddNode("node")
+	s.useGuideConfigs(s.controllers[0], node)
 	must(t, os.Remove(node.TLSDir))
 	s.values["NODE"], s.values["FINGERPRINT"] = node.Name, s.values["OLD"]
 	s.values["TOKEN"] = s.find(`--join-token (\S+)`, s.run(s.hosts[0], block("ca token")))

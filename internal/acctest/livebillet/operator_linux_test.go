@@ -40,18 +40,24 @@ func guideBlock(t *testing.T, heading, text string) string {
 // blockOf is guideBlock for the named guide.
 func blockOf(t *testing.T, guide, heading, text string) string {
 	t.Helper()
+	return blockIn(t, "shell", guide, heading, text)
+}
+
+// blockIn is blockOf for a block in the given language.
+func blockIn(t *testing.T, language, guide, heading, text string) string {
+	t.Helper()
 	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
 	must(t, err)
 	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
 	section, _, _ = strings.Cut(section, "\n##")
 	var found []string
-	for _, block := range regexp.MustCompile("(?s)```shell\n(.*?)```").FindAllStringSubmatch(section, -1) {
+	for _, block := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(section, -1) {
 		if strings.Contains(block[1], text) {
 			found = append(found, block[1])
 		}
 	}
 	if len(found) != 1 {
-		t.Fatalf("%d shell blocks under %q contain %q, want 1", len(found), heading, text)
+		t.Fatalf("%d %s blocks under %q contain %q, want 1", len(found), language, heading, text)
 	}
 	return found[0]
 }

@@ -116,7 +116,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		s.issueByGuide(n)
 		s.wantConnected(nodes...)
 	}
-	s.run(host{}, progress)
+	s.find(strings.TrimSpace(blockIn(t, "text", "ca-rotation", "Rotate", "nodes are ready")), s.run(host{}, progress))
 	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.retire\n"))
 	s.wantConnected(nodes...)
 	s.wantCutOff(stolen)
