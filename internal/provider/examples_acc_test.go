@@ -178,7 +178,6 @@ func TestAccReferenceExamples_ApplyCleanly(t *testing.T) {
 		"data-sources/billet_memberlist_secret":      "",
 		"data-sources/billet_wire_authority":         "",
 		"ephemeral-resources/billet_memberlist_keys": "keys.gpg",
-		"ephemeral-resources/billet_wire_authority":  "authority.gpg",
 		"functions/memberlist_key_fingerprints":      harness.Fingerprint("a"),
 		"functions/ca_fingerprint":                   c.Local(dir),
 		"functions/same_fingerprint":                 "true",

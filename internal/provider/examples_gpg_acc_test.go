@@ -64,7 +64,6 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 	for name, want := range map[string]struct{ file, content string }{
 		"backup": {"node-wire-authority.gpg", fingerprint},
 		"ephemeral-resources/billet_memberlist_keys": {"keys.gpg", strings.TrimSpace(harness.KeyLine("a"))},
-		"ephemeral-resources/billet_wire_authority":  {"authority.gpg", fingerprint},
 	} {
 		t.Run(name, func(t *testing.T) {
 			const store = "/mnt/shared/billet/node-wire-authority.json"

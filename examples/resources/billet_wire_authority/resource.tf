@@ -1,4 +1,5 @@
-# Choose the ID once, with "openssl rand -hex 16". It is public, so commit it as the default.
+# To choose the ID, delete this block and run the command that writes deployment-id.tf:
+# https://github.com/billetdev/terraform-provider-billet/blob/main/README.md#billet
 variable "deployment" {
   description = "Deployment ID: 32 hexadecimal characters."
   type        = string
