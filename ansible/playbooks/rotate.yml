@@ -67,7 +67,7 @@
 
     - name: Show the next steps
       ansible.builtin.debug:
-        msg: "{{ [_publication.report.warnings | default([]), _next_steps, _failover_advice] | flatten }}"
+        msg: "{{ [_publication.report.warnings | default([]), _plan.reminders, _next_steps, _failover_advice] | flatten }}"
       vars:
         _next_steps:
           - "The authority was rotated from {{ _plan.old }} to {{ _new }}. Accept the rotation before you retire:"

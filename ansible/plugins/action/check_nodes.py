@@ -93,7 +93,8 @@ class ActionModule(Check):
         if pools and not self.is_true(plan, "authority_pool_ready"):
             reasons.append(
                 f"server.pool is set on {', '.join(pools)}, and the rented hosts are in no inventory, so they were "
-                "not checked. When each rented host has renewed or was returned, set authority_pool_ready=true."
+                "not checked. When each rented host has renewed or was returned, set authority_pool_ready=true. "
+                "The pool cannot replace a returned host until the retirement, so return hosts last."
             )
         if reasons:
             # Without the last key, Ansible prints the report as one line.

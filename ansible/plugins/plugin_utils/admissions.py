@@ -43,7 +43,7 @@ class Installation:
         return (
             f'Run "{pending}" on {self.host}, and compare the list with the inventory. With PostgreSQL, that command '
             "needs the DSN in /etc/billet/server.env, which retire does not load: see "
-            '"Load the PostgreSQL DSN" in the provider\'s guide "Later billet".'
+            '"Load the PostgreSQL DSN" in the provider\'s guide "Provision billet controllers".'
         )
 
 

@@ -46,7 +46,7 @@ REMEDIES = {
     State.NOT_RENEWED: "Wait for the renewal, or issue a new certificate.",
     State.EXPIRED: f"An expired certificate cannot be renewed. Issue a new certificate. {FORMER_NODE}",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
-    State.DISTRUSTS: "Issue a new certificate, and install the ca.crt that comes with it.",
+    State.DISTRUSTS: "Issue a new certificate, and install all three of its files.",
     State.WRONG_KEY: f"Install the node.key that comes with the certificate. {BECOME}",
     State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
     State.NO_CERTIFICATE: (
@@ -67,6 +67,20 @@ REMEDIES = {
     State.NOT_CHECKED: "Remove --limit.",
     State.LEFT_EARLIER: "Correct the failure that Ansible reported above.",
 }
+
+# The states whose remedy can be a new certificate.
+ISSUING = {
+    State.NOT_RENEWED,
+    State.EXPIRED,
+    State.NOT_YET_VALID,
+    State.DISTRUSTS,
+    State.NO_CERTIFICATE,
+    State.CONFLICT,
+}
+HOW_TO_ISSUE = (
+    'To issue a certificate, follow "Issue a node certificate" in the provider\'s guide "Repair billet\'s CA". With '
+    'billet v0.3.24, a plain "billet ca issue" leaves the node unable to connect until the retirement.'
+)
 
 SHOWN_NAMES = 5
 SHOWN_DETAIL_LENGTH = 200
@@ -179,6 +193,8 @@ def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> 
         if hosts := {host: progress[host] for host in sorted(progress) if progress[host].state is state}:
             names = abbreviate([describe(host, verdict) for host, verdict in hosts.items()])
             lines.append(f"{state.value} ({len(hosts)}): {names}. {advise(state, hosts)}".strip())
+    if ISSUING.intersection(counted):
+        lines.append(HOW_TO_ISSUE)
     return lines
 
 

@@ -48,9 +48,16 @@ def test_a_large_fleet_takes_one_line_for_each_state():
 
 
 def test_only_the_running_nodes_are_told_to_wait():
-    (_, line) = summarize({host: Progress(State.NOT_RENEWED, running=host == "b") for host in "abc"})
+    (_, line, _) = summarize({host: Progress(State.NOT_RENEWED, running=host == "b") for host in "abc"})
     assert line.startswith("has not renewed (3): a, b, c. Wait for the renewal on b, or issue")
     assert "No running node uses the certificate on a, c, so" in line
+
+
+@pytest.mark.parametrize("running", [True, False])
+@pytest.mark.parametrize("state", REMEDIES)
+def test_advice_to_issue_a_certificate_names_the_recipe(state, running):
+    (_, advice, *rest) = summarize({"n1": Progress(state, running=running)})
+    assert ('"Issue a node certificate"' in "".join(rest)) is ("issue a" in advice.lower())
 
 
 def found(state, **fields):

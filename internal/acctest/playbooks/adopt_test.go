@@ -55,11 +55,22 @@ func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
 	f.wantAuthority(f.variables.Fingerprint, "")
 }
 
+func TestAdopt_NamesTheNextStepOnlyAfterAFirstAdoption(t *testing.T) {
+	t.Parallel()
+	f := newFleet(t, newBillet(t, augustStandIn), "a")
+	const guide = "Provision billet controllers"
+	output := f.play("adopt")
+	harness.Wants(t, output, guide, "start billet once before the next converge")
+	harness.WantsNot(t, output, "With a ledger volume")
+	harness.WantsNot(t, f.changesNothing("adopt"), guide)
+}
+
 func TestAdopt_Refusals(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	f.refuses("adopt", "billet_ledger_volume_id cannot be computed", "-e", `{"billet_ledger_volume_id":"{{ outputs.volume }}"}`)
-	f.refuses("adopt", "is not mounted", "-e", "billet_ledger_volume_id=vol-12345678")
+	harness.Wants(t, f.refuses("adopt", "is not mounted", "-e", "billet_ledger_volume_id=vol-12345678"),
+		"billet must run once", "With a ledger volume")
 	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
 	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
 

@@ -1,6 +1,7 @@
 package playbooks_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -83,4 +84,19 @@ func TestRotate_Refusals(t *testing.T) {
 
 	must(t, os.RemoveAll(filepath.Join(f.controllers[1].stateDir, "ca")))
 	f.refuses("rotate", "b holds no authority")
+}
+
+func TestRotate_WarnsOfAPoolBeforeAndAfterTheRotation(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newStandIn(t, laterStandIn), "a")
+	const warning = "server.pool is set on a. The pool cannot add or replace a host"
+	harness.WantsNot(t, f.changesNothing("rotate", "--check"), "server.pool")
+	a := f.controllers[0]
+	harness.Wants(t, f.changesNothing("rotate", "--check", "-e", `{"billet_config": {"server": {"pool": {}}}}`,
+		"-e", fmt.Sprintf(`{"authority_dir": %q}`, a.stateDir)), "[WARNING]: "+warning)
+
+	config, err := os.ReadFile(a.config)
+	must(t, err)
+	must(t, os.WriteFile(a.config, append(config, "  pool: {}\n"...), 0o644))
+	harness.Wants(t, f.play("rotate"), "[WARNING]: "+warning, "Warning: "+warning)
 }
