@@ -1,4 +1,6 @@
-# Installs the published authority on every controller. Run billet's own playbook afterwards, and
-# only if this one succeeded: a billet that starts without the authority creates its own.
+# Installs the published authority on every controller. With billet's role, a new controller takes
+# four steps: converge that host alone with its services disabled, run this playbook, start billet
+# once, and converge again. See the guide "Provision billet controllers". Start billet only if this
+# playbook succeeded: a billet that starts without the authority creates its own.
 - name: Adopt the published authority
   ansible.builtin.import_playbook: billetdev.authority.adopt

@@ -162,11 +162,11 @@ func (j journey) adopt(runner *ansible.Runner) {
 	failOn(t, os.Symlink(providerBinary(t), filepath.Join(binaries, "terraform-provider-billet_linux_"+runtime.GOARCH)))
 	j.writeInventory(j.binary)
 	played := j.play(runner, 0, strings.ReplaceAll(
-		printedBlock(t, "controllers", "2. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
-	j.wantShown(played, printedBlock(t, "controllers", "2. Adopt the authority", "RECAP"), "HOST", "controller")
+		printedBlock(t, "controllers", "3. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
+	j.wantShown(played, printedBlock(t, "controllers", "3. Adopt the authority", "RECAP"), "HOST", "controller")
 }
 
-const guardHeading = "5. Refuse a new or different authority"
+const guardHeading = "7. Refuse a new or different authority"
 
 // guard takes the controller guide's last step.
 func (j journey) guard() {

@@ -25,48 +25,6 @@ func (s *site) startOverlap(nodes ...*Node) (progress string) {
 	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Rotate", "retire --check"))
 }
 
-const startHeading = "3. Start billet and enroll nodes"
-
-// useGuideConfigs gives both hosts the guide's billet.yaml, and restarts the controller.
-func (s *site) useGuideConfigs(c *Controller, n *Node) {
-	s.t.Helper()
-	dir := filepath.Dir(n.Config)
-	local := strings.NewReplacer("ADDRESS:7717", s.deployment.address, "NODE", n.Name,
-		"/var/lib/billet/server", c.StateDir, "/var/lib/billet/app-private-key.pem", c.AppKey,
-		"acme/app/.github/workflows/ci.yml@refs/heads/main", workflow, "label: small", "label: t",
-		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
-		"/etc/billet/tls", n.TLSDir)
-	for path, text := range map[string]string{c.Config: "tiers:", n.Config: "server_addr:"} {
-		config := local.Replace(blockIn(s.t, "yaml", "controllers", startHeading, text))
-		must(s.t, os.WriteFile(path, []byte(config), 0o644))
-	}
-	c.Serve()
-}
-
-func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
-	s := newSite(t, 1)
-	block := func(text string) string { return blockOf(t, "controllers", startHeading, text) }
-	node := s.deployment.AddNode("node")
-	s.useGuideConfigs(s.controllers[0], node)
-	must(t, os.Remove(node.TLSDir))
-	s.values["NODE"], s.values["FINGERPRINT"] = node.Name, s.values["OLD"]
-	s.values["TOKEN"] = s.find(`--join-token (\S+)`, s.run(s.hosts[0], block("ca token")))
-
-	enrolling, err := start(s.command(node.host(), block("--enroll")))
-	must(t, err)
-	defer enrolling.stop()
-	key, err := enrolling.await(`this node's fingerprint +(\S+)\s`)
-	must(t, err)
-	must(t, s.controllers[0].awaitRequest(key[1], enrolling))
-	s.values["NODE_KEY"] = key[1]
-	s.run(s.hosts[0], block("nodes approve"))
-	must(t, enrolling.wait())
-	s.wantConnected(node)
-
-	// billet asks for the organization's name.
-	s.find("deleted scale set", s.run(s.hosts[0], "echo acme | "+blockOf(t, "teardown", "Destroy", "billet teardown")))
-}
-
 func TestRetire_PrintsBilletCommandsThatRunAsPrinted(t *testing.T) {
 	s := newSite(t, 1)
 	controller := s.controllers[0]
@@ -112,6 +70,7 @@ func TestRetire_AdviceWorksForNodesThatDoNotRenew(t *testing.T) {
 	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Start the node.*`+
 		`no longer a node, add its name to authority_abandoned_nodes`, output)
 
+	s.find(`follow \\"Issue a node certificate\\" in the provider's guide`, output)
 	s.issueByGuide(reinstalled)
 	stopped.Renew()
 	s.find("2 of 2 nodes are ready", s.run(host{},

@@ -42,7 +42,8 @@ sudo() {
   case "$1 $2 $3" in
     "-u billet billet") shift 3 && as_service %[3]s "$@" ;;
     "-u %[4]s "*) shift 2 && as_service "$@" ;;
-    *) [ "$1" = billet ] && "$@" ;;
+    "billet "* | "systemctl "*) "$@" ;;
+    *) false ;;
   esac
 }
 `, d.Account.UID, d.Account.GID, paste.Command(program), d.Account.User)
@@ -212,23 +213,14 @@ func TestEnrollingAgain_SucceedsAfterOperatorDeniesNodesOldKey(t *testing.T) {
 // enrollTwice enrolls a new node, and then enrolls the node again as the guide says.
 func (s *site) enrollTwice() {
 	t := s.t
-	controller, node := s.controllers[0], s.deployment.AddNode("node")
-	s.values["NODE"], s.values["CURRENT"] = node.Name, s.values["OLD"]
+	node := s.deployment.AddNode("node")
+	s.values["NODE"] = node.Name
 	must(t, node.Enroll(s.values["OLD"]))
 	s.values["FORMER_KEY"] = s.find(`node +(SHA256:\S+)`,
 		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending")))
-	s.values["TOKEN"] = s.find(`--join-token (\S+)`,
-		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes deny")))
-
-	enrolling, err := start(s.command(node.host(), guideBlock(t, enrollHeading, "--enroll")))
-	must(t, err)
-	defer enrolling.stop()
-	printed, err := enrolling.await(`billet (nodes approve .* --fingerprint (\S+))\s`)
-	must(t, err)
-	must(t, controller.awaitRequest(printed[2], enrolling))
-	controller.MustRun(strings.Fields(printed[1])...)
-	must(t, enrolling.wait())
-	s.wantConnected(node)
+	s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes deny"))
+	s.run(node.host(), guideBlock(t, enrollHeading, "mv "))
+	s.enrollByGuide(node)
 }
 
 func TestWithDSN_GivesEachRepairCommandTheExactDSN(t *testing.T) {
@@ -250,8 +242,8 @@ printf '%%s\n' "$(id -u) $1 $2 $BILLET_STATE_DSN" >>%s
 exec %s "$@"
 `, paste.Command(log), paste.Command(s.deployment.Billet)), 0o755))
 	s.prelude += strings.NewReplacer("/etc/billet/server.env", environment, "--uid=billet", "--uid="+account.User).
-		Replace(blockOf(t, "later-billet", "Load the PostgreSQL DSN", "with_dsn")) +
-		"PATH=" + paste.Command(bin) + `:$PATH; sudo() { shift 2 && with_dsn "$@"; }` + "\n"
+		Replace(blockOf(t, "controllers", "Load the PostgreSQL DSN", "with_dsn")) +
+		"PATH=" + paste.Command(bin) + `:$PATH; sudo() { if [ "$1" = -u ]; then with_dsn "${@:3}"; else "$@"; fi; }` + "\n"
 
 	node := s.deployment.AddNode("issued")
 	s.issueByGuide(node)
@@ -261,7 +253,7 @@ exec %s "$@"
 	s.enrollTwice()
 
 	var want strings.Builder
-	for _, command := range []string{"ca issue", "nodes deny", "nodes pending", "nodes deny", "ca token"} {
+	for _, command := range []string{"ca issue", "nodes deny", "nodes pending", "nodes deny", "ca token", "nodes approve"} {
 		fmt.Fprintln(&want, account.UID, command, dsn)
 	}
 	got, err := os.ReadFile(log)

@@ -1,0 +1,99 @@
+package livebillet
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+const (
+	installHeading     = "2. Install billet without starting it"
+	startHeading       = "4. Start billet"
+	firstEnrollHeading = "5. Enroll nodes"
+	volumeHeading      = "With a ledger volume"
+)
+
+var laterSetting = regexp.MustCompile(`.* # omit with v0\.3\.24\n`)
+
+// useGuideConfigs gives both hosts the guide's billet.yaml for v0.3.24.
+func (s *site) useGuideConfigs(c *Controller, n *Node) {
+	s.t.Helper()
+	dir := filepath.Dir(n.Config)
+	local := strings.NewReplacer("ADDRESS:7717", s.deployment.address, "NODE", n.Name,
+		"/var/lib/billet/server", c.StateDir, "/var/lib/billet/app-private-key.pem", c.AppKey,
+		"acme/app/.github/workflows/ci.yml@refs/heads/main", workflow, "label: small", "label: t",
+		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
+		"/etc/billet/tls", n.TLSDir)
+	for path, heading := range map[string]string{c.Config: installHeading, n.Config: firstEnrollHeading} {
+		config := laterSetting.ReplaceAllString(blockIn(s.t, "yaml", "controllers", heading, "bootstrap_"), "")
+		must(s.t, os.WriteFile(path, []byte(local.Replace(config)), 0o644))
+	}
+}
+
+// enrollByGuide enrolls the node under OLD, and checks that the node connects.
+func (s *site) enrollByGuide(node *Node) {
+	t := s.t
+	block := func(text string) string { return blockOf(t, "controllers", firstEnrollHeading, text) }
+	s.values["NODE"], s.values["FINGERPRINT"] = node.Name, s.values["OLD"]
+	s.values["TOKEN"] = s.find(`--join-token (\S+)`, s.run(s.hosts[0], block("ca token")))
+
+	enrolling, err := start(s.command(node.host(), block("--enroll")))
+	must(t, err)
+	defer enrolling.stop()
+	key, err := enrolling.await(`this node's fingerprint +(\S+)\s`)
+	must(t, err)
+	must(t, s.controllers[0].awaitRequest(key[1], enrolling))
+	s.values["NODE_KEY"] = key[1]
+	s.run(s.hosts[0], block("nodes approve"))
+	must(t, enrolling.wait())
+	s.wantConnected(node)
+}
+
+func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
+	s := newSite(t, 1)
+	node := s.deployment.AddNode("node")
+	s.run(s.hosts[0], "systemctl stop billet-server")
+	s.useGuideConfigs(s.controllers[0], node)
+	s.run(s.hosts[0], blockOf(t, "controllers", startHeading, "systemctl start"))
+	must(t, os.Remove(node.TLSDir))
+	s.enrollByGuide(node)
+
+	// billet asks for the organization's name.
+	s.find("deleted scale set", s.run(s.hosts[0], "echo acme | "+blockOf(t, "teardown", "Destroy", "billet teardown")))
+}
+
+// billet takes an empty -limit for the whole fleet.
+func TestGuides_ConvergeRunsOnlyWithAHost(t *testing.T) {
+	t.Parallel()
+	o := newOperator(t, t.TempDir())
+	o.prelude = `billet() { echo "billet ran: $*"; }` + "\n"
+	for _, heading := range []string{installHeading, startHeading, volumeHeading} {
+		converge := blockOf(t, "controllers", heading, "fleet converge")
+		for _, setting := range []string{"", "new_host=\n"} {
+			o.find(`\A.*set new_host.*\n\z`, o.wantFailure(host{}, setting+converge))
+		}
+		o.find("billet ran: .* -limit b ", o.run(host{}, "new_host=b\n"+converge))
+	}
+}
+
+func TestHeldHost_UndoesOnlyAnAdoptionThatTheStoreCanRepeat(t *testing.T) {
+	t.Parallel()
+	o, held := newOperator(t, t.TempDir()), host{stateDir: t.TempDir()}
+	o.provision(held)
+	undo := blockOf(t, "troubleshooting", "Retirement holds this host", "mv ")
+
+	o.run(held, "mv STORE_FILE STORE_FILE.away")
+	o.wantFailure(held, undo)
+	o.run(held, "mv STORE_FILE.away STORE_FILE && authority status --fingerprint OLD")
+
+	o.run(held, undo)
+	// billet's role takes a host for new only if all three entries are absent.
+	for _, name := range []string{"deployment-id", "ca", "authority-created"} {
+		if _, err := os.Lstat(filepath.Join(held.stateDir, name)); !os.IsNotExist(err) {
+			t.Errorf("%s is still there: %v", name, err)
+		}
+	}
+	o.run(held, "authority adopt --fingerprint OLD && authority status")
+}
