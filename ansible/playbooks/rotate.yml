@@ -73,5 +73,7 @@
           - "The authority was rotated from {{ _plan.old }} to {{ _new }}. Accept the rotation before you retire:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
-          - "Then follow the nodes' renewals with billetdev.authority.retire --check."
+          - "Then follow the nodes' renewals:"
+          - "    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true
+            ansible-playbook -i INVENTORY -e @authority.json billetdev.authority.retire --check"
       when: inventory_hostname == _plan.active

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import replace
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -12,27 +13,10 @@ from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.inventory import has_node
 from ..plugin_utils.renewal import Progress, State
-from ..plugin_utils.unloadable import explain_refusal
+from ..plugin_utils.uninspected import Uninspected, explain_refusal
 from ..plugin_utils.variables import Unloadable, Unresolved
 
 NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
-
-
-def warn_of_uninspected(unasked: list[str], unloadable: list[str]) -> list[str]:
-    """Returns the warnings about hosts that may or may not be nodes."""
-    warnings = []
-    if unloadable:
-        warnings.append(
-            f"These hosts were not inspected, because their variables cannot be loaded ({len(unloadable)}): "
-            f"{renewal.abbreviate(unloadable)}. If any of them is a node, pass its vault password or repair its "
-            'variable files; "ansible-inventory -i INVENTORY --host NAME" shows the error.'
-        )
-    if unasked:
-        warnings.append(
-            f"These hosts were not inspected, and their billet_config cannot be computed: {', '.join(unasked)}. "
-            "Add those that are nodes to the group linux or macos."
-        )
-    return warnings
 
 
 def host_names(hosts: Iterable[str]) -> set[str]:
@@ -53,12 +37,11 @@ class ActionModule(Check):
             )
         results = {host: self.host_variable(host, "_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
-        # Nothing says that these hosts are nodes, so they must not stop the run.
+        # Only the list of admitted nodes can suggest that these hosts are nodes.
         unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
         progress.update({host: Progress(State.NOT_A_NODE, "not inspected") for host in unasked})
-        skipped = [host for host in unloadable if host not in abandoned]
+        uninspected = Uninspected([host for host in unloadable if host not in abandoned], unasked)
         configured = [host for host in unloadable if self.may_have_node(host)]
-        uninspected = warn_of_uninspected(unasked, skipped)
         # A node that was found on a controller does not show that the inventory lists the fleet.
         listed = [
             host for host, result in results.items() if host not in plan["steps"] or (result or {}).get("listed", True)
@@ -69,21 +52,22 @@ class ActionModule(Check):
                 "The inventory has no nodes in the groups linux and macos, so no renewal can be checked. Add the "
                 "nodes. If only controllers hold a node certificate, or no host does, set authority_no_nodes=true."
             )
-            raise Refusal(" ".join([reason, *uninspected]))
+            raise Refusal(" ".join([reason, *uninspected.warnings()]))
         if not plan["restarts"]:
             return {"report": [f"Every controller and the store hold only {plan['new']}. There is nothing to retire."]}
 
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         comparison = self.compare_admissions(plan, progress)
-        report = renewal.summarize(progress, comparison.caveats())
+        unaccounted = self.without_judged_nodes(comparison, progress, uninspected)
+        suspects = uninspected.suspects(configured, unaccounted)
+        failures = {host: self.read_progress(results[host]) for host in suspects.unasked}
+        report = renewal.summarize(progress | failures, comparison.caveats())
         reported = host_names(progress) | self.node_names([*unloadable, *(h for h in hosts if not progress[h].names)])
-        warnings = comparison.warnings(reported, host_names(self.variables["groups"]["all"])) + uninspected
+        warnings = comparison.warnings(reported, host_names(self.variables["groups"]["all"])) + uninspected.warnings()
         for warning in warnings:
             Display().warning(warning)
             report.append(f"Warning: {warning}")
-        # These hosts' nodes are given up, or are refused for a reason of their own.
-        judged = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
-        reasons = explain_refusal(skipped, configured, comparison, self.node_names(judged) - self.node_names(skipped))
+        reasons = explain_refusal(suspects, configured, unaccounted)
         if any(p.state in renewal.REMEDIES for p in progress.values()):
             reasons.append(
                 "The retirement would disconnect the nodes that are not ready. To give a node up, add its name to "
@@ -107,13 +91,26 @@ class ActionModule(Check):
         results = {self.installation(host): self.host_variable(host, "_admissions") for host in controllers}
         return admissions.compare(results, {name for verdict in progress.values() for name in verdict.names})
 
+    def without_judged_nodes(
+        self, comparison: admissions.Comparison, progress: dict[str, Progress], uninspected: Uninspected
+    ) -> admissions.Comparison:
+        """Leaves out the unseen nodes whose hosts are given up, or are refused for a reason of their own."""
+        judged = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
+        accounted = self.node_names(judged) - self.node_names(uninspected.unloadable + uninspected.unasked)
+        return replace(comparison, unseen=[name for name in comparison.unseen if name not in accounted])
+
     def installation(self, controller: str) -> admissions.Installation:
         settings = self.host_variable(controller, "_installation")
         return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
 
     def may_have_node(self, unloadable_host: str) -> bool:
-        """A billet_config that cannot be computed may take its node from the file that cannot be loaded."""
-        return any(has_node(config) is not False for config in self.readable_configs(unloadable_host))
+        """A billet_config that cannot be computed may take its node from the file that cannot be loaded.
+
+        In the group all, such a billet_config says nothing, because unrelated hosts inherit that value too.
+        """
+        sources = self.source_reader.read(unloadable_host)
+        shared, own = self.readable_configs(sources, sources.shared), self.readable_configs(sources, sources.own)
+        return any(has_node(config) for config in shared) or any(has_node(config) is not False for config in own)
 
     def node_names(self, hosts: list[str]) -> set[str]:
         """Returns the hosts' own names, and the node names that the inventory gives to the hosts."""
@@ -122,7 +119,8 @@ class ActionModule(Check):
             try:
                 configs = [self.other_host(host)]
             except Unloadable:
-                configs = self.readable_configs(host)[-1:]
+                sources = self.source_reader.read(host)
+                configs = self.readable_configs(sources, sources.shared + sources.own)[-1:]
             # Ansible raises its own error for a name that is encrypted inline.
             with suppress(Unresolved, AnsibleError):
                 names.update(config.text("billet_config", "node", "name") for config in configs)

@@ -1,6 +1,6 @@
 """What this collection's action plugins share."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import cached_property, reduce
 from typing import Any
 
@@ -9,7 +9,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.vars import combine_vars
 
 from ..module_utils.errors import Refusal, Result
-from .variable_sources import SourceReader
+from .variable_sources import Source, SourceReader, Sources
 from .variables import Unloadable, Variables
 
 
@@ -57,11 +57,10 @@ class Action(ActionBase):
             raise Unloadable(f"The variables of {host} cannot be loaded.") from error
         return self.with_templar(values)
 
-    def readable_configs(self, host: str) -> list[Variables]:
-        """Returns a host's readable variables once for each source that sets billet_config, with that value."""
-        sources = self.source_reader.read(host)
-        merged = reduce(combine_vars, sources, {"groups": self.variables["groups"]})
-        configs = [source["billet_config"] for source in sources if "billet_config" in source]
+    def readable_configs(self, sources: Sources, chosen: Iterable[Source]) -> list[Variables]:
+        """Returns a host's readable variables once for each chosen source that sets billet_config, with that value."""
+        merged = reduce(combine_vars, sources.shared + sources.own, {"groups": self.variables["groups"]})
+        configs = [source["billet_config"] for source in chosen if "billet_config" in source]
         return [self.with_templar({**merged, "billet_config": config}) for config in configs]
 
     @cached_property

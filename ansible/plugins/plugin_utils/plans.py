@@ -46,8 +46,9 @@ def plan_rotation(controllers: Sequence[Controller], old: str, named_active: set
     if any(copy.previous and copy.fingerprint == old for copy in held):
         raise Refusal(
             f"The rotation to {old} was not retired yet. {describe_copies(controllers)} Run "
-            "billetdev.authority.retire first. To finish an interrupted rotation instead, set "
-            "authority_fingerprint to the previous authority."
+            "billetdev.authority.retire first, with ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true in the "
+            "environment. To finish an interrupted rotation instead, set authority_fingerprint to the previous "
+            "authority."
         )
     successors = held - {Copy(old, None)}
     if len(successors) > 1 or any(copy.previous != old for copy in successors):

@@ -3,6 +3,7 @@
 import os
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 
 from ansible.errors import AnsibleError
 from ansible.inventory.group import Group
@@ -22,6 +23,16 @@ LOAD_OPTIONS = {} if trust is str else {"trusted_as_template": True}
 LOAD_ERRORS = (AnsibleError, UnicodeError)
 
 
+@dataclass(frozen=True)
+class Sources:
+    """The sources that can be read, in Ansible's default order of precedence, the lowest first."""
+
+    # The variables of the group all.
+    shared: list[Source]
+    # The variables of the host's other groups and of the host, and the extra variables.
+    own: list[Source]
+
+
 class SourceReader:
     def __init__(self, manager: VariableManager, loader: DataLoader, inventories: Sequence[str]) -> None:
         """inventories holds the values of -i, of which a list of hosts is not a path."""
@@ -32,20 +43,21 @@ class SourceReader:
         # Ansible does not cache a failure, and would try to decrypt a group's vault again for each host.
         self.cache: dict[tuple[str, Group | Host], list[Source]] = {}
 
-    def read(self, name: str) -> list[Source]:
-        """Returns the sources that can be read, in Ansible's default order of precedence, the lowest first."""
+    def read(self, name: str) -> Sources:
         # Ansible gives an action no public access to the inventory.
         host = self.manager._inventory.get_host(name)
         all_group, *groups = sort_groups(host.get_groups())
-        sources = []
-        for owners in ([all_group], groups, [host]):
-            sources += [owner.get_vars() for owner in owners]
-            for directory in self.directories:
-                for owner in owners:
-                    if (directory, owner) not in self.cache:
-                        self.cache[directory, owner] = self.read_directory(directory, owner)
-                    sources += self.cache[directory, owner]
-        return [*sources, self.manager.extra_vars]
+        own = [*self.read_owners(groups), *self.read_owners([host]), self.manager.extra_vars]
+        return Sources(self.read_owners([all_group]), own)
+
+    def read_owners(self, owners: Sequence[Group | Host]) -> list[Source]:
+        sources = [owner.get_vars() for owner in owners]
+        for directory in self.directories:
+            for owner in owners:
+                if (directory, owner) not in self.cache:
+                    self.cache[directory, owner] = self.read_directory(directory, owner)
+                sources += self.cache[directory, owner]
+        return sources
 
     def read_directory(self, directory: str, owner: Group | Host) -> list[Source]:
         parent = os.path.join(directory, "host_vars" if isinstance(owner, Host) else "group_vars")

@@ -144,6 +144,6 @@ def test_a_node_is_known_by_the_name_in_its_certificate(state):
     ("n1", "passed"), [(None, True), ({"unreachable": True}, True), (found(State.NOT_RENEWED), False)]
 )
 def test_a_host_that_may_not_be_a_node_stops_the_run_only_on_evidence(n1, passed):
-    result = check_nodes(READY, n1, doubtful=["n1"])
+    result = check_nodes(READY, n1, doubtful=["n1"], admissions={"admitted": []})
     assert result["passed"] is passed
     assert ("cannot be computed: n1." in result["report"][-1]) is passed

@@ -9,15 +9,17 @@ from support import INSTALLED, run_action
 
 from plugins.plugin_utils.action import Action
 from plugins.plugin_utils.renewal import Progress, State
+from plugins.plugin_utils.variable_sources import Sources
 
 NODE = {"billet_config": {"node": {}}}
+COMPUTED = {"billet_config": "{{ role_config }}"}
 READY = Progress(State.READY, names=("n1",)).as_result()
 SERVER = Progress(State.NOT_A_NODE).as_result() | {"listed": False}
 
 
 @pytest.fixture(autouse=True)
 def _vaults(monkeypatch):
-    """The variables of a host whose name begins with "vault" cannot be loaded, except as a single source."""
+    """The variables of a host whose name begins with "vault" cannot be loaded, except source by source."""
 
     def load(hostvars, host):
         if host.startswith("vault"):
@@ -25,7 +27,11 @@ def _vaults(monkeypatch):
         return hostvars.get(host)
 
     def reader(action):
-        return SimpleNamespace(read=lambda host: [action.variables["hostvars"].get(host)])
+        def read(host):
+            own = action.variables["hostvars"].get(host)
+            return Sources(shared=[own.get("group_vars/all", {})], own=[own])
+
+        return SimpleNamespace(read=read)
 
     monkeypatch.setattr(Action, "source_reader", property(reader))
     monkeypatch.setattr(support.HostVars, "raw_get", load)
@@ -82,6 +88,11 @@ READABLE = [
     ({"billet_config": {"node": "{{ vault_node }}"}}, True),
     ({"billet_config": "{{ other }}", "other": {"node": {}}}, True),
     ({"billet_config": "{{ vault_config }}"}, True),
+    ({"group_vars/all": COMPUTED}, False),
+    ({"group_vars/all": COMPUTED, "role_config": {"server": {}}}, False),
+    ({"group_vars/all": COMPUTED, "role_config": {"node": {}}}, True),
+    ({"group_vars/all": COMPUTED, **COMPUTED}, True),
+    ({"group_vars/all": NODE}, True),
 ]
 LISTS = [
     (admitted(), False),
@@ -109,6 +120,24 @@ def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node
         assert ("billet_config has a node section" in message) is config_suggests
         assert ("billet nodes deny" in message) is (list_suggests and "admitted" in admissions)
         assert ("could not be read" in message) is ("admitted" not in admissions)
+
+
+@pytest.mark.parametrize("abandoned", [[], ["r1"]])
+@pytest.mark.parametrize(("admissions", "list_suggests"), [*LISTS, (admitted("r1"), True)])
+@pytest.mark.parametrize("answer", [None, {"unreachable": True}, {"failed": True}, {"skipped": True}, SERVER])
+def test_a_host_that_could_not_be_asked_is_skipped_only_if_every_admitted_node_was_seen(
+    answer, admissions, list_suggests, abandoned
+):
+    result = retire({"r1": COMPUTED | {"_node": answer}}, admissions, abandoned)
+    assert result["passed"] is (bool(abandoned) or answer is SERVER or not list_suggests)
+    if not result["passed"]:
+        assert "could not be inspected (1): r1." in result["msg"]
+        assert "not a node (1): a." in result["report"]
+
+
+@pytest.mark.parametrize(("host", "passed"), [("r2", True), ("x.example.com", False)])
+def test_a_node_that_is_given_up_is_not_sought_on_a_host_of_another_name(host, passed):
+    assert retire({"x": NODE, host: COMPUTED}, admitted("x"), abandoned=["x"])["passed"] is passed
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ import (
 )
 
 // releases holds the commit of each release that has the collection.
-var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558"}
+var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558", "41eed184"}
 
 // corpusFleet is a directory in testdata/healthy or testdata/unhealthy. Its inventory.yml is laid over
 // an inventory of the controller a and the renewed node n1. Its a.yaml and n1.yaml, if any, replace the
@@ -54,7 +54,7 @@ var corpus = map[string][]corpusFleet{
 	},
 	"unhealthy": {
 		{name: "drop-in", playbook: "retire", today: "has not renewed (1): n2",
-			refusedBy: []string{"37d996a", "f886c25", "d3a6a3a", "3507f558"}},
+			refusedBy: []string{"37d996a", "f886c25", "d3a6a3a", "3507f558", "41eed184"}},
 		{name: "gpu", playbook: "retire", today: "has not renewed (1): n2", refusedBy: releases[3:]},
 		{name: "gpu", playbook: "retire", flags: []string{"--limit", "!n2"}, today: "was not checked (1): n2",
 			refusedBy: releases[3:]},
@@ -62,13 +62,13 @@ var corpus = map[string][]corpusFleet{
 		{name: "two-names", playbook: "rotate", today: "are the same machine and state directory", refusedBy: releases[3:]},
 		{name: "two-names", playbook: "retire", today: "are the same machine and state directory", refusedBy: releases[3:]},
 		{name: "unit-variable", playbook: "retire", unitConfig: "${CONFIG}", today: "its files disagree (1): n1",
-			refusedBy: []string{"37d996a", "f886c25", "9670126", "3507f558"}},
+			refusedBy: []string{"37d996a", "f886c25", "9670126", "3507f558", "41eed184"}},
 		{name: "disabled-unit", playbook: "retire", unitConfig: packagedConfig, today: "its files disagree (1): n1",
-			refusedBy: []string{"9670126", "3507f558"}},
+			refusedBy: []string{"9670126", "3507f558", "41eed184"}},
 		{name: "locked-vault", playbook: "retire", today: "or cannot be computed, for n2.",
-			refusedBy: []string{"d3a6a3a"}, refusedOn216By: releases[:3]},
+			refusedBy: []string{"d3a6a3a", "41eed184"}, refusedOn216By: releases[:3]},
 		{name: "invalid-host-vars", playbook: "retire", today: "These hosts may be nodes",
-			refusedBy: []string{"d3a6a3a"}, refusedOn216By: releases[:3]},
+			refusedBy: []string{"d3a6a3a", "41eed184"}, refusedOn216By: releases[:3]},
 	},
 }
 
