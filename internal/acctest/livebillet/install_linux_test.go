@@ -22,7 +22,7 @@ func (s *site) useGuideConfigs(c *Controller, n *Node) {
 	s.t.Helper()
 	dir := filepath.Dir(n.Config)
 	local := strings.NewReplacer("ADDRESS:7717", s.deployment.address, "NODE", n.Name,
-		"/var/lib/billet/server", c.StateDir, "/var/lib/billet/app-private-key.pem", c.AppKey,
+		"/var/lib/billet/server", c.StateDir, "/etc/billet/app-private-key.pem", c.AppKey,
 		"acme/app/.github/workflows/ci.yml@refs/heads/main", workflow, "label: small", "label: t",
 		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
 		"/etc/billet/tls", n.TLSDir)
