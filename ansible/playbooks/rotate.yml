@@ -57,6 +57,7 @@
         command: adopt
         target: "{{ _target }}"
         flags: { fingerprint: "{{ _new }}", allow-replacing-local: "{{ _plan.old }}" }
+        superseded: "{{ _plan.old }}"
       when: "'adopt' in _steps"
 
     - name: Restart the controllers, the standby first

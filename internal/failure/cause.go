@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"net"
+	"net/http"
 	"syscall"
 )
 
@@ -18,6 +19,8 @@ const (
 	Other Cause = iota
 	// Unreachable means that the service did not respond, directly or through the proxy.
 	Unreachable
+	// ProxyUnusable means that the request failed at the proxy, which says nothing about the service.
+	ProxyUnusable
 	// Intercepted means that something else responded, such as a proxy or a login page.
 	Intercepted
 	// Untrusted means that the server's certificate is not trusted.
@@ -52,7 +55,7 @@ var causeNames = [...]string{
 	Anonymous: "without a credential", Unauthenticated: "not authenticated",
 	Unauthorised: "not authorised", Rejected: "rejected by a rule", Changed: "changed by another writer",
 	Slow: "not responding", Busy: "throttled", Failing: "failing", Exhausted: "too many open files",
-	Cancelled: "interrupted",
+	Cancelled: "interrupted", ProxyUnusable: "behind an unusable proxy",
 }
 
 func (c Cause) String() string { return causeNames[c] }
@@ -62,6 +65,7 @@ func (c Cause) String() string { return causeNames[c] }
 func CauseOf(err error) Cause {
 	var (
 		classified  *Error
+		proxy       *ProxyError
 		file        *fs.PathError
 		timeout     net.Error
 		certificate *tls.CertificateVerificationError
@@ -69,7 +73,10 @@ func CauseOf(err error) Cause {
 	switch {
 	case errors.As(err, &classified):
 		return classified.Cause
-	case errors.As(err, new(*ProxyError)):
+	case errors.As(err, new(*proxyConnectError)),
+		errors.As(err, &proxy) && proxy.Status == http.StatusProxyAuthRequired:
+		return ProxyUnusable
+	case errors.As(err, &proxy):
 		return Unreachable
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE):
 		return Exhausted

@@ -2,7 +2,10 @@ package failure
 
 import (
 	"context"
+	"crypto/tls"
+	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 )
@@ -33,4 +36,32 @@ func OnProxyConnectResponse(
 		return nil
 	}
 	return &ProxyError{Proxy: proxy.Host, Host: request.Host, Status: response.StatusCode}
+}
+
+// proxyConnectError is a failure to connect to the proxy itself.
+type proxyConnectError struct {
+	text string
+	err  error
+}
+
+func (e *proxyConnectError) Error() string { return e.text }
+func (e *proxyConnectError) Unwrap() error { return e.err }
+
+// NameProxy explains a failure to connect to the proxy, which may be nil. It returns any other error
+// unchanged, including a timeout and an untrusted certificate, which have remedies of their own.
+func NameProxy(err error, proxy *url.URL) error {
+	connect, ok := errors.AsType[*net.OpError](err)
+	if !ok || connect.Op != "proxyconnect" || proxy == nil || CauseOf(err) != Unreachable {
+		return err
+	}
+	const usePlain = "begin the proxy's URL with http://, also in HTTPS_PROXY"
+	text := fmt.Sprintf("cannot connect to the proxy %s: %v", proxy.Host, connect.Err)
+	step, isNetwork := errors.AsType[*net.OpError](connect.Err)
+	switch {
+	case errors.As(err, new(tls.RecordHeaderError)):
+		text = fmt.Sprintf("the proxy %s does not speak TLS, so %s", proxy.Host, usePlain)
+	case proxy.Scheme == "https" && (!isNetwork || step.Op != "dial"): // some plain proxies only hang up
+		text += ". Unless the proxy itself speaks TLS, " + usePlain
+	}
+	return &proxyConnectError{text, err}
 }

@@ -76,3 +76,24 @@ func TestPublish_StopsIfTheKMSKeyLookupFails(t *testing.T) {
 	}
 	c.WroteNothing(c.Parameter())
 }
+
+func TestPublish_DoesNotTakeTheKMSKeyFromAStaleListing(t *testing.T) {
+	c := harness.NewCloud(t)
+	dir, old := c.Publisher()
+	h := awsHosts(t, c, harness.InParameterStore)
+	c.Proxy.Inject(moto.AlternateStale("DescribeParameters"))
+	// The second command of each pair lists the parameter, to compare the keys.
+	h.run(changed, "publish", dir, "--kms-key-id", "alias/old")
+	h.run(unchanged, "publish", dir, "--kms-key-id", "alias/old")
+	c.Rotate(dir)
+	h.run(changed, "publish", dir, "--kms-key-id", "alias/new")
+	h.run(unchanged, "publish", dir, "--kms-key-id", "alias/new")
+
+	c.Retire(dir)
+	var requests harness.RequestLog
+	c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter"))
+	h.run(changed, "publish", dir, "--allow-replacing-published", old)
+	if !strings.Contains(strings.Join(requests.All(), ""), `"KeyId":"alias/new"`) {
+		t.Error("the new version does not have the parameter's current key")
+	}
+}

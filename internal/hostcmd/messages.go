@@ -28,7 +28,7 @@ const (
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
 		"holds the private keys: delete that copy."
-	warningDefaultKey = "Without --kms-key-id, SSM encrypts the new version with alias/aws/ssm, " +
+	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."
 )

@@ -114,7 +114,7 @@ host's authority. publish never mints and never changes the host's authority.`,
 			{name: "kms-key-id", value: "KEY",
 				help: "The KMS key of the parameter or the secret. An existing secret with a\n" +
 					"different key is refused. Default for a parameter: its current key if\n" +
-					"the role has ssm:DescribeParameters, otherwise alias/aws/ssm."},
+					"the role has ssm:DescribeParameters, otherwise it may be alias/aws/ssm."},
 			timeoutFlag, jsonFlag,
 		},
 		exitStatuses: `  0  The store holds this host's authority, whether or not anything changed.

@@ -40,7 +40,7 @@ func missingPrerequisite(err error) prerequisite {
 		return "AWS credentials"
 	}
 	switch failure.CauseOf(err) {
-	case failure.Unreachable, failure.Intercepted, failure.Slow:
+	case failure.Unreachable, failure.ProxyUnusable, failure.Intercepted, failure.Slow:
 		return "the network"
 	case failure.Busy, failure.Failing:
 		return "the service to recover"

@@ -31,8 +31,7 @@ type Deleter interface {
 // recoverable.
 type PendingDeletion interface {
 	error
-	// DeletionDate is the date that the store reports, which may be that of the request or that of
-	// the final deletion.
+	// DeletionDate is the end of the recovery window, provided that Delete requested the deletion.
 	DeletionDate() time.Time
 	// RequestedHere reports whether Delete requested the deletion. The store itself must record that,
 	// because a process that is killed during the request saves no state.

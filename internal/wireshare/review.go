@@ -88,6 +88,14 @@ func alreadyDone(r *Reviewed, o Observation) bool {
 	return view(sourceSide(*r.Observation, Decision{Action: r.Action})) == view(o.Local)
 }
 
+// restedOnStaleRead reports whether the store now shows the rotation that led from the authority of
+// the earlier read to the authority that is being published.
+func (r *Reviewed) restedOnStaleRead(o Observation) bool {
+	now := o.Published.Info
+	return r != nil && now.Fingerprint == r.Fingerprint && now.PreviousFingerprint != "" &&
+		now.PreviousFingerprint == r.Observation.Published.Info.Fingerprint
+}
+
 // sameView compares the inputs of a decision. It ignores leftovers and published_at.
 func sameView(r *Reviewed, o Observation) bool {
 	was := r.Observation

@@ -99,6 +99,9 @@ func (t *transfer) converge(ctx context.Context, write writeFunc) (Result, error
 			return Result{}, err
 		}
 		found.Observation = plan.Reviewed.since(found.Observation)
+		if plan.Reviewed == nil && reviewed.restedOnStaleRead(found.Observation) {
+			reviewed.Observation.Published = found.Published
+		}
 		d, err := t.request.decide(t.direction, found.Observation, t.now())
 		if err == nil {
 			err = review(reviewed, found.Observation, d)

@@ -1,7 +1,8 @@
 """Runs a host command of the provider's binary."""
 
 import json
-from typing import Optional, Sequence
+import time
+from typing import Iterator, Optional, Sequence
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -16,6 +17,17 @@ TARGET_ARGUMENT = {
         for name in ("host", "binary", "deployment", "state_dir", "store", "region")
     },
 }
+
+# AWS can return the previous version even after a different read has confirmed a write.
+STALE_READ_PAUSES = (1, 1, 2, 2, 4, 4, 8, 8)
+
+
+def attempts() -> Iterator[None]:
+    """Yields once for each attempt at a read that may be stale, and pauses between the attempts."""
+    yield
+    for pause in STALE_READ_PAUSES:
+        time.sleep(pause)
+        yield
 
 
 class CommandFailed(Refusal):

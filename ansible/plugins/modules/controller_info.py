@@ -15,7 +15,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.certificates import read_certificates
 from ..module_utils.errors import Refusal, Result, run_module
-from ..module_utils.host_command import TARGET_ARGUMENT, run_host_command
+from ..module_utils.host_command import TARGET_ARGUMENT, attempts, run_host_command
 from ..module_utils.state_directory import identify, require_owner
 from ..module_utils.unit import UNIT_ARGUMENT, Unit
 
@@ -23,7 +23,7 @@ from ..module_utils.unit import UNIT_ARGUMENT, Unit
 def inspect(module: AnsibleModule) -> Result:
     target = module.params["target"]
     host, state_dir = target["host"], target["state_dir"]
-    status = run_host_command(module, "status")
+    status = read_status(module)
     if "fingerprint" not in status["published"]:
         raise Refusal(status["message"])
     if "fingerprint" not in status["local"]:
@@ -43,6 +43,17 @@ def inspect(module: AnsibleModule) -> Result:
         "unit_state": Unit(module, host).read_healthy().state,
         "config_text": read_config(host, module.params["config"]),
     }
+
+
+def read_status(module: AnsibleModule) -> Result:
+    """rotate records the overlap only after the publish, so from then on the previous authority is a stale read."""
+    for _ in attempts():
+        status = run_host_command(module, "status")
+        local, published = status["local"], status["published"].get("fingerprint")
+        is_behind = published is not None and published == local.get("previous_fingerprint")
+        if not is_behind or read_overlap(module.params["overlap_file"]) != local["fingerprint"]:
+            break
+    return status
 
 
 def read_overlap(path: str) -> Optional[str]:

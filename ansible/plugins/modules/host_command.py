@@ -11,16 +11,15 @@ author: The terraform-provider-billet maintainers
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Refusal, Result, run_module
-from ..module_utils.host_command import TARGET_ARGUMENT, CommandFailed, run_host_command
+from ..module_utils.host_command import STALE_READ_PAUSES, TARGET_ARGUMENT, CommandFailed, attempts, run_host_command
 
 
 def run(module: AnsibleModule) -> Result:
     command = module.params["command"]
     if module.check_mode and command != "status":
         return {"skipped": True}
-    flags = [f"--{name}={value}" for name, value in module.params["flags"].items()]
     try:
-        report = run_host_command(module, command, flags)
+        report = run_until_fresh(module)
     except CommandFailed as failure:
         remedy = module.params["mismatch_remedy"]
         published = failure.report.get("published", {}).get("fingerprint")
@@ -31,6 +30,24 @@ def run(module: AnsibleModule) -> Result:
     return {"changed": report["changed"], "report": report, "advice": advice}
 
 
+def run_until_fresh(module: AnsibleModule) -> Result:
+    """Repeats the whole command, because a fresh read does not show that the next read will be fresh."""
+    superseded = module.params["superseded"]
+    flags = [f"--{name}={value}" for name, value in module.params["flags"].items()]
+    for _ in attempts():
+        try:
+            return run_host_command(module, module.params["command"], flags)
+        except CommandFailed as failure:
+            published = failure.report.get("published", {}).get("fingerprint")
+            if not superseded or published != superseded or failure.report["changed"]:
+                raise
+    raise Refusal(
+        f"{module.params['flags']['fingerprint']} was published, but after {sum(STALE_READ_PAUSES)} seconds "
+        f"{module.params['target']['host']} still finds {superseded} in the store. Check that every controller uses "
+        "the same store and region, and that nobody has rolled the store back. Then run this playbook again."
+    )
+
+
 if __name__ == "__main__":
     ARGUMENTS = {
         "target": TARGET_ARGUMENT,
@@ -38,5 +55,7 @@ if __name__ == "__main__":
         "flags": {"type": "dict", "default": {}},
         # Replaces the command's refusal of --fingerprint, a flag that the playbook's user has not typed.
         "mismatch_remedy": {"type": "str"},
+        # The authority that the store is known to hold no longer. A read that returns this authority is stale.
+        "superseded": {"type": "str"},
     }
     run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), run)

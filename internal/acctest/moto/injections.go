@@ -167,7 +167,7 @@ const (
 )
 
 // ScheduledForDeletion makes every secret appear to be in its recovery window. DescribeSecret
-// reports the date, and every other call fails with an InvalidRequestException that has the given
+// reports the date, and each read or write fails with an InvalidRequestException that has the given
 // text.
 func ScheduledForDeletion(date time.Time, text string) []Fault {
 	faults := []Fault{{Operation: "DescribeSecret", Act: func(x *Exchange) Response {
@@ -177,7 +177,6 @@ func ScheduledForDeletion(date time.Time, text string) []Fault {
 	}}}
 	for _, operation := range []string{
 		"GetSecretValue", "CreateSecret", "PutSecretValue", "UpdateSecretVersionStage",
-		"DeleteSecret",
 	} {
 		faults = append(faults, respond(operation, 0,
 			Refusal(http.StatusBadRequest, "InvalidRequestException", text)))

@@ -84,7 +84,7 @@ func TestProxy_RecordsAndForwardsRequests(t *testing.T) {
 
 func TestFault_HonoursSkipAndTimes(t *testing.T) {
 	proxy := Shared(t).Proxy(t)
-	fault := Throttle("GetSecretValue", 2)
+	fault := Unavailable("GetSecretValue", 2)
 	fault.Skip = 1
 	proxy.Inject(fault)
 	var statuses []int
@@ -95,7 +95,7 @@ func TestFault_HonoursSkipAndTimes(t *testing.T) {
 		}
 		statuses = append(statuses, response.StatusCode)
 	}
-	want := []int{404, 400, 400, 404}
+	want := []int{400, 503, 503, 400}
 	for i := range want {
 		if statuses[i] != want[i] {
 			t.Fatalf("statuses %v, want %v", statuses, want)

@@ -151,7 +151,7 @@ func operation(r *http.Request, body []byte) string {
 // forward sends the request to the server, and saves a successful response for StaleRead. Like AWS,
 // it completes the request even if the client disconnects.
 func (p *Proxy) forward(x *Exchange) Response {
-	reply := p.send(x)
+	reply := p.sendAsRecorded(x)
 	if reply.Status == http.StatusOK {
 		p.mu.Lock()
 		p.last[x.key()] = reply

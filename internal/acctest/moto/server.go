@@ -36,6 +36,8 @@ type Server struct {
 	// overlaps the creation of another secret fails with status 500 and is not executed.
 	turn sync.Mutex
 	stop func()
+	// deletionRequests maps a secret's ARN to the Unix time of its last DeleteSecret through any proxy.
+	deletionRequests sync.Map
 }
 
 // Start runs moto_server. If moto must be installed first, Start reports that on progress, which

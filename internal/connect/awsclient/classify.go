@@ -34,6 +34,8 @@ var errorCodes = map[failure.Cause][]string{
 		"InternalFailure", "InternalServerError", "InternalServiceError", "InternalServiceErrorException",
 		"ServiceUnavailable", "ServiceUnavailableException",
 	},
+	// Only the store knows what a missing object means, and the status would make it a rejection.
+	failure.Other:   {"ResourceNotFoundException", "ParameterNotFound", "ParameterVersionNotFound", "InvalidResourceId"},
 	failure.Slow:    {"RequestTimeout"},
 	failure.Changed: {"ResourceExistsException", "ParameterAlreadyExists"},
 	failure.Rejected: {

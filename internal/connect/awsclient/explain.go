@@ -35,7 +35,8 @@ const (
 		"an IAM role to this machine. In Terraform, you can also set aws.profile"
 	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
 	bundleRemedy = "If a proxy inspects TLS, set AWS_CA_BUNDLE, or aws.custom_ca_bundle in Terraform, " +
-		"to the path of a PEM file that holds the proxy's CA certificate"
+		"to the path of a PEM file that holds the proxy's CA certificate. That file replaces the system's " +
+		"CA certificates, so include those certificates too"
 )
 
 // credentialsFailure is the only constructor of a *CredentialsError. The caller has redacted err, and
@@ -64,7 +65,7 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 	} else if token, ok := errors.AsType[*metadataTokenError](err); ok {
 		text = noCredentials + ": " + token.Error()
-	} else if role == "" && o.inheritedRole == "" {
+	} else if role == "" && o.inheritedRole == "" && cause != failure.ProxyUnusable {
 		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " + o.noCredentialsRemedy()
 	} else if cause == failure.Unauthorised {
 		text = strings.TrimSuffix(text, ".") + ". " + roleRemedy(text)

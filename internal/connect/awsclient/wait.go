@@ -4,13 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"sync"
 	"time"
 
 	"github.com/aws/smithy-go/middleware"
 	smithyhttp "github.com/aws/smithy-go/transport/http"
+
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // WaitError reports a timeout: what was awaited, and for how long.
@@ -47,7 +49,8 @@ func (o *opening) addWaits(stack *middleware.Stack) error {
 		if !ok {
 			return next.HandleDeserialize(ctx, in)
 		}
-		route := o.route(request.Request)
+		proxy, _ := o.proxyFor(request.URL) // the transport reports an invalid proxy
+		route := describeRoute(request.URL, proxy)
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		w := &phaseTimer{cancel: cancel}
@@ -66,17 +69,19 @@ func (o *opening) addWaits(stack *middleware.Stack) error {
 			err = timeout
 		case errors.Is(context.Cause(ctx), context.DeadlineExceeded):
 			err = w.cutShort(context.Cause(ctx))
+		default:
+			err = failure.NameProxy(err, proxy)
 		}
 		return out, metadata, err
 	}), middleware.Before)
 }
 
-// route names the request's host, and its proxy if any.
-func (o *opening) route(request *http.Request) string {
-	if proxy, err := o.proxyFor(request.URL); err == nil && proxy != nil {
-		return request.URL.Host + " (through the proxy " + proxy.Host + ")"
+// describeRoute names the request's host, and its proxy if any.
+func describeRoute(address, proxy *url.URL) string {
+	if proxy != nil {
+		return address.Host + " (through the proxy " + proxy.Host + ")"
 	}
-	return request.URL.Host
+	return address.Host
 }
 
 // phaseTimer times one phase of an attempt at a time.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"sync"
 	"time"
 
@@ -23,6 +24,7 @@ type authTransport struct {
 	build     func(clientCert *tls.Certificate) http.RoundTripper
 	base      http.RoundTripper
 	userAgent string
+	proxy     *url.URL
 
 	mu         sync.Mutex
 	clientCert *tls.Certificate
@@ -43,7 +45,7 @@ func newAuthTransport(
 		}
 		return transport.NewImpersonatingRoundTripper(c.Impersonation, next)
 	}
-	return &authTransport{build: build, base: build(c.Pair), userAgent: userAgent}
+	return &authTransport{build: build, base: build(c.Pair), userAgent: userAgent, proxy: e.Via}
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -58,6 +60,7 @@ func (t *authTransport) RoundTrip(request *http.Request) (*http.Response, error)
 		request.Header.Set("Authorization", x.credential.authorization.Reveal())
 	}
 	response, err := t.forClientCert(x.credential.clientCert).RoundTrip(request)
+	err = failure.NameProxy(err, t.proxy)
 	x.record(response, err)
 	return response, err
 }

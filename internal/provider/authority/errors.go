@@ -231,9 +231,6 @@ func causeOf(err error) string {
 	if errors.Is(err, wirecert.ErrLockBusy) {
 		return " billet or another run holds the lock. Wait, then try again."
 	}
-	if errors.Is(err, wireshare.ErrNotConfirmed) && failure.CauseOf(err) == failure.Rejected {
-		return "" // a lagging NotFound has the same HTTP status as a rejection
-	}
 	if awscall.KeyStateOf(err) == awscall.KeyDenied &&
 		strings.HasSuffix(report.Cause(err, theStore), report.SameApplyGrant) {
 		return " " + report.SameApplyGrant // the error names the permission

@@ -143,7 +143,7 @@ func storeField(description string) attrs.Field {
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +
 						"[look up that key](https://github.com/billetdev/terraform-provider-billet/blob/main/" +
-						"docs/guides/permissions.md#parameter-store), and otherwise uses `aws/ssm`."},
+						"docs/guides/permissions.md#parameter-store), and otherwise may use `aws/ssm`."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the parameter. `default_tags` are added only if at least one tag " +
 							"is set here. Other tags are preserved."},

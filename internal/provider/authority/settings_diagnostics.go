@@ -68,7 +68,7 @@ func keyWarning(s store, err error) diag.Diagnostics {
 		return nil
 	case errors.Is(err, awssettings.ErrDefaultKeyUsed):
 		summary = "Parameter may have lost its KMS key"
-		detail = "The authority was published, and is encrypted with alias/aws/ssm. The parameter's " +
+		detail = "The authority was published, and may now be encrypted with alias/aws/ssm. The parameter's " +
 			"earlier key could not be looked up, because ssm:DescribeParameters was denied. If the " +
 			"parameter had its own key, set kms_key_id and apply again."
 	case !compared:

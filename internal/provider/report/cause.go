@@ -18,6 +18,8 @@ const SameApplyGrant = "If the same apply grants this access, apply the grant fi
 // the service's name.
 var causes = map[failure.Cause]struct{ finding, remedy string }{
 	failure.Unreachable: {"is not reachable", "Check the address, proxy and network."},
+	failure.ProxyUnusable: {"was not contacted because the proxy cannot be used",
+		"Check the proxy and its URL."},
 	failure.Intercepted: {"was not reached: a proxy or login page may have responded",
 		"Check the address and proxy."},
 	failure.Untrusted: {"has a TLS certificate that is not trusted",

@@ -20,12 +20,15 @@ type Options struct {
 	Seed uint64
 	// Now is the clock. The default is time.Now.
 	Now func() time.Time
+	// DisabledKeys are the KMS keys that CreateSecret refuses.
+	DisabledKeys []string
 }
 
 // Account is one simulated account, and is safe for concurrent use. It is an http.Handler for all
 // services and regions, which it identifies from the request's signature.
 type Account struct {
-	now func() time.Time
+	now          func() time.Time
+	disabledKeys []string
 
 	mu     sync.Mutex
 	draw   *rand.Rand
@@ -77,7 +80,8 @@ func New(options Options) *Account {
 	}
 	return &Account{
 		now: options.Now, draw: rand.New(rand.NewPCG(options.Seed, 0)), stale: map[place]*stale{},
-		state: state{secrets: map[place]*secret{}, parameters: map[place]*parameter{}},
+		state:        state{secrets: map[place]*secret{}, parameters: map[place]*parameter{}},
+		disabledKeys: options.DisabledKeys,
 	}
 }
 

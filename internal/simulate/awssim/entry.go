@@ -13,6 +13,7 @@ type secret struct {
 	tags                        []tag
 	created, changed            time.Time
 	deletion                    time.Time // when the secret is deleted; zero unless scheduled
+	deletionRequested           time.Time
 	versions                    map[string]*version
 	stages                      map[string]string // the version that has each stage
 	primary                     string            // the primary region, "" if never replicated

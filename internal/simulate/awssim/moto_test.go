@@ -60,10 +60,7 @@ func simulated(a *awssim.Account) *service {
 
 func real(t *testing.T) *service {
 	t.Helper()
-	// moto closes every connection. A reused connection could close before the response, and the
-	// SDK would then repeat a call that was already executed.
-	transport := &http.Transport{DisableKeepAlives: true}
-	return serviceOf(transport, moto.Shared(t).URL)
+	return serviceOf(&http.Transport{DisableKeepAlives: true}, moto.Shared(t).Proxy(t).URL)
 }
 
 // call is one operation that can be sent to both moto and the simulator.

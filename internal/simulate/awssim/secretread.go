@@ -69,7 +69,7 @@ func (a *Account) describeSecret(c Call, in input) (output, *Refusal) {
 		out["VersionIdsToStages"] = stages
 	}
 	if !found.deletion.IsZero() {
-		out["DeletedDate"] = seconds(found.deletion)
+		out["DeletedDate"] = seconds(found.deletionRequested)
 	}
 	if len(found.replicas) > 0 {
 		status := []output{}

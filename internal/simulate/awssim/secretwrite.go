@@ -57,6 +57,9 @@ func (a *Account) createSecret(c Call, in input) (output, *Refusal) {
 	case !secretName.MatchString(in.Name):
 		return nil, refused("ValidationException", "Invalid name. Must be a valid name containing "+
 			"alphanumeric characters, or any of the following: -/_+=.@!")
+	case slices.Contains(a.disabledKeys, in.KmsKeyID):
+		return nil, refused("InvalidParameterException",
+			"The operation failed because the specified KMS key is disabled.")
 	}
 	at, found := a.find(c, in.Name)
 	if found != nil {
@@ -204,11 +207,9 @@ func (a *Account) deleteSecret(c Call, in input) (output, *Refusal) {
 		a.recordWrite(c, at, "")
 		delete(a.state.secrets, at)
 		return output{"ARN": found.arn, "Name": found.name, "DeletionDate": seconds(a.now())}, nil
-	case !found.deletion.IsZero():
-		return nil, refused("InvalidRequestException", "You can't perform this operation on the "+
-			"secret because it was already scheduled for deletion.")
 	}
 	next := found.with(func(s *secret) {
+		s.deletionRequested = a.now() // a second request restarts the window
 		s.deletion = a.now().Add(time.Duration(days) * 24 * time.Hour)
 	})
 	a.store(c, at, next, "")

@@ -33,6 +33,7 @@ type Error struct {
 	// SuspectTags are the keys of the tags to name if the service rejects the call's tags.
 	SuspectTags []string
 
+	key Key
 	err error
 }
 
@@ -84,6 +85,8 @@ type Site struct {
 	All string
 	// SuspectTags are the keys of the configured tags that the service is likely to reject.
 	SuspectTags []string
+	// Key is the configured KMS key, for a refusal that does not name its key.
+	Key Key
 }
 
 // Fail returns an *Error for a call that ended with err. A nil err stays nil.
@@ -93,7 +96,7 @@ func (s Site) Fail(call string, err error) error {
 	}
 	failed := &Error{
 		Call: call, Subject: s.Subject, Needs: s.Needs[call], All: s.All, Message: err.Error(), err: err,
-		SuspectTags: s.SuspectTags,
+		SuspectTags: s.SuspectTags, key: s.Key,
 	}
 	if response, ok := errors.AsType[smithy.APIError](err); ok &&
 		(response.ErrorCode() != "" || response.ErrorMessage() != "") {

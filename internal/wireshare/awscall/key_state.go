@@ -32,7 +32,7 @@ var (
 	keyARN    = regexp.MustCompile(`arn:[\w-]+:kms:([\w-]+):\d{12}:key/([\w-]+)`)
 	keyStates = map[KeyState]*regexp.Regexp{
 		KeyPendingDeletion: regexp.MustCompile(`(?i)pending ?deletion`),
-		KeyDisabled:        regexp.MustCompile(`:key/[\w-]+ is disabled`),
+		KeyDisabled:        regexp.MustCompile(`(:key/[\w-]+|KMS key) is disabled`),
 		KeyNotFound:        regexp.MustCompile(`:key/[\w-]+'? does not exist|alias/\S+ is not found|Invalid keyId`),
 	}
 	keyDenial = regexp.MustCompile(`Access to KMS is not allowed|ciphertext refers to an? [\w ]+ that ` +
@@ -69,11 +69,7 @@ func (e *Error) keyRemedy() string {
 	reads := strings.HasPrefix(e.Call, "Get")
 	const ifGone = "If the store's key is gone, publish to a new store from the controller that the " +
 		"nodes are connected to"
-	var key, region string
-	if found := keyARN.FindStringSubmatch(e.Message); found != nil {
-		region, key = found[1], found[2]
-	}
-	kms := func(call string) string { return Command(region, "kms", call, "--key-id", cmp.Or(key, "KEY_ID")) }
+	kms := e.failedKey().command
 	switch KeyStateOf(e) {
 	case KeyPendingDeletion:
 		return "\n\nAWS deletes this KMS key 7 to 30 days after the deletion was scheduled, and an " +
@@ -98,4 +94,28 @@ func (e *Error) keyRemedy() string {
 	default:
 		return ""
 	}
+}
+
+// Key is a KMS key, named by its ID, its ARN or an alias.
+type Key struct{ Name, Region string }
+
+// failedKey returns the key that the message names. Only a create is sure to use the configured key.
+func (e *Error) failedKey() Key {
+	var configured Key
+	if e.Call == "CreateSecret" {
+		configured = e.key
+	}
+	if found := keyARN.FindStringSubmatch(e.Message + " " + configured.Name); found != nil {
+		return Key{Name: found[2], Region: found[1]}
+	}
+	return configured
+}
+
+// command returns a call that changes the key's state. Those calls accept no alias.
+func (k Key) command(call string) string {
+	if !strings.Contains(k.Name, "alias/") {
+		return Command(k.Region, "kms", call, "--key-id", cmp.Or(k.Name, "KEY_ID"))
+	}
+	lookup := Command(k.Region, "kms", "describe-key", "--key-id", k.Name, "--query", "KeyMetadata.KeyId", "--output", "text")
+	return Command(k.Region, "kms", call) + ` --key-id "$(` + lookup + `)"`
 }

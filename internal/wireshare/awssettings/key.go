@@ -60,9 +60,9 @@ func keyResource(name string) string {
 func isAlias(resource string) bool { return strings.HasPrefix(resource, "alias/") }
 func isARN(name string) bool       { return strings.HasPrefix(strings.ToLower(name), "arn:") }
 
-// ErrDefaultKeyUsed says that a publish without a configured key used the service's default key,
+// ErrDefaultKeyUsed says that a publish without a configured key may have used the service's default key,
 // because the role may not look up the store's key.
-var ErrDefaultKeyUsed = errors.New("the publish used the default KMS key")
+var ErrDefaultKeyUsed = errors.New("the publish may have used the default KMS key")
 
 // KeyError says that the store's KMS key is not, or may not be, the configured key.
 type KeyError struct {

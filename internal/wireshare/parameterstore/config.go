@@ -14,7 +14,7 @@ type Config struct {
 	// Prefix is the path above the parameter, such as "/billet/prod".
 	Prefix string
 	// KMSKeyID is the key of every publish. If it is empty, an existing parameter keeps its key,
-	// provided that the role may look the key up. Otherwise the service uses alias/aws/ssm.
+	// provided that the role may look the key up. Otherwise the service may use alias/aws/ssm.
 	KMSKeyID string
 	// Tags are used when the store creates the parameter, and by ApplySettings. They win over DefaultTags.
 	Tags, DefaultTags map[string]string

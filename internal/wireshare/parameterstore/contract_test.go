@@ -17,6 +17,6 @@ var service = storetest.Service{
 func TestStore_MeetsAWSStoreContract(t *testing.T) {
 	service.Rules(t, map[string]storetest.FailedRead{
 		"key unusable":            storetest.ReadRefused("GetParameter", "InvalidKeyId", failure.Rejected),
-		"another thing not found": storetest.ReadRefused("GetParameter", "ParameterVersionNotFound", failure.Rejected),
+		"another thing not found": storetest.ReadRefused("GetParameter", "ParameterVersionNotFound", failure.Other),
 	}, opened(t, func(c *Config) { c.Prefix = "billet" }))
 }

@@ -41,7 +41,7 @@ type TypeError struct{ Subject, Type string }
 // Error names the type and the remedy.
 func (e *TypeError) Error() string {
 	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. Any keys in the "+
-		"parameter are stored unencrypted. To change the type, delete the parameter and publish "+
+		"parameter are stored unencrypted, also in its history. So delete the parameter and publish "+
 		"from a host that holds the same authority. If no host does, save the value "+
 		"first", e.Subject, e.Type)
 }

@@ -16,14 +16,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
-// defaultKey is the key that the service uses for a write that names no key.
+// defaultKey is the key that the service uses for a new parameter that names no key.
 const defaultKey = "alias/aws/ssm"
 
 // largestPage is the most that DescribeParameters lists at once. The default page is smaller, and the
 // service limits the rate of this call.
 const largestPage = 50
 
-var errNotListed = errors.New("the parameter's current version is not listed yet")
+var (
+	errNotListed = errors.New("the parameter's current version is not listed yet")
+	// errStaleListing means that the listed KMS key may be the key of an earlier version.
+	errStaleListing = fmt.Errorf("%w, only an earlier version", errNotListed)
+)
 
 // AllowKeyChange does nothing, because every publish uses the configured key.
 func (s *Store) AllowKeyChange() {}
@@ -34,7 +38,7 @@ func (s *Store) KeyVersion() wireshare.Version { return s.lastRead.Load().versio
 // Preview implements awssettings.Store. It looks up the key only if a publish would do so.
 func (s *Store) Preview(ctx context.Context, intent awssettings.Intent) awssettings.Preview {
 	p := &publication{Store: s, keyID: s.config.KMSKeyID}
-	if !intent.Publishes() || intent == awssettings.Overwrite && p.keepKey(ctx) != nil {
+	if !intent.Publishes() || intent == awssettings.Overwrite && (p.keepKey(ctx) != nil || p.keyLookupDenied) {
 		return awssettings.Preview{}
 	}
 	return awssettings.Preview{Key: cmp.Or(p.keyID, defaultKey)}
@@ -53,9 +57,6 @@ func (s *Store) CheckKey(ctx context.Context) error {
 	found, err := s.describe(ctx)
 	if err != nil {
 		return err
-	}
-	if read := s.lastRead.Load(); read != nil && found.Version != 0 && found.Version < read.number {
-		return s.site.Fail("DescribeParameters", errNotListed) // the key may be that of an earlier version
 	}
 	actual := cmp.Or(aws.ToString(found.KeyId), defaultKey)
 	comparison := awssettings.CompareKeys(configured, actual, defaultKey)
@@ -81,7 +82,7 @@ func (s *Store) rewriteCommand() string {
 	return fmt.Sprintf(`(value=$(%s) && printf %%s "$value" | %s)`, get, put)
 }
 
-// keepKey selects the parameter's present KMS key, unless a key is configured. The service does not
+// keepKey selects the parameter's present KMS key, unless a key is configured. The service may not
 // carry a key over to the next version. A denial is no error, because the released policy lacks
 // ssm:DescribeParameters. Any other failure stops the publish, which could otherwise change who can
 // read the private keys.
@@ -117,7 +118,11 @@ func (s *Store) describe(ctx context.Context) (types.ParameterMetadata, error) {
 			return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", err)
 		}
 		for _, found := range page.Parameters {
-			if aws.ToString(found.Name) == s.name {
+			switch read := s.lastRead.Load(); {
+			case aws.ToString(found.Name) != s.name:
+			case read != nil && found.Version != 0 && found.Version < read.number:
+				return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", errStaleListing)
+			default:
 				return found, nil
 			}
 		}

@@ -46,7 +46,7 @@ type publication struct {
 	body     string
 	keyID    string // empty for the default key
 	requests awscall.Requests
-	// keyLookupDenied means that the default key is used because the role may not look up the key.
+	// keyLookupDenied means that the write names no key, because the role may not look up the key.
 	keyLookupDenied bool
 }
 
@@ -125,7 +125,11 @@ func (p *publication) overwrite(ctx context.Context, read wireshare.Version) err
 	// Look up the KMS key first, so that the lookup adds no time between the version comparison and
 	// the write. Report a failed lookup only after the comparison, because a deleted parameter has no
 	// key and must be reported as a change.
-	keyErr := p.keepKey(ctx)
+	var keyErr error
+	awscall.WhileLagging(ctx, p.sleep, func() bool {
+		keyErr = p.keepKey(ctx)
+		return errors.Is(keyErr, errStaleListing)
+	})
 	before, err := p.get(ctx, 0)
 	if err != nil {
 		return err

@@ -137,9 +137,14 @@ func (s *Store) get(ctx context.Context, number int64) (*parameter, error) {
 	if found.LastModifiedDate != nil {
 		read.modified = found.LastModifiedDate.UnixMicro()
 	}
-	if number == 0 {
-		s.lastRead.Store(read)
+	if number != 0 {
+		return read, nil
 	}
+	// A read can be older than the read before it, which would look like another writer's change.
+	if last := s.lastRead.Load(); last != nil && read.number < last.number && read.modified < last.modified {
+		return last, nil
+	}
+	s.lastRead.Store(read)
 	return read, nil
 }
 

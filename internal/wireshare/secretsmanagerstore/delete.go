@@ -123,7 +123,7 @@ func (s *Store) schedule(
 	}
 	readCtx, cancel := awscall.ReadBackContext(ctx)
 	defer cancel()
-	// A retry after a lost response is refused even though the first request succeeded. The secret
+	// A request may have succeeded although its response was lost. The secret
 	// was not scheduled for deletion just before this call. If it is scheduled now, with the same
 	// current version, this call must have scheduled it.
 	found, err := s.describe(readCtx)

@@ -71,8 +71,8 @@ func (s *Store) describeVisible(ctx context.Context) (*secretsmanager.DescribeSe
 	if _, err := s.getValue(ctx); err != nil {
 		return nil, err
 	}
-	return nil, fmt.Errorf("DescribeSecret does not find %s, although GetSecretValue does. "+
-		"Secrets Manager is eventually consistent, so try again in a minute", s.site.Subject)
+	return nil, fmt.Errorf("DescribeSecret does not find %s, although GetSecretValue does. %s",
+		s.site.Subject, howToOutwaitLag)
 }
 
 // cachedState returns the result of the last describe, or calls describe. A stale result is safe,

@@ -51,7 +51,7 @@ func subject(config Config) string {
 type ScheduledError struct {
 	// Subject names the secret; SecretID is what the restore call takes.
 	Subject, SecretID, Region string
-	// Date is the DeletedDate of the service.
+	// Date is when the deletion was requested. The service does not describe the end of the window.
 	Date time.Time
 	// ours means that Delete requested the deletion.
 	ours bool
@@ -59,7 +59,8 @@ type ScheduledError struct {
 
 // Error names the date and the call that restores the secret.
 func (e *ScheduledError) Error() string {
-	return fmt.Sprintf("%s is scheduled for deletion (%s) and was not changed. To restore the "+
+	return fmt.Sprintf("%s is scheduled for deletion and was not changed. The deletion was requested at %s. "+
+		"A forced deletion can take two minutes and cannot be undone: wait, and try again. Otherwise, to restore the "+
 		"secret, run:%s",
 		e.Subject, e.Date.UTC().Format(time.RFC3339), e.restore())
 }
@@ -70,9 +71,8 @@ func (e *ScheduledError) restore() string {
 		"secretsmanager", "restore-secret", "--secret-id", e.SecretID))
 }
 
-// DeletionDate returns Date. The service does not specify whether that is the date of the request
-// or of the final deletion.
-func (e *ScheduledError) DeletionDate() time.Time { return e.Date }
+// DeletionDate implements wireshare.PendingDeletion.
+func (e *ScheduledError) DeletionDate() time.Time { return e.Date.Add(recoveryDays * day) }
 
 // RequestedHere implements wireshare.PendingDeletion.
 func (e *ScheduledError) RequestedHere() bool { return e.ours }

@@ -116,5 +116,6 @@ func New(client API, config Config) *Store {
 	return &Store{client: client, config: config, sleep: wait.Sleep, site: awscall.Site{
 		Subject: subject(config), Needs: permissions, All: allPermissions,
 		SuspectTags: awstags.Suspects(nil, config.tags()),
+		Key:         awscall.Key{Name: config.KMSKeyID, Region: config.Region},
 	}}
 }

@@ -1,0 +1,73 @@
+package moto
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"time"
+)
+
+// sendAsRecorded sends the request to moto, and corrects the responses that public recordings of AWS
+// contradict. The install guide credits the recordings.
+func (p *Proxy) sendAsRecorded(x *Exchange) Response {
+	var reply Response
+	switch x.Operation {
+	case "CreateSecret":
+		reply = p.createSecret(x)
+	case "DeleteSecret":
+		reply = p.deleteSecret(x)
+	case "DescribeSecret":
+		reply = p.describeSecret(x)
+	default:
+		reply = p.send(x)
+	}
+	if reply.Status == http.StatusNotFound && bytes.Contains(reply.Body, []byte("ResourceNotFoundException")) {
+		reply.Status = http.StatusBadRequest
+	}
+	return reply
+}
+
+// createSecret refuses a disabled KMS key. Unlike the other refusals of a key, this message has no ARN.
+func (p *Proxy) createSecret(x *Exchange) Response {
+	if describeKey(x, x.Input("KmsKeyId")).KeyState == "Disabled" {
+		return Refusal(http.StatusBadRequest, "InvalidParameterException",
+			"The operation failed because the specified KMS key is disabled.")
+	}
+	return p.send(x)
+}
+
+// deleteSecret records the time of the request, and lets a second request restart the recovery window.
+func (p *Proxy) deleteSecret(x *Exchange) Response {
+	reply := p.send(x)
+	if bytes.Contains(reply.Body, []byte("currently marked deleted")) {
+		restore := x.incoming.Clone(x.Context)
+		restore.Header.Set("X-Amz-Target", "secretsmanager.RestoreSecret")
+		p.send(&Exchange{Request: x.Request, incoming: restore})
+		reply = p.send(x)
+	}
+	var deleted struct{ ARN string }
+	if reply.Status == http.StatusOK && json.Unmarshal(reply.Body, &deleted) == nil {
+		p.server.deletionRequests.Store(deleted.ARN, time.Now().Unix())
+	}
+	return reply
+}
+
+// describeSecret dates a deletion by its request, and omits the versions that have no stage.
+func (p *Proxy) describeSecret(x *Exchange) Response {
+	reply := p.send(x)
+	var secret struct {
+		ARN      string
+		Versions map[string][]string `json:"VersionIdsToStages"`
+	}
+	if json.Unmarshal(reply.Body, &secret) != nil {
+		return reply
+	}
+	maps.DeleteFunc(secret.Versions, func(_ string, stages []string) bool { return len(stages) == 0 })
+	return reply.Edit(func(object map[string]any) {
+		object["VersionIdsToStages"] = secret.Versions
+		if requested, found := p.server.deletionRequests.Load(secret.ARN); found && object["DeletedDate"] != nil {
+			object["DeletedDate"] = requested
+		}
+	})
+}
