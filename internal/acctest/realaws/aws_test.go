@@ -20,7 +20,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -42,22 +41,6 @@ func TestAWS_StoreMeetsContract(t *testing.T) {
 			t.Parallel()
 			return newPlace(t, kind).store(tested.config)
 		})
-	})
-}
-
-func TestAWS_OneOfTwoPublishersWins(t *testing.T) {
-	inBoth(t, func(t *testing.T, kind string) {
-		p := newPlace(t, kind)
-		rounds := 1 // only the creation of a parameter is conditional
-		if p.isSecret() {
-			rounds = 8
-		}
-		stores := []wireshare.Store{p.store(tested.config), p.store(tested.config)}
-		var read wireshare.Version
-		for round := range rounds {
-			winner := storetest.Race(t, stores, read, round)
-			read = storetest.WantDocument(t, stores[0], storetest.RaceDocument(round, winner))
-		}
 	})
 }
 
@@ -85,13 +68,18 @@ func TestAWS_PublisherMintsImportsRotatesAndDestroys(t *testing.T) {
 	})
 }
 
+func testKeys() (oldKey, newKey string) {
+	oldKey, newKey, _ = strings.Cut(os.Getenv(keysVariable), " ")
+	return oldKey, newKey
+}
+
 // spreadTime is how long the stores guide waits after disabling a key.
 const spreadTime = 5 * time.Minute
 
 // The test follows the stores guide's procedure up to the check with the old key disabled.
 func TestAWS_PublisherChangesKMSKeyAndTags(t *testing.T) {
 	onAWS(t)
-	oldKey, newKey, _ := strings.Cut(os.Getenv(keysVariable), " ")
+	oldKey, newKey := testKeys()
 	changed, leftBehind := map[string]place{}, map[string]place{}
 	for _, kind := range []string{harness.InSecretsManager, harness.InParameterStore} {
 		changed[kind], leftBehind[kind] = newPlace(t, kind), newPlace(t, kind)

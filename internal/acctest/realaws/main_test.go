@@ -137,6 +137,24 @@ func TestAccRun_LeavesTheAccountAsItWas(t *testing.T) {
 		}
 		wantUnchanged(t, output)
 	})
+	t.Run("after each assumption fails, and names its code", func(t *testing.T) {
+		proxy.Inject(moto.Fault{Act: moto.EchoInput("").Act, When: func(x *moto.Exchange) bool {
+			return slices.Contains([]string{"CreateSecret", "GetSecretValue", "PutParameter"}, x.Operation) ||
+				strings.Contains(string(x.Request), "WithDecryption")
+		}})
+		output, _ := runCommand(t.Context(), "-test.run=TestAWS_Assumption")
+		for _, a := range assumptions {
+			for kind, code := range a.code {
+				harness.Wants(t, output, a.unconfirmed(kind))
+				file, name, _ := strings.Cut(code, ": ")
+				source, err := os.ReadFile(filepath.Join("..", "..", file))
+				if must(t, err); !strings.Contains(string(source), " "+name) {
+					t.Errorf("%s has no %s", file, name)
+				}
+			}
+		}
+		wantUnchanged(t, output)
+	})
 	t.Run("after a secret kept its old key", func(t *testing.T) {
 		proxy.Inject(moto.KMSForAll(moto.NoEncrypt))
 		output, err := runCommand(t.Context(), "-test.run=KMS/./"+harness.InSecretsManager)
@@ -161,7 +179,7 @@ func TestAccRun_LeavesTheAccountAsItWas(t *testing.T) {
 	}
 	t.Run("or names what remains", func(t *testing.T) {
 		proxy.Inject(moto.Deny("DeleteParameter"))
-		output, err := runCommand(t.Context(), "-test.run=TestAWS_OneOfTwo/ssm")
+		output, err := runCommand(t.Context(), "-test.run=TestAWS_Assumption/creates/ssm")
 		if err == nil || !strings.Contains(err.Error(), "parameter /billet-testacc-") ||
 			strings.Contains(output, "Nothing else remains") {
 			t.Errorf("%v:\n%s", err, output)
