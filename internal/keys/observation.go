@@ -131,7 +131,9 @@ func keysOf(secret *corev1.Secret) ([][]byte, error) {
 	if len(data) > 0 {
 		keys, err := ParseKeys(data)
 		if err != nil {
-			return nil, &InvalidError{Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID, Err: err}
+			return nil, &InvalidError{
+				Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID, Controller: controllerOf(secret), Err: err,
+			}
 		}
 		return keys, nil
 	}
@@ -143,6 +145,13 @@ func keysOf(secret *corev1.Secret) ([][]byte, error) {
 
 func isImmutable(secret *corev1.Secret) bool { return secret.Immutable != nil && *secret.Immutable }
 
+func controllerOf(secret *corev1.Secret) string {
+	if owner := metav1.GetControllerOfNoCopy(secret); owner != nil {
+		return owner.Kind + "/" + owner.Name
+	}
+	return ""
+}
+
 func observe(secret *corev1.Secret, keys [][]byte) Observation {
 	if secret == nil {
 		return Observation{}
@@ -150,13 +159,10 @@ func observe(secret *corev1.Secret, keys [][]byte) Observation {
 	observed := Observation{
 		Exists: true, Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID,
 		Fingerprints: Fingerprints(keys), Immutable: isImmutable(secret), Finalizers: secret.Finalizers,
-		Labels: secret.Labels, Annotations: secret.Annotations,
+		Labels: secret.Labels, Annotations: secret.Annotations, Controller: controllerOf(secret),
 	}
 	if secret.DeletionTimestamp != nil {
 		observed.Deleting = secret.DeletionTimestamp.Time
-	}
-	if owner := metav1.GetControllerOfNoCopy(secret); owner != nil {
-		observed.Controller = owner.Kind + "/" + owner.Name
 	}
 	if len(keys) > 0 {
 		observed.PrimaryBits = 8 * len(keys[0])

@@ -15,10 +15,12 @@ type Identity struct {
 	AcceptedUID types.UID
 	// LiveUID is "" if the Secret does not exist.
 	LiveUID types.UID
+	// Controller is Observation.Controller of the Secret that was found.
+	Controller string
 }
 
 func identify(observed Observation, prior Prior) Identity {
-	return Identity{AcceptedUID: prior.AcceptedUID, LiveUID: observed.UID}
+	return Identity{AcceptedUID: prior.AcceptedUID, LiveUID: observed.UID, Controller: observed.Controller}
 }
 
 // Recreated reports whether both UIDs are known and differ.
@@ -150,7 +152,9 @@ func (e *ImmutableError) Unwrap() error { return ErrInvalidSecret }
 type InvalidError struct {
 	Namespace, Name string
 	UID             types.UID
-	Err             error
+	// Controller is Observation.Controller.
+	Controller string
+	Err        error
 }
 
 func (e *InvalidError) Error() string {

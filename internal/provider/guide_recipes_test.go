@@ -106,7 +106,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w.Put(harness.KeyLine("c"))
 	s.Apply(0)
 	w.Remove()
-	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo does not contain that key")
+	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo does not contain the lost key")
 	if w.Secrets() != "" {
 		t.Error("the backup from before the rotation was restored")
 	}

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -168,7 +170,7 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 		&keys.DeletingError{UID: "UID-1", Live: oldKey, Since: sampleTime, Finalizers: finalizers},
 		&keys.InvalidError{Namespace: a.namespace, Name: a.name, UID: "UID-1", Err: &keys.KeyError{Length: 20}},
 		keys.ErrNamespaceMissing, keys.ErrNamespaceTerminating, keys.ErrRace, context.Canceled,
-		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), errWaiting,
+		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), failedRead(t, proxyDenial), errWaiting,
 		&agentsRefusal{error: &agents.SilentError{Agents: 40, Silent: sampleNodes}},
 		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
 		refusal{importedKeyMissing(a)}, refusal{nothingToImport(a)},
@@ -264,4 +266,17 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		},
 		report.TimedOut(expired, time.Minute),
 	))
+}
+
+func TestFailedRead_OffersATeardownOnlyIfTheClusterMayBeGone(t *testing.T) {
+	for cause := failure.Other; cause <= failure.Cancelled; cause++ {
+		says := sampleInstance().explain(&failure.Error{Cause: cause, Outcome: failure.NotSent,
+			Err: &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: "kube-system"}})[0].Detail()
+		answered := slices.Contains([]failure.Cause{failure.Unauthenticated, failure.Unauthorised, failure.Rejected,
+			failure.Changed, failure.Busy, failure.Failing}, cause)
+		local := cause == failure.ProxyUnusable || cause == failure.Exhausted || cause == failure.Cancelled
+		if strings.Contains(says, "gone for good") == (answered || local) {
+			t.Errorf("%s: %s", cause, says)
+		}
+	}
 }

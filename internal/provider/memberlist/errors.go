@@ -195,13 +195,14 @@ func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) d
 }
 
 func garbledDiagnostic(a subject, err error, invalid *keys.InvalidError) diag.Diagnostic {
+	a.controller = invalid.Controller
 	return invalidDiagnostic(a, err, invalid.UID)
 }
 
 func invalidDiagnostic(a subject, err error, uid ktypes.UID) diag.Diagnostic {
-	return errorf("Secret has invalid keys", "Cannot use %s: %s. %s\n\n%sFor the script, or for a "+
+	return errorf("Secret has invalid keys", "Cannot use %s: %s.%s %s\n\n%sFor the script, or for a "+
 		"destroy, %s", a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		outcome(err), a.howToRestore(uid), seeRestoreGuide)
+		a.ifControlled(""), outcome(err), a.howToRestore(uid), seeRestoreGuide)
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {

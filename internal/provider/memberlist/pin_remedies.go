@@ -18,6 +18,8 @@ const (
 
 // wording puts one keys.Step into words.
 type wording struct {
+	// mismatch opens the message if keys_wo holds the wrong backup.
+	mismatch string
 	// finding completes the sentence "The Secret is pinned to a key, but ...".
 	finding string
 	// advice ends with a blank line.
@@ -61,8 +63,8 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 				paste.Block(a.promote.Assignment(r.Pinned)) + keepLive}
 	case keys.UndoFromBackup:
 		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
-			advice: "The Secret does not hold the pinned key" + a.suppliesOther(r.Pinned) +
-				". To return to that key, unless it has leaked, keep the pin, and decrypt a backup " +
+			mismatch: a.suppliesOther(r.Pinned), advice: "The Secret does not hold the pinned key. " +
+				"To return to that key, unless it has leaked, keep the pin, and decrypt a backup " +
 				"that begins with that key to " + backupFile + ". Set this for this instance only, " +
 				"and apply. Afterwards, remove keys_wo and the file:" +
 				paste.Block("keep_previous_key = true", supplyBackup) + keepLive}
@@ -102,18 +104,18 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 				"If the pin was copied from a different cluster's configuration, or the key has been " +
 				"rotated or replaced, accept the live key and back it up:" + pinBlock(r.InUse)}
 	case keys.IdentifyCluster:
-		return wording{finding: "it holds no key" + a.suppliesOther(r.Pinned), guide: scriptGuide,
+		return wording{finding: "it holds no key", mismatch: a.suppliesOther(r.Pinned), guide: scriptGuide,
 			advice: a.howToIdentifyCluster()}
 	case keys.RestoreLost:
-		return wording{finding: lost + a.suppliesOther(r.Pinned), guide: scriptGuide,
-			advice: howToRecoverLost + "Only if no agent uses the key, remove " +
+		return wording{finding: lost, mismatch: a.suppliesOther(r.Pinned), guide: scriptGuide,
+			advice: a.howToRecoverLost() + "Only if no agent uses the key, remove " +
 				"primary_key_fingerprint and apply. " + pinAgain + "\n\n"}
 	case keys.PinLost:
 		return wording{finding: lost, guide: restoreGuide,
 			advice: "keys_wo also begins with the state's key. To restore that key, pin it and plan " +
 				"again:" + pinBlock(r.InUse)}
 	case keys.RestorePinned:
-		return wording{finding: lost + a.suppliesOther(r.Pinned), guide: scriptGuide,
+		return wording{finding: lost, mismatch: a.suppliesOther(r.Pinned), guide: scriptGuide,
 			advice: a.howToRestorePinned(r)}
 	}
 	return wording{}
@@ -122,6 +124,11 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 // howToIdentifyCluster begins with a command that changes nothing, because a backup that is
 // restored to a new cluster shares the first cluster's key.
 func (a subject) howToIdentifyCluster() string {
+	restore := "decrypt this cluster's newest backup to " + backupFile + ", set this for this instance only, " +
+		"and apply. Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
+	if len(a.supplied) > 0 {
+		restore = "give keys_wo a backup of this cluster that begins with the pinned key, and apply.\n\n"
+	}
 	return "Without a state for this cluster, a wrong context, a new cluster and a lost key look " +
 		"alike. Point kubectl at this cluster, and see whether agents run:" +
 		paste.Block(paste.Command(
@@ -129,22 +136,26 @@ func (a subject) howToIdentifyCluster() string {
 		"For a wrong context, correct the connection. For a new cluster, as with a copied " +
 		"configuration, remove primary_key_fingerprint and any copied keys_wo, and apply. " + pinAgain +
 		"\n\nIf this cluster has lost the key, do not restart antrea-controller, which restores the " +
-		"Secret. If the key stays lost, decrypt this cluster's newest backup to " + backupFile +
-		", set this for this instance only, and apply. Afterwards, remove the line and the file:" +
-		paste.Block(supplyBackup)
+		"Secret. If the key stays lost, " + restore
 }
 
 // howToRestorePinned can offer the consent first, because the pin refuses every other key.
 func (a subject) howToRestorePinned(r keys.Remedy) string {
-	lines := []string{supplyBackup}
+	var lines []string
+	backup := "give keys_wo your newest backup"
+	if len(a.supplied) == 0 {
+		lines, backup = []string{supplyBackup}, "decrypt your newest backup to "+backupFile
+	}
 	if !a.allow.Allows(r.InUse) {
 		lines = append(lines, a.allow.Assignment(r.InUse))
 	}
+	next := ", set this for this instance only, and apply. The backup must begin with the pinned key. " +
+		"Afterwards, remove these settings and the file:"
+	if len(lines) == 0 {
+		lines, next = []string{"terraform plan"}, ", which must begin with the pinned key, and run:"
+	}
 	return "A running antrea-controller restores the Secret: do not restart it. Otherwise, if " +
-		"someone rotated and moved the pin, decrypt your newest backup to " + backupFile + ", set " +
-		"this for this instance only, and apply. The backup must begin with the pinned key. " +
-		"Afterwards, remove these lines and the file:" +
-		paste.Block(lines...) +
+		"someone rotated and moved the pin, " + backup + next + paste.Block(lines...) +
 		"If agents use the state's key, pin that key and plan again:" + pinBlock(r.InUse) +
 		"Only if no agent uses either key, remove primary_key_fingerprint, and apply with " +
 		"allow_replacing_key alone. " + pinAgain + "\n\n"
@@ -158,20 +169,20 @@ func pinDiffers(r keys.Remedy) string {
 	return ". The pin and the state differ: the state's key is " + r.InUse
 }
 
-// suppliesOther continues a sentence if keys_wo is known to begin with a different key.
+// suppliesOther returns an opening sentence if keys_wo is known to begin with a different key.
 func (a subject) suppliesOther(pinned string) string {
 	if len(a.supplied) == 0 || a.supplied[0] == pinned {
 		return ""
 	}
-	return ", and keys_wo does not begin with the pinned key"
+	return "keys_wo does not begin with the pinned key, but with " + a.supplied[0] + ". "
 }
 
-// lacksKey returns a sentence if keys_wo is known not to contain the lost key.
+// lacksKey returns an opening sentence if keys_wo is known not to contain the lost key.
 func (a subject) lacksKey(lost string) string {
 	if len(a.supplied) == 0 || slices.Contains(a.supplied, lost) {
 		return ""
 	}
-	return " keys_wo does not contain that key."
+	return "keys_wo does not contain the lost key: it begins with " + a.supplied[0] + ". "
 }
 
 // keepOldKey returns a clause if a rotation would discard the key that a stale agent still uses.

@@ -80,7 +80,7 @@ func TestAccPinRemedy_RestoresKeyThatIsNewerThanState(t *testing.T) {
 	output := i.refusal(pin("b") + keysWO("ba"))
 	harness.Wants(t, output, "The pin and the state differ")
 	harness.WantsNot(t, output, "keys_wo does not")
-	restore := pin("b") + firstCommand(t, output, keyLost)
+	restore := pin("b") + `keys_wo = [file("keys.backup")]` + "\n" + firstCommand(t, output, keyLost)
 	i.Write("keys.backup", harness.KeyLine("a"))
 	harness.Wants(t, i.refusal(restore), "keys_wo does not begin with the pinned key")
 	i.Write("keys.backup", harness.KeyLine("b")+harness.KeyLine("a"))

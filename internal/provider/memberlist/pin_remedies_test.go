@@ -24,6 +24,7 @@ type situation struct {
 	accepted, previous, sighted string
 	promoteAge                  promoteAge
 	rotate, keep, consent       bool
+	owned                       bool
 	recreated                   bool
 }
 
@@ -148,7 +149,12 @@ func (f *follower) follow(step keys.Step, err error) {
 		return types.StringValue(value)
 	}
 	decrypt := func(fingerprint string) {
-		says(supplyBackup)
+		if config.KeysWO.IsNull() || step == keys.UndoFromBackup {
+			says(supplyBackup)
+		} else {
+			says("give keys_wo")
+			f.require(!strings.Contains(message, supplyBackup), "advises the line that is already there")
+		}
 		at := slices.Index(keys.Fingerprints(keysOf("abc")), fingerprint)
 		f.require(at >= 0, "asks for the backup of an unknown key")
 		config.KeysWO = backupOf("abc"[at : at+1])
@@ -272,7 +278,7 @@ func TestFirstRemedy_EndsInEmptyPlanAndLosesNoKey(t *testing.T) {
 
 // A recreated Secret and a wrong backup give the longest form of each message.
 func TestPinRemedies_MatchGoldenFile(t *testing.T) {
-	short := strings.NewReplacer(fingerprintOf("a"), oldKey, fingerprintOf("b"), newKey)
+	short := strings.NewReplacer(fingerprintOf("a"), oldKey, fingerprintOf("b"), newKey, fingerprintOf("c"), "SHA256:OTHER")
 	var diags diag.Diagnostics
 	for _, s := range []situation{
 		{accepted: "a", live: "a", backup: "a", rotate: true},
@@ -292,8 +298,13 @@ func TestPinRemedies_MatchGoldenFile(t *testing.T) {
 		{pin: "a", accepted: "a", sighted: "b", backup: "b"},
 		{pin: "b", accepted: "a", backup: "ba", recreated: true},
 		{pin: "b", accepted: "a", backup: "a", recreated: true},
+		{pin: "a", accepted: "a", live: "b", owned: true},
+		{pin: "a", accepted: "a", owned: true},
 	} {
 		f := s.follower(t)
+		if s.owned {
+			f.live.UID, f.live.Controller = f.state.uid(), "ExternalSecret/gossip"
+		}
 		_, err := f.decide()
 		f.require(err != nil, "the plan is not refused")
 		message := f.explain(err)[0]

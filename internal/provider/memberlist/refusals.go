@@ -25,9 +25,13 @@ func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagn
 	if pinned.Pinned == a.history.Accepted {
 		ifIgnored = " If you did not set primary_key_fingerprint, remove it from ignore_changes."
 	}
+	owner := ""
+	if pinned.Live != pinned.Pinned {
+		owner = a.ifControlled(pinned.Controller)
+	}
 	return errorAt("primary_key_fingerprint", "Primary key does not match primary_key_fingerprint",
-		"%s is pinned to %s, but %s.%s %s\n\n%s%s%s %s",
-		a.inCluster(), pinned.Pinned, words.finding, uidChange(pinned.Identity), outcome(err),
+		"%s%s is pinned to %s, but %s.%s%s %s\n\n%s%s%s %s",
+		words.mismatch, a.inCluster(), pinned.Pinned, words.finding, owner, uidChange(pinned.Identity), outcome(err),
 		words.advice, howToFinishDestroy, ifIgnored, words.guide)
 }
 
@@ -36,13 +40,13 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 	if gone.LiveUID != "" {
 		summary, found = "Memberlist Secret has lost its key", "now holds no key"
 	}
-	found = fmt.Sprintf("%s held key %s and %s.%s",
-		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity))
+	found = fmt.Sprintf("%s held key %s and %s.%s%s",
+		a.inCluster(), gone.Accepted, found, a.ifControlled(gone.Controller), uidChange(gone.Identity))
 	if remedy := keys.RemedyOf(err); remedy.First == keys.RestorePinned {
 		words := a.wordRemedy(remedy, gone.LiveUID)
 		return errorAt(consentAttribute, summary,
 			"%s The pin and the state differ: the pin is %s. %s\n\n%s%s %s",
-			found, remedy.Pinned, outcome(err), words.advice, howToFinishDestroy, words.guide)
+			words.mismatch+found, remedy.Pinned, outcome(err), words.advice, howToFinishDestroy, words.guide)
 	}
 	replace := "set this."
 	if gone.Pinned {
@@ -53,7 +57,7 @@ func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic 
 		"%s%s Agents still use that key, or a newer key if someone has rotated since the last apply. "+
 			"%s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, %s%s%s%s For a newer "+
 			"key, or Terraform before 1.11, %s",
-		found, a.lacksKey(gone.Accepted), outcome(err), howToRecoverLost, replace,
+		a.lacksKey(gone.Accepted), found, outcome(err), a.howToRecoverLost(), replace,
 		cmp.Or(a.ifRebuilt, " For clusters that are rebuilt often, see allow_new_cluster."),
 		a.allow.HowToConsent(gone.Accepted), howToFinishDestroy, seeRestoreGuide)
 }
@@ -69,15 +73,15 @@ func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Di
 		remedy += "If the cluster is unknown in every plan, and agents should use the live key, " +
 			"accept it:" + pinBlock(changed.Live)
 	}
-	return errorf("Secret changed since the plan", "%s changed: %s.%s %s\n\n%s",
-		a.inCluster(), changed, uidChange(changed.Identity), outcome(err), remedy)
+	return errorf("Secret changed since the plan", "%s changed: %s.%s%s %s\n\n%s",
+		a.inCluster(), changed, a.ifControlled(changed.Controller), uidChange(changed.Identity), outcome(err), remedy)
 }
 
 func sameKeysDiagnostic(a subject, err error, same *keys.SameKeysError) diag.Diagnostic {
+	words := a.wordRemedy(keys.RemedyOf(err), "")
 	return errorAt(rotateAttribute, "Rotation has no new key",
-		"%s, but %s already holds keys_wo, with primary key %s. %s\n\n%s%s",
-		a.triggerChange, a, same.Live, outcome(err), a.wordRemedy(keys.RemedyOf(err), "").advice,
-		howToFinishDestroy)
+		"%s, but %s already holds keys_wo, with primary key %s. %s%s\n\n%s%s",
+		a.triggerChange, a, same.Live, words.mismatch, outcome(err), words.advice, howToFinishDestroy)
 }
 
 func promoteDiagnostic(a subject, err error, promote *keys.PromoteError) diag.Diagnostic {

@@ -1,6 +1,9 @@
 package memberlist
 
 import (
+	"cmp"
+	"fmt"
+
 	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -20,11 +23,24 @@ var howToForget = "To stop managing the Secret, run this before you remove the r
 	paste.Block("terraform state rm ADDRESS")
 
 // howToRecoverLost gives the remedies for a lost key that keys_wo can restore, the safest first.
-var howToRecoverLost = "A running antrea-controller restores the Secret: do not restart it, " +
-	"wait a minute, and plan again. Otherwise decrypt your newest backup to " + backupFile + ", " +
-	"set this for this instance only, and apply. A backup without that key is refused. " +
-	"Afterwards, remove the line and the file:" +
-	paste.Block(supplyBackup)
+func (a subject) howToRecoverLost() string {
+	const wait = "A running antrea-controller restores the Secret: do not restart it, wait a minute, and plan again. "
+	if len(a.supplied) > 0 {
+		return wait + "Otherwise give keys_wo a backup of this cluster that holds that key, and run:" +
+			paste.Block("terraform plan")
+	}
+	return wait + "Otherwise decrypt your newest backup to " + backupFile + ", " +
+		"set this for this instance only, and apply. A backup without that key is refused. " +
+		"Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
+}
+
+// ifControlled returns a sentence if a controller owns the Secret. found is the owner that the refusal saw.
+func (a subject) ifControlled(found string) string {
+	if owner := cmp.Or(found, a.controller); owner != "" {
+		return fmt.Sprintf(" Its owner %q would undo a restore, so end that control first, and keep the Secret.", owner)
+	}
+	return ""
+}
 
 // restoreCommand runs the script for the cases that keys_wo does not cover. uid is the Secret whose
 // keys the script may overwrite, or "" for none. The command is one line without shell syntax, so

@@ -34,6 +34,8 @@ type subject struct {
 	suppliesKeys, checksAgents bool
 	// supplied lists the keys of keys_wo, and is empty while they are unknown.
 	supplied []string
+	// controller is instance.controller, for a refusal that was decided from the state.
+	controller string
 	// ifRebuilt is instance.whyNotRebuilt.
 	ifRebuilt string
 	// triggerChange says that rotate_when_changed changed, and in which entries.
@@ -49,7 +51,7 @@ func (in instance) subject() subject {
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,
 		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
-		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
+		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state), controller: in.controller,
 	}
 	a.namespace, a.name = in.where()
 	if len(a.live) == 0 {
