@@ -25,7 +25,8 @@
     _mismatch_remedy: >-
       authority_fingerprint is {{ _fingerprint }}, so nothing was adopted. After a rotation or its undo,
       run "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run
-      this playbook again. Otherwise check authority_store and authority_region.
+      this playbook again. Otherwise check authority_store and authority_region, and that
+      authority_fingerprint is not from another deployment.
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:

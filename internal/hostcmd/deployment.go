@@ -48,15 +48,15 @@ func readDeploymentID(stateDir string) (string, error) {
 // confirmDeployment fails unless the store holds an authority of the deployment. publish calls it
 // for an ID that was read from the host: a host on which billet started too early has an ID and an
 // authority that match each other, so only the store or the user can show that they are wrong.
-func confirmDeployment(ctx context.Context, store wireshare.Store, deployment string) error {
-	published, err := wireshare.ObservePublished(ctx, store, deployment)
+func confirmDeployment(ctx context.Context, store wireshare.Store, stateDir, deployment string) error {
+	observed, err := wireshare.Observe(ctx, store, stateDir, deployment)
 	switch {
 	case err != nil:
 		return err
-	case published.State == wireshare.Absent:
+	case observed.Published.State == wireshare.Absent:
 		return errEmptyStoreNeedsDeployment
-	case published.State == wireshare.Unreadable:
-		return &wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable, Cause: published.Err()}
+	case observed.Published.State == wireshare.Unreadable:
+		return observed.CheckReadable("")
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 	if err != nil {
 		r.Outcome, r.Error = outcomeFailed, errorText(err, c.location()...)
 	}
-	if c.defaultDeployment && errors.Is(err, wirecert.ErrDeployment) {
+	if c.defaultDeployment && (errors.Is(err, wirecert.ErrDeployment) || errors.Is(err, wireshare.ErrOtherDeployment)) {
 		r.Error += noteDefaultDeployment
 	}
 	if o.store.Kind != "" {
@@ -132,11 +132,21 @@ func (c *invocation) attempt(ctx context.Context) (report, error) {
 	if err != nil {
 		return report{}, err
 	}
+	r, err := c.useStore(ctx, store)
+	// The refusal of an unreadable value names the rotation itself.
+	if reporter, ok := store.(wireshare.RotationReporter); ok && reporter.RotationWarning() != "" &&
+		!errors.Is(err, wireshare.ErrPublishedUnreadable) {
+		r.Warnings = append(r.Warnings, reporter.RotationWarning())
+	}
+	return r, err
+}
+
+func (c *invocation) useStore(ctx context.Context, store wireshare.Store) (report, error) {
 	if c.command == status {
 		return c.compare(ctx, store)
 	}
 	if c.defaultDeployment {
-		if err := confirmDeployment(ctx, store, c.deployment); err != nil {
+		if err := confirmDeployment(ctx, store, c.stateDir, c.deployment); err != nil {
 			return report{}, err
 		}
 	}

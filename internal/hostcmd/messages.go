@@ -11,13 +11,14 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
-var remedyUnexpected = "Check --store and --state-dir. After a rotation or its undo, accept in " +
-	"Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
+var remedyUnexpected = "Check --store and --state-dir, and that the fingerprint is not from another deployment. " +
+	"After a rotation or its undo, accept in Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
 	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
 	"deployment's configuration:" + paste.Block("terraform plan")
 
@@ -141,7 +142,7 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return names + " belongs to root. If billet runs as the user billet, run:" +
 			w.Command(stateDir)
 	case wireshare.WarnStoreExposed:
-		return "Other users can access the private keys in the store. Run:" + w.Command(stateDir)
+		return "Other users can access the private keys in the store. " + safefile.BeforeChmod + w.Command(stateDir)
 	case wireshare.WarnStandingConsent:
 		return "The consent names " + w.Fingerprint + ", which is in use. Remove the flag, or a later " +
 			"run may replace that authority."

@@ -76,6 +76,13 @@ func lockDirectory(
 			return nil, &WrongDirectoryError{StateDir: filepath.Clean(stateDir), Found: found}
 		}
 	}
+	// The check precedes the directory and the lock, which are never removed. A private lock shows that
+	// the file system keeps modes.
+	if lock, err := os.Lstat(LockPath(stateDir)); err != nil || safefile.IsExposed(lock) {
+		if err := safefile.CheckKeepsPrivate(filepath.Clean(stateDir)); err != nil {
+			return nil, err
+		}
+	}
 	if err := safefile.MakeDirs(filepath.Clean(stateDir)); err != nil {
 		return nil, err
 	}

@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -191,9 +190,9 @@ func readOne(s *snapshot, path, name string) error {
 	if err != nil {
 		return ignoreAbsent(err)
 	}
-	if isPrivateKey(name) && runtime.GOOS != "windows" && info.Mode().Perm()&0o077 != 0 {
+	if isPrivateKey(name) && safefile.IsExposed(info) {
 		return &FileError{Place: path, Err: ErrKeyExposed,
-			Detail: fmt.Sprintf("its mode is %04o. Run:%s", info.Mode().Perm(),
+			Detail: fmt.Sprintf("its mode is %04o. %s%s", info.Mode().Perm(), safefile.BeforeChmod,
 				paste.Block(paste.Command("chmod", "600", path)))}
 	}
 	s.files[name] = data

@@ -73,7 +73,7 @@ func refuseExpired(o Observation, d Decision, now time.Time) error {
 // choose is the decision table. It checks the local side before the published side.
 func choose(o Observation, prior string, s Settings, given consents) (Decision, error) {
 	local, published := o.Local, o.Published
-	switch err := o.checkReadable(); {
+	switch err := o.CheckReadable(prior); {
 	case err != nil:
 		return Decision{}, err
 	case local.State == Absent && published.State == Absent:
@@ -88,13 +88,13 @@ func choose(o Observation, prior string, s Settings, given consents) (Decision, 
 	return chooseDifferent(o, prior, s, given)
 }
 
-// checkReadable refuses an observation with an unreadable side.
-func (o Observation) checkReadable() (err error) {
+// CheckReadable refuses an observation with an unreadable side. accepted is the fingerprint in state, if any.
+func (o Observation) CheckReadable(accepted string) (err error) {
 	switch {
 	case o.Local.State == Unreadable:
 		_, err = refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
 	case o.Published.State == Unreadable:
-		_, err = refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: o.Published.Err()})
+		_, err = refusePublished(o, accepted)
 	}
 	return err
 }

@@ -40,6 +40,9 @@ type Wording struct {
 
 // Explain returns the finding, the fingerprints, one action, the consents and the guide's title.
 func (r *Refusal) Explain(w Wording) string {
+	if r.isAny(ErrOtherDeployment) {
+		return w.Finding + r.Fingerprints() + r.howToReclaimStore(w)
+	}
 	var action []string
 	for _, used := range r.Used {
 		action = append(action, fmt.Sprintf(

@@ -57,6 +57,8 @@ type Side struct {
 	PublishedAt time.Time `json:"published_at,omitzero"`
 	// Exposed is the path of a file store that users other than its owner can access.
 	Exposed string `json:"exposed,omitempty"`
+	// Other is set if a store is Unreadable only because its authority belongs to a different deployment.
+	Other OtherAuthority `json:"other_deployment,omitzero"`
 
 	err error
 }
@@ -196,13 +198,26 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 		err = fmt.Errorf("%w. To recover, %s", err, how)
 	}
 	if err != nil {
-		return storeContent{side: UnreadableSide(err), version: version, body: body}
+		return storeContent{side: invalidSide(ctx, store, body, err), version: version, body: body}
 	}
 	side := Side{State: Whole, Info: doc.Authority.Info(), PublishedAt: doc.PublishedAt}
 	if r, ok := store.(exposureReporter); ok {
 		side.Exposed = r.Exposed()
 	}
 	return storeContent{side: side, authority: doc.Authority, version: version, body: body}
+}
+
+// invalidSide describes a value that was read and refused, with what is known of its writer.
+func invalidSide(ctx context.Context, store Store, body []byte, err error) Side {
+	other := otherAuthorityIn(body)
+	if reporter, ok := store.(RotationReporter); ok && other.Deployment == "" {
+		if reporter.LookUpRotation(ctx); reporter.RotationWarning() != "" {
+			err = fmt.Errorf("%w\n\n%s", err, reporter.RotationWarning())
+		}
+	}
+	side := UnreadableSide(err)
+	side.Other = other
+	return side
 }
 
 func localSide(state wirecert.State, deployment string, err error) Side {

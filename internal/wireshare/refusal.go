@@ -131,6 +131,9 @@ type Refusal struct {
 	Detail string
 	// Cause is the read error, if a side was unreadable.
 	Cause error
+
+	// otherDeployment is the deployment of the published authority, for ErrOtherDeployment.
+	otherDeployment string
 }
 
 // Finding returns the reason with its detail.

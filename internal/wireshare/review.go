@@ -116,7 +116,7 @@ func (o Observation) CheckUnchanged(later Observation) error {
 	if view(o.Local) == view(later.Local) && view(o.Published) == view(later.Published) {
 		return nil
 	}
-	return cmp.Or(later.checkReadable(),
+	return cmp.Or(later.CheckReadable(o.InUse().Info.Fingerprint),
 		planChanged(&Reviewed{Action: "a replacement", Observation: &o}, later))
 }
 

@@ -70,3 +70,12 @@ type LeftoverReporter interface {
 	// Leftovers returns the sorted names of the leftovers.
 	Leftovers(ctx context.Context) []string
 }
+
+// RotationReporter is a store whose service can overwrite the value on a schedule.
+type RotationReporter interface {
+	// LookUpRotation asks the service, unless an earlier request has the answer.
+	LookUpRotation(ctx context.Context)
+	// RotationWarning returns the finding and its remedy if a response has shown such a schedule, or "".
+	// It sends no request.
+	RotationWarning() string
+}

@@ -40,7 +40,7 @@ func chooseStoreOnly(o Observation, accepted string, s Settings, given consents)
 	}
 	switch {
 	case o.Published.State == Unreadable:
-		return refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: o.Published.Err()})
+		return refusePublished(o, accepted)
 	case empty && accepted != "":
 		return refuse(o, &Refusal{Err: ErrPublishedMissing})
 	case empty && !s.MintIfAbsent:

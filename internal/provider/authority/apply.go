@@ -104,6 +104,7 @@ func (op *operation) ensure(ctx context.Context, t target, reviewed *wireshare.R
 		return err
 	}
 	store := op.openTarget(ctx, t)
+	defer op.warnOfRotation(store)
 	// Only Publish may write to the store. A create receives no private state, so it cannot know
 	// whether the plan chose to publish or to adopt. The same is true after a plan with unknown
 	// values.

@@ -18,6 +18,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
@@ -148,6 +149,12 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&wirecert.FileError{Place: "/srv/billet state/ca.lock", Err: wirecert.ErrLock,
 			Detail: "no locks available"},
 		retiredError(t), context.DeadlineExceeded,
+		&safefile.PathError{Path: "/mnt/share", Err: safefile.ErrFixedMode},
+		wireshare.Observation{Deployment: host.Deployment.ValueString(),
+			Local: wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: oldPrint}},
+			Published: wireshare.Side{State: wireshare.Unreadable, Other: wireshare.OtherAuthority{
+				Deployment: "ffffffffffffffffffffffffffffffff", Fingerprint: "SHA256:OTHER"}},
+		}.CheckReadable(oldPrint),
 		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
 			Cause: wirecert.ErrFingerprint},
 	} {

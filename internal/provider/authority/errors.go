@@ -15,6 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
@@ -100,6 +101,8 @@ var summaries = []struct {
 	{wireshare.ErrGone, "Refusing to mint: the accepted authority is gone"},
 	{wireshare.ErrPublishedMissing, "Published authority is missing"},
 	{wireshare.ErrPublishedForeign, "Published authority is not the accepted authority"},
+	{wireshare.ErrOtherDeployment, "Store holds another deployment's authority"},
+	{safefile.ErrFixedMode, "File system would expose the private key"},
 	{wireshare.ErrNothingToAdopt, "There is no authority to adopt"},
 	{wireshare.ErrLocalAhead, "Refusing to replace the published authority"},
 	{wireshare.ErrLocalBehind, "Refusing to replace the local authority"},

@@ -208,6 +208,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 		return err
 	}
 	store := op.openTarget(ctx, t)
+	defer op.warnOfRotation(store)
 	observed, err := t.observe(ctx, store, refreshed)
 	if err != nil {
 		return err

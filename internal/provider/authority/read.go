@@ -66,6 +66,7 @@ func (op *operation) observe(
 func (op *operation) refresh(ctx context.Context) error {
 	state, private := &op.state, &op.private
 	store, observed, err := op.observe(ctx)
+	defer op.warnOfRotation(store)
 	if err == nil && observed.Published.State == wireshare.Whole {
 		if unread := op.refreshSettings(ctx, store); unread != nil {
 			observed.Published = wireshare.UnreadableSide(unread) // the plan fails, as for any failed read

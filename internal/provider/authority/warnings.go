@@ -16,6 +16,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -49,6 +50,13 @@ func (op *operation) warnOfDecision(
 		}
 	}
 	op.diags.Append(keyWarning(t.store, keyDoubt)...)
+}
+
+// warnOfRotation reports the automatic rotation that any request to the store has shown so far.
+func (op *operation) warnOfRotation(store wireshare.Store) {
+	if reporter, ok := store.(wireshare.RotationReporter); ok && reporter.RotationWarning() != "" {
+		op.diags.AddWarning("Automatic rotation would overwrite the authority", reporter.RotationWarning())
+	}
 }
 
 // warnOfUnknown says what an update assumes for its unknown arguments.
@@ -154,8 +162,8 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"argument, or a later apply may replace that authority.", w.Other, w.Fingerprint)
 	case wireshare.WarnStoreExposed:
 		return "Store file is accessible to other users",
-			"The plan found that other users can access the file, which holds private keys. Run:" +
-				w.Command(dir)
+			"The plan found that other users can access the file, which holds private keys. " +
+				safefile.BeforeChmod + w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
 }

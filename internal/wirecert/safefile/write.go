@@ -1,6 +1,7 @@
 package safefile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -57,7 +58,8 @@ func CreateFile(path string, data []byte, mode fs.FileMode, step Step) (err erro
 			err = pathErr(path, cerr)
 		}
 	}()
-	if err := inheritOwner(f); err != nil {
+	// A share may ignore the mode of the creation, and still honour chmod.
+	if err := cmp.Or(f.Chmod(0o600), inheritOwner(f)); err != nil {
 		return pathErr(path, err)
 	}
 	if err := step.Before("write " + base); err != nil {

@@ -42,8 +42,8 @@ func checkWriters(file string) error {
 		// refuses anyway.
 		open := info.Mode().Perm()&writableByOthers != 0 && (info.Mode().IsRegular() || info.IsDir())
 		if open && (!info.IsDir() || info.Mode()&fs.ModeSticky == 0) {
-			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o. Run:%s",
-				ErrWritable, info.Mode().Perm(), paste.Block(paste.Command("chmod", mode, path)))}
+			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o. %s%s",
+				ErrWritable, info.Mode().Perm(), safefile.BeforeChmod, paste.Block(paste.Command("chmod", mode, path)))}
 		}
 	}
 	return nil

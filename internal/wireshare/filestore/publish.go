@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -19,6 +20,9 @@ func (s *Store) publish(
 ) error {
 	outcome, err := await(ctx, s.path, func() (outcome failure.Outcome, _ error) {
 		if err := s.checkNewName(); err != nil {
+			return outcome, err
+		}
+		if err := s.checkFirstWrite(); err != nil {
 			return outcome, err
 		}
 		err := s.locked(ctx, func() error {
@@ -52,6 +56,15 @@ func (s *Store) SwapAuthority(
 		rename = safefile.RenameNew
 	}
 	return s.publish(ctx, body, rename, func() error { return s.checkUnchanged(read) })
+}
+
+// checkFirstWrite refuses to create the store where other users could read it. The check precedes the
+// lock, whose file is never removed. An existing store stays writable, so that a rotation can finish.
+func (s *Store) checkFirstWrite() error {
+	if _, err := os.Lstat(s.path); errors.Is(err, fs.ErrNotExist) && errors.Is(s.absenceError(), wireshare.ErrNoAuthority) {
+		return safefile.CheckKeepsPrivate(filepath.Dir(s.path))
+	}
+	return nil
 }
 
 // checkUnchanged returns ErrChanged unless the file is still at the version read.

@@ -22,7 +22,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -59,7 +58,7 @@ func (s *Store) WithRedactor(redactor *redact.Redactor) *Store {
 // Exposed returns the path if users other than the owner can access the file, or "".
 func (s *Store) Exposed() string {
 	info, err := os.Lstat(s.path)
-	if err != nil || runtime.GOOS == "windows" || info.Mode().Perm()&0o077 == 0 {
+	if err != nil || !safefile.IsExposed(info) {
 		return ""
 	}
 	return s.path

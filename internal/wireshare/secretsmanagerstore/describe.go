@@ -47,6 +47,7 @@ func (s *Store) describe(ctx context.Context) (state, error) {
 		}
 	}
 	s.described.Store(&found)
+	s.rotates.Store(aws.ToBool(output.RotationEnabled))
 	return found, nil
 }
 

@@ -79,6 +79,8 @@ type Store struct {
 	lastRead atomic.Pointer[SecretVersion]
 	// valueFound records whether the last GetSecretValue succeeded.
 	valueFound atomic.Bool
+	// rotates records whether the last DescribeSecret showed automatic rotation.
+	rotates atomic.Bool
 	// mayChangeKey is set by AllowKeyChange.
 	mayChangeKey bool
 	// created and keyChanged record this store's own writes, which DescribeSecret may not show yet.
@@ -93,6 +95,7 @@ func (s *Store) Account() string {
 
 var (
 	_ awssettings.Store          = (*Store)(nil)
+	_ wireshare.RotationReporter = (*Store)(nil)
 	_ wireshare.LeftoverReporter = (*Store)(nil)
 )
 

@@ -1,0 +1,151 @@
+//go:build linux
+
+package authority_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+const stagingID = "9b1f64c0d27e48a5b3c8e07f5a6d12e4"
+
+// production is a deployment whose controller has published, and whose guarded resource is applied.
+type production struct {
+	*harness.Cloud
+	t       *testing.T
+	session *harness.Session
+	place   harness.Place
+	// store is the value of --store.
+	store, controller, fingerprint string
+}
+
+func newProduction(t *testing.T, kind string) production {
+	c := harness.NewCloud(t)
+	p := production{Cloud: c, t: t, place: harness.Place{Kind: kind, Object: c.Object()}, store: kind + "=" + c.Store}
+	switch kind {
+	case harness.InSecretsManager:
+		p.place, p.store = c.Secret(), kind+"="+c.Name
+	case harness.InParameterStore:
+		p.place, p.store = c.Parameter(), kind+"="+c.Prefix
+	}
+	p.controller = c.Host()
+	p.fingerprint = c.Mint(p.controller, wirecerttest.Options{})
+	p.onHost(p.controller, "publish")
+	p.onHost(p.controller, "adopt") // writes deployment-id
+	p.session = harness.NewSession(t, p.config(""))
+	p.session.Apply(0)
+	return p
+}
+
+func (p production) config(arguments string) string {
+	return storeOnlyIn(p.Cloud, p.place, arguments+fmt.Sprintf(`
+mint_if_absent = false
+lifecycle {
+  postcondition {
+    condition     = self.fingerprint == %q
+    error_message = "A different authority."
+  }
+}`, p.fingerprint))
+}
+
+// onHost returns a host command's output, followed by its exit status.
+func (p production) onHost(dir string, arguments ...string) string {
+	return runPasted(p.t, p.Proxy.URL, "terraform-provider-billet "+paste.Command(append(arguments,
+		"--deployment", wirecerttest.Deployment, "--state-dir", dir, "--store", p.store)...)+"; echo status $?")
+}
+
+// overwrite replaces the store's value, and returns a function that takes the guide's way back.
+func (p production) overwrite(value string) (restore func()) {
+	t, script, values := p.t, storesGuide(p.t, "check() {"), []string{"/var/lib/billet/server", paste.Quote(p.controller)}
+	switch p.place.Kind {
+	case harness.InSecretsManager:
+		good := p.At("AWSCURRENT")
+		overwrite(t, p.Cloud, p.place, value)
+		script += storesGuide(t, "update-secret-version-stage")
+		values = append(values, "NAME", p.Name, "CURRENT_VERSION", p.At("AWSCURRENT"), "VERSION", good)
+	case harness.InParameterStore:
+		overwrite(t, p.Cloud, p.place, value)
+		script += storesGuide(t, "put-parameter")
+		values = append(values, "NAME", p.Prefix+"/node-wire-authority", "VERSION", "1", "KEY", "alias/aws/ssm")
+	default:
+		prepare(t, os.WriteFile(p.Store, []byte(value), 0o600))
+		script = storesGuide(t, "STORE_FILE")
+		values = append(values, "STORE_FILE", p.Store, "FINGERPRINT", p.fingerprint, "ID", wirecerttest.Deployment)
+	}
+	return func() { t.Log(runPasted(t, p.Proxy.URL, strings.NewReplacer(values...).Replace(script))) }
+}
+
+func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
+	t.Parallel()
+	staging, err := wirecert.Mint(stagingID, time.Now())
+	prepare(t, err)
+	document, err := wireshare.EncodeDocument(staging, stagingID, time.Now())
+	prepare(t, err)
+	stagingHost := t.TempDir()
+	prepare(t, wirecert.NewWriter(stagingHost, stagingID).Install(staging))
+
+	for _, kind := range []string{harness.InSecretsManager, harness.InParameterStore, "file"} {
+		t.Run(kind, func(t *testing.T) {
+			p := newProduction(t, kind)
+			withHost := harness.NewSession(t, p.config(fmt.Sprintf("state_dir = %q", p.controller)))
+			harness.Wants(t, p.onHost(t.TempDir(), "adopt", "--fingerprint", staging.Info().Fingerprint),
+				"another deployment", "status 1")
+			restore := p.overwrite(string(document))
+
+			refusal := errorOf(p.session.Plan(harness.Refused))
+			onHost := []string{p.onHost(p.controller, "status"), p.onHost(p.controller, "adopt"),
+				p.onHost(p.controller, "publish", "--allow-replacing-published", staging.Info().Fingerprint)}
+			wantAdvice(t, onHost, []string{"Nothing was written", "status 1"})
+			wantAdvice(t, append(onHost, refusal, errorOf(withHost.Plan(harness.Refused))),
+				[]string{stagingID, wirecerttest.Deployment, p.fingerprint, staging.Info().Fingerprint,
+					"its own copy", "correct", "If another deployment has overwritten the store"}, "separate store")
+			// Nothing shows a new state or a new host that this store was ever the deployment's store.
+			wantAdvice(t, []string{p.onHost(t.TempDir(), "adopt"), harness.NewSession(t, p.config("")).Plan(harness.Refused)},
+				[]string{"Check the deployment ID", "separate store"}, "overwritten")
+
+			check := strings.Replace(harness.Pasted(t, refusal, " status "), wireshare.DefaultStateDir, stagingHost, 1)
+			harness.Wants(t, runPasted(t, p.Proxy.URL, check), "Outcome: agree")
+			restore()
+			p.session.Plan(harness.Empty)
+			p.session.LeaksNothing(harness.KeyOf(t, stagingHost)...)
+		})
+	}
+}
+
+func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing.T) {
+	t.Parallel()
+	const finding = "Automatic rotation is enabled"
+	p := newProduction(t, harness.InSecretsManager)
+	s := p.session
+	// moto would run the function at once, so the proxy stands in for the rotation's schedule.
+	p.Proxy.Inject(moto.AutomaticRotation()...)
+	p.Proxy.Forget()
+	harness.WantsNot(t, s.Plan(harness.Empty), finding)
+	p.Asked("GetSecretValue")
+	harness.Wants(t, p.onHost(p.controller, "publish", "--kms-key-id", "alias/aws/secretsmanager"), finding, "status 0")
+
+	s.SetEnv("BILLET_AWS_METADATA_ONLY=true")
+	harness.Wants(t, s.Plan(harness.Empty), finding, "cancel-rotate-secret")
+	restore := p.overwrite(`{"password":"Xq7WzKp2Lm9Rt4Vb"}`)
+	harness.Wants(t, s.Plan(harness.Refused), finding, "another deployment's authority", p.fingerprint)
+	s.SetEnv()
+	refusal := errorOf(s.Plan(harness.Refused))
+	wantAdvice(t, []string{refusal, p.onHost(p.controller, "status")},
+		[]string{"is not an authority", finding, "describe-secret", "cancel-rotate-secret"}, "Xq7Wz")
+
+	harness.Wants(t, runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "describe-secret")), "RotationEnabled")
+	runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "cancel-rotate-secret"))
+	harness.WantsNot(t, s.Plan(harness.Refused), finding)
+	restore()
+	s.Plan(harness.Empty)
+}
