@@ -8,7 +8,8 @@ import (
 // that are available to write, the primary key first, and may be empty.
 //
 // Only AllowReplacing, Rotate and Promote can change an accepted primary key. Decide also refuses
-// what the API server would refuse, so that the plan fails and not the apply.
+// what the API server would refuse, so that the plan fails and not the apply. RemedyOf returns a
+// refusal's remedy.
 func Decide(observed Observation, supplied []string, in Input) (Action, error) {
 	decide := decideExisting
 	if observed.Primary() == "" {
@@ -17,7 +18,7 @@ func Decide(observed Observation, supplied []string, in Input) (Action, error) {
 	action, err := decide(observed, supplied, in)
 	switch {
 	case err != nil:
-		return Keep, err
+		return Keep, withRemedy(err, observed, supplied, in)
 	case observed.Terminating() && (action != Keep || in.Settings.Relabel):
 		return Keep, deletingError(observed)
 	case observed.Immutable && action.Writes():

@@ -54,7 +54,7 @@ func TestDecide_MatchesTheDecisionTable(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			action, err := Decide(Observation{Fingerprints: list(test.live)}, list(test.supplied), test.input)
-			if !reflect.DeepEqual(err, test.refusal) || (err == nil && action != test.action) {
+			if !reflect.DeepEqual(refusalOf(t, err), test.refusal) || (err == nil && action != test.action) {
 				t.Errorf("action %d, error %v; want %d, %v", action, err, test.action, test.refusal)
 			}
 		})
@@ -117,7 +117,7 @@ func TestDecide_KeepsPromotesAndDropsKeys(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			action, err := Decide(Observation{Fingerprints: test.live}, test.supplied, test.input)
-			if !reflect.DeepEqual(err, test.refusal) || (err == nil && action != test.action) {
+			if !reflect.DeepEqual(refusalOf(t, err), test.refusal) || (err == nil && action != test.action) {
 				t.Fatalf("action %d, error %v; want %d, %v", action, err, test.action, test.refusal)
 			}
 			after := Arrange(action, test.live, test.supplied, test.input)
@@ -234,4 +234,16 @@ func checkPromises(t *testing.T, seen Observation, supplied []string, input Inpu
 
 func sameKeys(one, other []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(one)), slices.Sorted(slices.Values(other)))
+}
+
+// refusalOf strips the remedy, which a refusal by the pin must carry.
+func refusalOf(t *testing.T, err error) error {
+	t.Helper()
+	if remedied, ok := errors.AsType[remediedError](err); ok {
+		return remedied.Unwrap()
+	}
+	if errors.As(err, new(*PinnedError)) {
+		t.Errorf("no remedy for: %v", err)
+	}
+	return err
 }

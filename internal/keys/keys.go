@@ -103,7 +103,7 @@ func (r Request) decide(observed Observation) (Action, *Keyring, error) {
 		return Restore, r.Deleted, nil
 	}
 	action, err := Decide(observed, r.Supplied.Fingerprints(), r.Input)
-	return action, r.Supplied, WithRemedy(err, observed, r.Supplied.Fingerprints(), r.Input)
+	return action, r.Supplied, err
 }
 
 // checkRestored fails if the restored primary key is not the pinned key or the planned key. The
@@ -112,7 +112,7 @@ func checkRestored(restored Observation, in Input) error {
 	identity, primary := identify(restored, in.Prior), restored.Primary()
 	switch {
 	case !in.Settings.allowsPrimary(primary):
-		return WithRemedy(&PinnedError{Identity: identity, Pinned: in.Settings.Pinned, Live: primary}, restored, nil, in)
+		return withRemedy(&PinnedError{Identity: identity, Pinned: in.Settings.Pinned, Live: primary}, restored, nil, in)
 	case in.Reviewed.Primary != "" && in.Reviewed.Primary != primary:
 		return &ChangedError{Identity: identity, Planned: in.Reviewed.Primary, Live: primary}
 	}

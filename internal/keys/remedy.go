@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// WithRemedy attaches a remedy to the error that Decide returned for the same arguments. An error
+// withRemedy attaches a remedy to a refusal that was decided from the same arguments. An error
 // whose remedy does not depend on the pin is returned as it is.
 //
 // Following the first step of each refusal ends in a plan that succeeds, and never destroys the
 // last copy of a key that may be in use. The pinned key is such a key, so a first step removes the
 // pin only if the pin names the live primary key.
-func WithRemedy(err error, observed Observation, supplied []string, in Input) error {
+func withRemedy(err error, observed Observation, supplied []string, in Input) error {
 	pinned, isPinned := errors.AsType[*PinnedError](err)
 	_, isGone := errors.AsType[*GoneError](err)
 	_, isSame := errors.AsType[*SameKeysError](err)
@@ -34,7 +34,7 @@ func WithRemedy(err error, observed Observation, supplied []string, in Input) er
 	return remediedError{err, remedy}
 }
 
-// RemedyOf returns the remedy that WithRemedy attached, or the zero Remedy.
+// RemedyOf returns the remedy that a refusal carries, or the zero Remedy.
 func RemedyOf(err error) Remedy {
 	remedied, _ := errors.AsType[remediedError](err)
 	return remedied.remedy

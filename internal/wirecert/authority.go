@@ -113,7 +113,7 @@ func checkPair(
 		return nil, err
 	}
 	if !priv.PublicKey.Equal(cert.PublicKey) {
-		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch, Repair: restorePair}
+		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch, Repair: RestorePair}
 	}
 	if err := checkAuthority(place(crt), cert, deployment); err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func addPrevious(info *Info, cert *x509.Certificate, place func(string) string) 
 	if info.PreviousFingerprint == info.Fingerprint {
 		return &FileError{Place: place(PreviousCertificateName), Err: ErrNotAuthority,
 			Detail: "the previous and current authorities have the same key, as after an interrupted rotation",
-			Repair: restartRotation}
+			Repair: RestartRotation}
 	}
 	info.PreviousCertificateSHA256 = derSum(cert)
 	info.PreviousNotAfter = cert.NotAfter.UTC()

@@ -57,24 +57,31 @@ type FileError struct {
 	Place string
 	// Detail says what was found and what to do. It may be empty.
 	Detail string
-	// Repair is a remedy that a whole copy in the store makes unnecessary. It may be empty.
-	Repair string
+	// Repair is a step that a whole copy in the store makes unnecessary, or NoStep.
+	Repair Step
 	// Err is the reason: a sentinel error of this package, or the operating system's error.
 	Err error
 }
 
 // Error returns place, reason, detail and repair.
 func (e *FileError) Error() string {
-	if e.Repair == "" {
+	switch e.Repair {
+	case RestorePair:
+		return e.finding() + "; " + restorePair
+	case RestartRotation:
+		return e.finding() + "; " + restartRotation
+	default:
 		return e.finding()
 	}
-	return e.finding() + "; " + e.Repair
 }
 
 func (e *FileError) finding() string {
 	text := e.Place + ": " + e.Err.Error()
 	if e.Detail != "" {
 		text += ": " + e.Detail
+	}
+	if e.Repair == ConvertKey {
+		text += conversionAdvice(e.Place)
 	}
 	return text
 }

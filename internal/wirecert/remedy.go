@@ -4,7 +4,6 @@ import (
 	"errors"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // Remedy holds the ways to recover a damaged host.
@@ -136,10 +135,8 @@ func (e *DamageError) repairSteps(files Files) (repair, withoutBackup Step) {
 	switch {
 	case errors.Is(e.cause, ErrNoMarker):
 		return RestoreMarker, NoStep
-	case strings.HasSuffix(e.cause.Detail, "\n"): // the detail ends with the command that converts a key
-		return ConvertKey, NoStep
-	case e.cause.Repair == restartRotation:
-		return RestartRotation, NoStep
+	case e.cause.Repair == ConvertKey, e.cause.Repair == RestartRotation:
+		return e.cause.Repair, NoStep
 	}
 	readable := e.current
 	_, previousErr := checkPair(files, PreviousKeyName, PreviousCertificateName, e.deployment, filepath.Base)

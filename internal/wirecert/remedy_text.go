@@ -7,10 +7,10 @@ const (
 	restartRotation = "move ca-previous.key and ca-previous.crt aside, then rotate again"
 )
 
-// explain puts a remedy in a paragraph below the finding, which may end with a paste.Block.
+// explain puts a remedy in a paragraph below the finding, which for ConvertKey ends with a command.
 func (e *DamageError) explain(r Remedy) string {
 	finding := e.cause.finding()
-	if !strings.HasSuffix(finding, "\n") {
+	if e.cause.Repair != ConvertKey {
 		finding += ".\n\n"
 	}
 	return finding + e.remedyText(r)

@@ -122,7 +122,7 @@ func (r *secret) decide(
 	action, err := keys.Decide(live, supplied, input)
 	c := change{action, live, input, offered}
 	r.logDecision(ctx, connection.InPlan, in, c, err)
-	return c, keys.WithRemedy(err, live, supplied, input)
+	return c, err
 }
 
 func (r *secret) logDecision(ctx context.Context, step string, in instance, c change, err error) {
