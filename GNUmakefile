@@ -2,6 +2,8 @@
 SHELL := bash
 .SHELLFLAGS := -o pipefail -ec
 VERSION ?= 0.1.0
+# Without this variable, go test skips every test that starts a program. make test fails instead.
+export TF_ACC := 1
 BIN := .cache/bin
 PROVIDER := $(BIN)/terraform-provider-billet
 # Where Terraform looks for providers by itself, before it asks a registry.

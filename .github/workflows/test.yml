@@ -127,6 +127,7 @@ jobs:
       - run: go vet ./...
         if: runner.os != 'Windows'
       - run: go test ./internal/redact ./internal/failure ./internal/pathname ./internal/wirecert/...
+        env: { TF_ACC: "1" }
   # Checks the provider and Go's standard library against today's vulnerability database. make lint
   # uses only the pinned version of the database.
   vulnerabilities:

@@ -1,18 +1,20 @@
 # Imports the Secret that antrea-controller created, if it holds the expected key. Compute the
-# fingerprint with the command in docs/guides/import.md; do not copy it from this plan.
+# fingerprint with the command in docs/guides/take-over.md; do not copy it from this plan.
 #
 #   terraform init
 #   terraform apply -var 'kubeconfig=~/.kube/config' -var primary_key=SHA256:...
 #
 # Nothing is written to the cluster, so `get` on the Secret is enough. The plan fails if the
-# Secret is missing or holds a different key.
+# Secret is missing or holds a different key. Make the fingerprint the default of primary_key, and
+# commit this file, so that the pin survives a lost state.
 
 terraform {
   required_version = ">= 1.8"
 
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
   }
 }
@@ -58,20 +60,9 @@ resource "billet_memberlist_secret" "antrea" {
   primary_key_fingerprint = var.primary_key
 }
 
-# The pin covers only the primary key, which agents use. This check warns about additional keys.
-check "one_key" {
-  assert {
-    # The live attributes are null after a refresh that could not read the Secret.
-    condition = try(alltrue([
-      for fingerprint in billet_memberlist_secret.antrea.live_key_fingerprints :
-      provider::billet::same_fingerprint(var.primary_key, fingerprint)
-    ]), false)
-    error_message = <<-TEXT
-      The Secret holds other keys beside ${var.primary_key}.
-      Secret ${billet_memberlist_secret.antrea.id} in ${coalesce(var.context, "the current context")} of ${var.kubeconfig} lists ${try(join(", ", billet_memberlist_secret.antrea.live_key_fingerprints), "keys that could not be read")}.
-      A rotation may be in progress. Find out who added the other keys before you remove them.
-    TEXT
-  }
+output "primary_key" {
+  description = "Fingerprint of the key that agents use."
+  value       = billet_memberlist_secret.antrea.primary_key_fingerprint
 }
 
 output "origin" {

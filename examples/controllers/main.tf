@@ -5,7 +5,7 @@ terraform {
   # In CI, add a remote backend: drift detection needs the state, which holds no secrets.
   required_providers {
     aws    = { source = "hashicorp/aws", version = "~> 6.0" } # for access.tf
-    billet = { source = "billetdev/billet" }
+    billet = { source = "billetdev/billet", version = ">= 0.1.0" }
   }
 }
 

@@ -10,9 +10,12 @@
 # Adding a cluster creates or adopts its Secret. Removing a cluster leaves its Secret in place.
 
 terraform {
+  required_version = ">= 1.8"
+
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
   }
 }

@@ -13,7 +13,8 @@ terraform {
 
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
     helm = {
       source  = "hashicorp/helm"

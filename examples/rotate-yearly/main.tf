@@ -12,7 +12,8 @@ terraform {
 
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
     time = {
       source  = "hashicorp/time"

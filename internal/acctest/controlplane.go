@@ -98,7 +98,7 @@ var shared struct {
 // SharedCluster returns the test binary's control plane, and starts it on first use.
 func SharedCluster(t testing.TB) *Cluster {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	shared.Lock()
 	defer shared.Unlock()
 	if shared.cluster == nil {

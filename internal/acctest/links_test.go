@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // repository matches the prefix of an absolute link to a file in this project. Pages on a registry
@@ -132,9 +134,9 @@ func follow(pages map[string]string, page, link string) string {
 // worksOnRegistry reports whether a relative link also resolves on the Terraform Registry. The
 // Registry serves only docs/, with KIND/NAME.md at docs/KIND/NAME, and strips ".md" from links.
 // It serves index.md at "docs" without a trailing slash, so links from there resolve one level too
-// high. It does not host images.
+// high. It does not host images. OpenTofu's registry also breaks a link to a different directory.
 func worksOnRegistry(page, file string) bool {
-	return !path.IsAbs(file) && registrySubpage.MatchString(page) &&
+	return !strings.Contains(file, "/") && registrySubpage.MatchString(page) &&
 		registrySubpage.MatchString(path.Join(path.Dir(page), file))
 }
 
@@ -142,11 +144,12 @@ var registrySubpage = regexp.MustCompile(`^docs/[a-z-]+/[^/]+\.md$`)
 
 func TestLinkCheck_RejectsLinksThatBreakOnRegistry(t *testing.T) {
 	for link, page := range map[string]string{
-		"guides/safety.md":           "docs/index.md",
-		"../index.md":                "docs/guides/safety.md",
-		"../../README.md":            "docs/guides/safety.md",
-		"../../assets/partition.svg": "docs/guides/safety.md",
-		"/docs/guides/ci.md":         "docs/guides/safety.md",
+		"guides/safety.md":               "docs/index.md",
+		"../resources/wire_authority.md": "docs/guides/safety.md",
+		"../index.md":                    "docs/guides/safety.md",
+		"../../README.md":                "docs/guides/safety.md",
+		"../../assets/partition.svg":     "docs/guides/safety.md",
+		"/docs/guides/ci.md":             "docs/guides/safety.md",
 	} {
 		if problem := follow(nil, page, link); !strings.Contains(problem, "Registry") {
 			t.Errorf("%s: %s: got %q", page, link, problem)
@@ -173,20 +176,12 @@ func pages(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
 	for _, pattern := range []string{"*.md", "ansible/*.md", "docs/*.md", "docs/*/*.md", "examples/*.md", "examples/*/*.md"} {
-		files, err := filepath.Glob(filepath.Join(Root(), filepath.FromSlash(pattern)))
+		files, err := fs.Glob(os.DirFS(Root()), pattern)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, file := range files {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			name, err := filepath.Rel(Root(), file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			found[filepath.ToSlash(name)] = string(text)
+			found[file] = manual.Read(t, file).Text
 		}
 	}
 	return found

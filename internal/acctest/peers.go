@@ -35,7 +35,7 @@ const compatVariable = "BILLET_TEST_COMPAT"
 // by the prefix TestAccCompat.
 func RequirePeers(t testing.TB, peers ...Peer) (mirror string) {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if slices.Contains(peers, PeerAWS) && os.Getenv(compatVariable) == "" {
 		t.Skipf("needs hashicorp/aws: run make test-compat, or set %s=1", compatVariable)
 	}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 var (
@@ -30,7 +32,7 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 			t.Errorf("%s: no golden file renders %q", file, summary)
 		}
 	}
-	guide := pages(t)["docs/guides/troubleshooting.md"]
+	guide := manual.Guide(t, "troubleshooting").Text
 	for summary := range inGolden {
 		if !strings.Contains(guide, "**"+summary+"**") {
 			t.Errorf("%q is not in templates/guides/troubleshooting.md.tmpl", summary)
@@ -44,13 +46,13 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 }
 
 func TestReadme_QuotesRealDiagnostic(t *testing.T) {
-	blocks := strings.Split(pages(t)["README.md"], "```text\n")[1:]
+	blocks := manual.Read(t, "README.md").Code("text")
 	if len(blocks) != 2 {
 		t.Fatalf("the README shows %d refusals, want one for each resource", len(blocks))
 	}
-	for _, rest := range blocks {
-		refusal, _, _ := strings.Cut(rest, "```")
-		// Three dots stand for the rest of a line.
+	for _, refusal := range blocks {
+		// Three dots stand for the rest of a line, or at the end for the rest of the message.
+		refusal = strings.TrimSuffix(refusal, "\n...\n")
 		pattern := strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(refusal)), `\.\.\.`, ".*")
 		if !strings.HasPrefix(refusal, "Error: ") || !regexp.MustCompile(pattern).MatchString(goldenDiagnostics(t)) {
 			t.Errorf("no golden file has the README's refusal:\n%s", refusal)

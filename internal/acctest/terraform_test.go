@@ -15,7 +15,7 @@ import (
 // configured prepares Terraform in a directory with a configuration that needs no provider.
 func configured(t *testing.T, text string) *Terraform {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	directory := t.TempDir()
 	if err := os.WriteFile(filepath.Join(directory, "main.tf"), []byte(text), 0o600); err != nil {
 		t.Fatal(err)

@@ -1,13 +1,13 @@
 package hostcmd_test
 
 import (
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -28,10 +28,7 @@ func shellIn(t *testing.T, dir, script string) {
 // repairFromGuide runs the guide's commands for a damaged host, without the final adoption.
 func repairFromGuide(t *testing.T, dir string) {
 	t.Helper()
-	guide, err := os.ReadFile("../../templates/guides/ca-repair.md.tmpl")
-	must(t, err)
-	_, section, _ := strings.Cut(string(guide), "## Repair a damaged host")
-	script, _, _ := strings.Cut(strings.Split(section, "```shell")[2], "```")
+	script := manual.Guide(t, "ca-repair").Section("Repair a damaged host").CodeWith("authority adopt")
 	shellIn(t, dir, strings.NewReplacer("/var/lib/billet/server", paste.Quote(dir),
 		"DEPLOYMENT_ID", wirecerttest.Deployment, "authority adopt", "true").Replace(script))
 }

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -66,7 +67,9 @@ func TestPublish_AdvisesNoGrantForAnExplicitlyDeniedKeyLookup(t *testing.T) {
 	c.Proxy.Inject(moto.DenyExplicitly("DescribeParameters", "a permissions boundary"))
 	output := awsHosts(t, c, harness.InParameterStore).run(changed, "publish", dir)
 	harness.Wants(t, output, "pass --kms-key-id", "ssm:DescribeParameters was denied")
-	harness.WantsNot(t, output, "allow ssm")
+	if advice := regexp.MustCompile(`(?i)\b(allow|grant|needs)\b`).FindString(output); advice != "" {
+		t.Errorf("%q advises a grant:\n%s", advice, output)
+	}
 }
 
 func stsResponse(status int, body string) moto.Response {

@@ -55,7 +55,7 @@ func (h *hosts) command(name, dir string, flags ...string) *exec.Cmd {
 
 // bare returns the binary with exactly these arguments.
 func (h *hosts) bare(arguments ...string) *exec.Cmd {
-	programs.SkipIfShort(h.t)
+	programs.SkipUnlessAcceptance(h.t)
 	mirror, err := harness.BuiltProvider()
 	must(h.t, err)
 	cmd := exec.CommandContext(h.t.Context(), acctest.ProviderBinary(mirror), arguments...)

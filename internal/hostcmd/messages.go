@@ -88,11 +88,26 @@ func errorText(err error, location ...string) string {
 	case !refused:
 		return withRemedy(err.Error(), err)
 	}
-	return refusal.Explain(wireshare.Wording{
+	return refusal.Explain(refusalWording(refusal, err, location))
+}
+
+// differenceText is errorText for the refusal that explains why status found a difference.
+func differenceText(err error, location []string) string {
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	if !refused {
+		return errorText(err)
+	}
+	wording := refusalWording(refusal, err, location)
+	wording.FromStatus = true
+	return refusal.Explain(wording)
+}
+
+func refusalWording(refusal *wireshare.Refusal, err error, location []string) wireshare.Wording {
+	return wireshare.Wording{
 		Finding: withRemedy(refusal.Error(), err), Remedy: remedies[refusal.Err], Location: location,
 		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
 		Piped: slices.Contains(location, stores.File+"="+stdinPlace),
-	})
+	}
 }
 
 // location returns the flags that select this run's deployment, directory and store.

@@ -31,7 +31,7 @@ func commentCommands(t *testing.T, example string) string {
 // and applies without a prompt.
 func terraformOnPath(t *testing.T) []string {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	terraform, err := exec.LookPath(cmp.Or(os.Getenv("TF_ACC_TERRAFORM_PATH"), "terraform"))
 	if err != nil {
 		t.Fatal(err)

@@ -92,7 +92,7 @@ func terraformOutput(t *testing.T, s *harness.Session, format, name string) stri
 
 func providerBinary(t *testing.T) string {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	mirror, err := harness.BuiltProvider()
 	if err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ import (
 // newKeyring returns the GNUPGHOME variable of an empty keyring that never uses the network.
 func newKeyring(t *testing.T) string {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	programs.Require(t, "gpg", "gpg-agent", "gpgconf")
 	// The path of t.TempDir can be too long for gpg-agent's socket.
 	dir, err := os.MkdirTemp("", "gpg")

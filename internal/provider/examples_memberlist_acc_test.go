@@ -153,9 +153,10 @@ func TestAccAdoptExample_ImportsExpectedKeyWithoutWriting(t *testing.T) {
 		}
 	}
 
-	// primary_key_fingerprint ignores additional keys, so the check block reports them.
+	// A rotation can leave the previous key as a secondary key.
 	both := w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
-	harness.Wants(t, s.Run(0, "plan", agreed("a")), "Check block assertion failed", "other keys beside "+harness.Fingerprint("a"))
+	harness.WantsNot(t, s.Run(0, "plan", agreed("a")), "Check block assertion failed")
+	harness.Wants(t, s.Run(0, "output", "-raw", "primary_key"), harness.Fingerprint("a"))
 	w.Unchanged(both)
 	harness.Wants(t, s.Apply(harness.Refused, agreed("b")), refusal, harness.Fingerprint("b"), harness.Fingerprint("a"))
 	w.Unchanged(both)

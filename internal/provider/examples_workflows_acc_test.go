@@ -48,7 +48,7 @@ func workflowStep(t *testing.T, example, job, name string) string {
 // at that release and at the Terraform under test.
 func serveRelease(t *testing.T) []string {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if acctest.UnderOpenTofu() || runtime.GOOS+"_"+runtime.GOARCH != "linux_amd64" {
 		programs.Missing(t, "Terraform on linux_amd64, as in the workflows")
 	}

@@ -119,8 +119,8 @@ func (j journey) wantShown(output, block string, placeholders ...string) {
 	harness.Wants(j.T, plain, strings.Split(strings.NewReplacer(placeholders...).Replace(block), "...")...)
 }
 
-// followReadme applies the README's configuration, with the deployment ID that its command chooses.
-func followReadme(t *testing.T) journey {
+// newJourney has the README's configuration, which is not applied yet.
+func newJourney(t *testing.T) journey {
 	t.Helper()
 	c := harness.NewCloud(t)
 	j := journey{recipient: newRecipient(t), binary: filepath.Join(t.TempDir(), "terraform-provider-billet")}
@@ -129,6 +129,17 @@ func followReadme(t *testing.T) journey {
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
 	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
+	j.backups = harness.Example(t, "backup", "", nil)
+	j.backups.Write("ops.asc", j.recipient.publicKey)
+	setExampleStore(j.backups, storeArgument.FindString(readmeAuthority(t)))
+	return j
+}
+
+// followReadme applies the README's configuration, with the deployment ID that its command chooses.
+func followReadme(t *testing.T) journey {
+	t.Helper()
+	j := newJourney(t)
+	c := j.cloud
 	applied := runInSession(j.Session, 0, readmeChooseID(t)+"terraform init && terraform apply", motoEnvironment(c)...)
 	j.wantShown(applied, printedBlock(t, "controllers", "1. Create the authority", "Apply complete"),
 		"FINGERPRINT", terraformOutput(t, j.Session, "-raw", "fingerprint"))
@@ -137,10 +148,6 @@ func followReadme(t *testing.T) journey {
 	runInSession(j.Session, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"terraform plan -detailed-exitcode",
 		motoEnvironment(c)...)
 	c.Name = "billet/" + j.id + "/node-wire-authority"
-
-	j.backups = harness.Example(t, "backup", "", nil)
-	j.backups.Write("ops.asc", j.recipient.publicKey)
-	setExampleStore(j.backups, storeArgument.FindString(readmeAuthority(t)))
 	return j
 }
 

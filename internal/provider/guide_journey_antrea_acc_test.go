@@ -38,10 +38,10 @@ type antreaJourney struct {
 	variables []string
 }
 
-// followAntreaGuide grants the documented roles and creates the Secret.
-func followAntreaGuide(t *testing.T) antreaJourney {
+// newAntreaJourney grants the documented roles in a cluster that has no Secret.
+func newAntreaJourney(t *testing.T) antreaJourney {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	programs.Require(t, "kubectl")
 	recipient := newRecipient(t)
 	j := antreaJourney{Session: harness.NewSession(t,
@@ -53,6 +53,13 @@ func followAntreaGuide(t *testing.T) antreaJourney {
 	j.Write("role.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: Role\n"))
 	j.Write("agents.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: ClusterRole\n"))
 	j.env = j.addCluster("prod")
+	return j
+}
+
+// followAntreaGuide also creates the Secret.
+func followAntreaGuide(t *testing.T) antreaJourney {
+	t.Helper()
+	j := newAntreaJourney(t)
 	created := j.paste(0, "antrea", "Create the Secret", "terraform apply")
 	_, fingerprints := gossipKeys(t, j.env)
 	j.wantShown(created, "antrea", "Create the Secret", fingerprints...)
@@ -194,9 +201,11 @@ func (j antreaJourney) wantKeys(fingerprints ...string) [][]byte {
 func (j antreaJourney) tearDown() {
 	j.T.Helper()
 	j.shell(0, "export TF_CLI_ARGS_destroy=-auto-approve\n"+printedBlock(j.T, "teardown", "Destroy", "terraform"))
+	j.Write("access.yaml", acctest.ExampleText(j.T, "nightly-drift-check/antrea/access.yaml"))
+	j.shell(0, "kubectl apply -f access.yaml")
 	j.paste(0, "teardown", "Delete the gossip key", "kubectl")
 	j.paste(0, "teardown", "Delete the backups", "find ")
-	left := j.shell(0, "kubectl get -A -o name secrets,roles,rolebindings,clusterroles,clusterrolebindings && ls")
+	left := j.shell(0, "kubectl get -A -o name secrets,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings && ls")
 	for _, name := range []string{"billet-", "antrea-memberlist-keys", "keys.backup"} {
 		harness.WantsNot(j.T, left, name)
 	}

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/livebillet"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -67,16 +67,7 @@ func (m guideMove) block(t *testing.T, text string) string {
 // pageBlock returns the only block under a page's heading that contains text.
 func pageBlock(t *testing.T, path, heading, text string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), filepath.FromSlash(path)))
-	failOn(t, err)
-	_, section, _ := strings.Cut(string(page), "# "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	blocks := slices.DeleteFunc(regexp.MustCompile("(?s)```[a-z]+\n(.*?)```").FindAllStringSubmatch(section, -1),
-		func(block []string) bool { return !strings.Contains(block[1], text) })
-	if len(blocks) != 1 {
-		t.Fatalf("%s: %d blocks under %q contain %q, want 1", path, len(blocks), heading, text)
-	}
-	return blocks[0][1]
+	return manual.Read(t, path).Chapter(heading).CodeWith(text)
 }
 
 // guideDeployment is the applied controller example, with one controller that has adopted.

@@ -2,9 +2,7 @@ package provider_test
 
 import (
 	"encoding/json"
-	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,8 +12,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws/arn"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 )
@@ -35,24 +33,19 @@ func TestAccGuidePolicies_CoverTheStoresWhenFilledIn(t *testing.T) {
 	failOn(t, err)
 	stores := []string{secret.String(), *parameter.Parameter.ARN}
 
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "docs", "guides", "permissions.md"))
-	failOn(t, err)
-	harness.WantsNot(t, string(page), "arn:aws:")
-	filled := strings.NewReplacer("PARTITION", secret.Partition, "REGION", secret.Region, "ACCOUNT", secret.AccountID,
-		"NAME", c.Name, "PREFIX", c.Prefix).Replace(string(page))
-	policies := regexp.MustCompile("(?s)```json\n(.*?)```").FindAllStringSubmatch(filled, -1)
-	if len(policies) == 0 {
-		t.Fatal("the guide has no policy")
-	}
-	for _, policy := range policies {
+	page := manual.Guide(t, "permissions")
+	harness.WantsNot(t, page.Text, "arn:aws:")
+	page.Text = strings.NewReplacer("PARTITION", secret.Partition, "REGION", secret.Region, "ACCOUNT", secret.AccountID,
+		"NAME", c.Name, "PREFIX", c.Prefix).Replace(page.Text)
+	for _, policy := range page.Code("json") {
 		covers := func(pattern string) bool {
 			return slices.ContainsFunc(stores, func(store string) bool {
 				matched, err := path.Match(pattern, store)
 				return err == nil && matched
 			})
 		}
-		if !json.Valid([]byte(policy[1])) || !slices.ContainsFunc(regexp.MustCompile(`arn:[^"]+`).FindAllString(policy[1], -1), covers) {
-			t.Errorf("the policy is not JSON, or covers none of %v:\n%s", stores, policy[1])
+		if !json.Valid([]byte(policy)) || !slices.ContainsFunc(regexp.MustCompile(`arn:[^"]+`).FindAllString(policy, -1), covers) {
+			t.Errorf("the policy is not JSON, or covers none of %v:\n%s", stores, policy)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -37,17 +38,7 @@ func guideRecipe(t *testing.T, guide, heading string) string {
 // guideBlock returns the first block in the language under a guide's heading.
 func guideBlock(t *testing.T, guide, heading, language string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
-	_, block, _ := strings.Cut(section, "```"+language+"\n")
-	block, _, found := strings.Cut(block, "```")
-	if !found {
-		t.Fatalf("%s has no %s block under %q", guide, language, heading)
-	}
-	return block
+	return manual.Guide(t, guide).Chapter(heading).Code(language)[0]
 }
 
 func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
@@ -73,7 +64,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 		return runWith(empty, status, script)
 	}
 	s.Write("ops.asc", recipient.publicKey)
-	fingerprint := guideRecipe(t, "import", "Adopt a running cluster")
+	fingerprint := guideRecipe(t, "take-over", "Antrea")
 	backup := guideRecipe(t, "backup", "Back up the gossip key")
 	restore := guideRecipe(t, "backup", variableHeading)
 	s.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
@@ -81,10 +72,10 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 		"FINGERPRINT", harness.Fingerprint("a"))
 
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))
-	run(0, backup)
+	harness.Wants(t, run(0, backup), "Saved the key "+harness.Fingerprint("a")+" of the context test")
 	// Without a usable public key, the backup fails and the previous backup stays.
 	for _, losePublicKey := range []string{"echo >ops.asc", "rm ops.asc"} {
-		run(2, losePublicKey+"\n"+backup)
+		harness.WantsNot(t, run(2, losePublicKey+"\n"+backup), "Saved")
 	}
 	s.Write("ops.asc", recipient.publicKey)
 	for _, loseKey := range []func(){func() { w.Put("\n") }, w.Remove} {

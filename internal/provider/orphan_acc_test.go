@@ -17,7 +17,7 @@ import (
 // A killed Terraform cannot tell the provider to stop. A shell plays Terraform here, and the test
 // detects the provider's exit by EOF on its standard output.
 func TestProvider_ExitsWhenTerraformIsKilled(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	mirror, err := harness.BuiltProvider()
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // feature is a Terraform or OpenTofu feature that a configuration may need.
@@ -59,11 +60,9 @@ import {
 	}
 }
 
-const installGuide = "docs/guides/install.md"
-
 func TestVersionTable_MatchesMakefileVersions(t *testing.T) {
 	var listed []string
-	sentence := regexp.MustCompile("(?m)^`make test-compat` checks .*").FindString(topLevelFile(t, installGuide))
+	sentence := regexp.MustCompile("(?m)^`make test-compat` checks .*").FindString(manual.Guide(t, "install").Text)
 	for _, match := range regexp.MustCompile(`(Terraform|OpenTofu) (\d+\.\d+\.\d+)`).FindAllStringSubmatch(sentence, -1) {
 		listed = append(listed, strings.ToLower(match[1])+"-"+match[2])
 	}
@@ -101,7 +100,7 @@ func TestAccThisVersion_SupportsFeaturesListedInGuide(t *testing.T) {
 func documentedMinimum(t *testing.T, one feature) *version.Version {
 	t.Helper()
 	row := regexp.MustCompile(`(?mi)^\| (?:[^|]*, )?` + regexp.QuoteMeta(one.name) + `[^|]*\| ([\d.]+) \| ([\d.]+)`).
-		FindStringSubmatch(topLevelFile(t, installGuide))
+		FindStringSubmatch(manual.Guide(t, "install").Text)
 	if row == nil {
 		t.Fatalf("the install guide has no row for %s", one.name)
 	}

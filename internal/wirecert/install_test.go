@@ -268,7 +268,7 @@ func killEachStep(
 	finish func(*testing.T, string),
 ) int {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	for n := 1; ; n++ {
 		done := false
 		t.Run(fmt.Sprintf("step %d", n), func(t *testing.T) {

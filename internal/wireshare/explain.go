@@ -30,6 +30,8 @@ type Wording struct {
 	// Piped says that the store is a document on standard input. A printed command would lack that
 	// input, and publish refuses such a store.
 	Piped bool
+	// FromStatus says that the status command prints the message, which therefore must not advise status.
+	FromStatus bool
 	// Verb tells the reader what to do with a consent's line.
 	Verb string
 	// Spell returns a consent's name and its line, or no line if the caller has no such setting.
@@ -80,7 +82,10 @@ func (r *Refusal) firstCommand(w Wording) string {
 	// there.
 	held := []string{"", r.Local, r.LocalPrevious, r.Published, r.PublishedPrevious}
 	compare := "To see what the nodes trust, run this on the controller that serves them:" + command("status")
-	if w.Piped {
+	if w.FromStatus {
+		compare = "The nodes trust the authority of the controller that serves them. If that is a different " +
+			"host, compare its fingerprint with these."
+	} else if w.Piped {
 		compare = "To see what the nodes trust, pipe the same document into status on the controller " +
 			"that serves them."
 	}

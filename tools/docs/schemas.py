@@ -11,7 +11,10 @@ SHARED = {
         "index.md",
         "https://github.com/billetdev/terraform-provider-billet/blob/main/docs/index.md",
     ),
-    "store": ("resources/wire_authority.md", "../resources/wire_authority.md"),
+    "store": (
+        "resources/wire_authority.md",
+        "https://github.com/billetdev/terraform-provider-billet/blob/main/docs/resources/wire_authority.md",
+    ),
 }
 
 

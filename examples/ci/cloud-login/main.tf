@@ -5,9 +5,12 @@
 #     -var host=... -var ca=...
 
 terraform {
+  required_version = ">= 1.8"
+
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
   }
 }

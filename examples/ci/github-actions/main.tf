@@ -6,9 +6,12 @@
 # so its own role needs only secretsmanager:DescribeSecret.
 
 terraform {
+  required_version = ">= 1.8"
+
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
   }
 }

@@ -6,9 +6,12 @@
 # Then run Terraform in a kube-system pod with serviceAccountName: billet-terraform.
 
 terraform {
+  required_version = ">= 1.8"
+
   required_providers {
     billet = {
-      source = "billetdev/billet"
+      source  = "billetdev/billet"
+      version = ">= 0.1.0"
     }
   }
 }

@@ -64,7 +64,7 @@ func NewFrom(t *testing.T, source string) *Runner {
 
 func newRunner(t *testing.T) *Runner {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	playbook, err := programs.Provide(t.Context(), "ansible-core", t.Output())
 	if err != nil {
 		if os.Getenv("CI") != "" {

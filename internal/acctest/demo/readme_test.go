@@ -9,6 +9,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -18,20 +19,11 @@ func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 // readmeConfiguration joins the README's configurations, as printed.
 func readmeConfiguration(t *testing.T) string {
 	t.Helper()
-	readme, err := os.ReadFile(filepath.Join(acctest.Root(), "README.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var configuration strings.Builder
-	for _, rest := range strings.Split(string(readme), "```terraform\n")[1:] {
-		block, _, _ := strings.Cut(rest, "```")
-		configuration.WriteString(block)
-	}
-	return configuration.String()
+	return strings.Join(manual.Read(t, "README.md").Code("terraform"), "")
 }
 
 func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	cluster := acctest.SharedCluster(t)
 	home, directory := t.TempDir(), t.TempDir()
 	if err := os.Mkdir(filepath.Join(home, ".kube"), 0o700); err != nil {

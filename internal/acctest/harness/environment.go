@@ -21,8 +21,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 )
 
-// Main runs a package's tests and returns the exit code. It always enables the acceptance tests,
-// because they need nothing from the user but Terraform. It hides the user's own configuration from
+// Main runs a package's tests and returns the exit code. It hides the user's own configuration from
 // the tests.
 func Main(m *testing.M) int {
 	kube.Silence() // the tests' own clients run in this process too
@@ -43,7 +42,6 @@ func Main(m *testing.M) int {
 	}
 	_ = os.Setenv("TF_CLI_CONFIG_FILE", empty)
 	_ = os.Setenv("AWS_EC2_METADATA_DISABLED", "true")
-	_ = os.Setenv("TF_ACC", "1")
 	_ = os.Setenv("CHECKPOINT_DISABLE", "1")
 	code := acctest.Main(m)
 	_ = os.RemoveAll(directory)

@@ -17,7 +17,7 @@ func Run(t *testing.T, steps ...resource.TestStep) {
 // RunCase is Run for a test that needs more than steps, such as CheckDestroy or version checks.
 func RunCase(t *testing.T, testCase resource.TestCase) {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	testCase.ProtoV6ProviderFactories = factories()
 	resource.Test(t, testCase)
 }

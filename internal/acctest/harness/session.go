@@ -49,7 +49,7 @@ const (
 // NewSession initialises Terraform with the configuration. SetEnv describes the variables.
 func NewSession(t *testing.T, config string, variables ...string) *Session {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	s := &Session{T: t, creator: t, variables: variables, terraform: &acctest.Terraform{Directory: t.TempDir()}}
 	s.start()
 	s.Configure(config)

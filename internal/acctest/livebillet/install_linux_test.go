@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 const (
@@ -27,7 +29,7 @@ func (s *site) useGuideConfigs(c *Controller, n *Node) {
 		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
 		"/etc/billet/tls", n.TLSDir)
 	for path, heading := range map[string]string{c.Config: installHeading, n.Config: firstEnrollHeading} {
-		config := laterSetting.ReplaceAllString(blockIn(s.t, "yaml", "controllers", heading, "bootstrap_"), "")
+		config := laterSetting.ReplaceAllString(manual.Guide(s.t, "controllers").Section(heading).CodeWith("bootstrap_"), "")
 		must(s.t, os.WriteFile(path, []byte(local.Replace(config)), 0o644))
 	}
 }

@@ -69,7 +69,7 @@ func Main(run func() int) int {
 // Require skips the test unless a billet binary was supplied.
 func Require(t testing.TB) {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if !Enabled() {
 		t.Skip("set " + BinaryVariable + " to a billet binary to run this test")
 	}

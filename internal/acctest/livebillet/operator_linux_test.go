@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -40,26 +41,7 @@ func guideBlock(t *testing.T, heading, text string) string {
 // blockOf is guideBlock for the named guide.
 func blockOf(t *testing.T, guide, heading, text string) string {
 	t.Helper()
-	return blockIn(t, "shell", guide, heading, text)
-}
-
-// blockIn is blockOf for a block in the given language.
-func blockIn(t *testing.T, language, guide, heading, text string) string {
-	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", guide+".md.tmpl"))
-	must(t, err)
-	_, section, _ := strings.Cut(string(page), "## "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n##")
-	var found []string
-	for _, block := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		if strings.Contains(block[1], text) {
-			found = append(found, block[1])
-		}
-	}
-	if len(found) != 1 {
-		t.Fatalf("%d %s blocks under %q contain %q, want 1", len(found), language, heading, text)
-	}
-	return found[0]
+	return manual.Guide(t, guide).Section(heading).CodeWith(text, "shell")
 }
 
 // host is the machine on which a block runs. Its fields replace the guide's paths and systemctl.
@@ -88,7 +70,7 @@ type operator struct {
 
 // newOperator returns an operator with an empty file store in dir.
 func newOperator(t *testing.T, dir string) *operator {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	mirror, err := providerMirror()
 	must(t, err)
 	storeFile := filepath.Join(dir, "store", "authority.json")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -116,7 +117,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		s.issueByGuide(n)
 		s.wantConnected(nodes...)
 	}
-	s.find(strings.TrimSpace(blockIn(t, "text", "ca-rotation", "Rotate", "nodes are ready")), s.run(host{}, progress))
+	s.find(strings.TrimSpace(manual.Guide(t, "ca-rotation").CodeWith("nodes are ready")), s.run(host{}, progress))
 	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.retire\n"))
 	s.wantConnected(nodes...)
 	s.wantCutOff(stolen)

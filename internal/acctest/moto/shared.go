@@ -15,11 +15,11 @@ var shared struct {
 	server *Server
 }
 
-// Shared returns the test binary's server, and starts it on first use. Under -short it skips the
+// Shared returns the test binary's server, and starts it on first use. Without TF_ACC it skips the
 // test.
 func Shared(t testing.TB) *Server {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	shared.Lock()
 	defer shared.Unlock()
 	if shared.server == nil {

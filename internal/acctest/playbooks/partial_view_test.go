@@ -1,14 +1,12 @@
 package playbooks_test
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 const computedConfig = `billet_config: "{{ role_config }}"` + "\n"
@@ -39,14 +37,14 @@ func TestPartialView_ConfigThatEveryHostInheritsSuggestsNoNode(t *testing.T) {
 	// As with PostgreSQL, the list of admitted nodes cannot be read.
 	const noList = "-eauthority_billet_binary=false"
 	f.refuses("retire", mayBeNodes+"(2): db1, db2. The list", noList)
-	f.writeFile("group_vars/control_plane.yml", rotationGuideMatch(t, `authority_abandoned_nodes: .*`))
+	f.writeFile("group_vars/control_plane.yml", manual.Guide(t, "ca-rotation").Find(`authority_abandoned_nodes: .*`))
 	harness.Wants(t, f.changesNothing("retire", "--check", noList), "given up (2): db1, db2.")
 }
 
 func TestPartialView_PrintedCommandStopsAtAnUnparsedInventoryFile(t *testing.T) {
 	t.Parallel()
 	f := renewedFleet(t)
-	f.ansible.Environment = append(f.ansible.Environment, rotationGuideMatch(t, `ANSIBLE_INVENTORY_\w+=\w+`))
+	f.ansible.Environment = append(f.ansible.Environment, manual.Guide(t, "ca-rotation").Find(`ANSIBLE_INVENTORY_\w+=\w+`))
 	f.writeFile("site/empty.yml", "databases: {hosts: {}}")
 	untouched := f.untouched()
 	for _, content := range []string{"linux:\n  hosts:\n    r1: [\n", vault} {
@@ -64,27 +62,12 @@ func TestPartialView_PrintedCommandStopsAtAnUnparsedInventoryFile(t *testing.T) 
 
 func TestPartialView_EveryPrintedRetireCommandRequiresTheWholeInventory(t *testing.T) {
 	t.Parallel()
-	commands := regexp.MustCompile(`(.*\\\n)*.*ansible-playbook .*authority\.retire`).FindAllString(rotationGuide(t), -1)
+	commands := regexp.MustCompile(`(.*\\\n)*.*ansible-playbook .*authority\.retire`).
+		FindAllString(manual.Guide(t, "ca-rotation").Text, -1)
 	if len(commands) < 2 {
 		t.Fatalf("the guide has only the commands %q", commands)
 	}
 	for _, command := range commands {
 		harness.Wants(t, command, "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true")
 	}
-}
-
-func rotationGuide(t *testing.T) string {
-	t.Helper()
-	page, err := os.ReadFile(filepath.Join(programs.Root(), "templates", "guides", "ca-rotation.md.tmpl"))
-	must(t, err)
-	return strings.NewReplacer("{{ `", "", "` }}", "").Replace(string(page))
-}
-
-func rotationGuideMatch(t *testing.T, pattern string) string {
-	t.Helper()
-	match := regexp.MustCompile(pattern).FindString(rotationGuide(t))
-	if match == "" {
-		t.Fatalf("the rotation guide has no match for %s", pattern)
-	}
-	return match
 }

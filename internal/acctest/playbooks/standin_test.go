@@ -125,7 +125,7 @@ type standInServer struct {
 
 func newStandIn(t *testing.T, name string) *standIn {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	// The service account cannot enter the directory of t.TempDir.
 	dir, err := os.MkdirTemp("", "billet")
 	must(t, err)

@@ -11,6 +11,8 @@ import (
 
 // skipPolicy says what happens to a test whose prerequisite is missing.
 type skipPolicy struct {
+	// acceptance says that TF_ACC is set.
+	acceptance bool
 	// requireAll turns the skip into a failure.
 	requireAll bool
 	// log is the file that make test summarizes at its end, because go test hides skips. Each line
@@ -20,6 +22,7 @@ type skipPolicy struct {
 
 // policy is read at start-up, because some tests clear the environment.
 var policy = skipPolicy{
+	acceptance: os.Getenv("TF_ACC") != "",
 	requireAll: os.Getenv("BILLET_TEST_REQUIRE_ALL") != "",
 	log:        os.Getenv("BILLET_TEST_SKIP_LOG"),
 }

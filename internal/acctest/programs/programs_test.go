@@ -31,7 +31,7 @@ func countedRoute(calls *atomic.Int32, result error) route {
 }
 
 func TestProvide_UsesCopyOnPathOnlyAtPinnedVersion(t *testing.T) {
-	SkipIfShort(t)
+	SkipUnlessAcceptance(t)
 	own := filepath.Join(t.TempDir(), "example")
 	t.Setenv("PATH", filepath.Dir(own))
 	if err := writeFile(own, "#!/bin/sh\necho Example v1.2.30\n"); err != nil {
@@ -79,7 +79,7 @@ func TestProvide_FailedInstallationNamesRemedyAndIsNotReused(t *testing.T) {
 }
 
 func TestAccTerraformInit_InstallsProviderFromUsersMirror(t *testing.T) {
-	SkipIfShort(t)
+	SkipUnlessAcceptance(t)
 	mirror, config := t.TempDir(), filepath.Join(t.TempDir(), "terraformrc")
 	file := "hashicorp/example/1.0.0/" + runtime.GOOS + "_" + runtime.GOARCH +
 		"/terraform-provider-example_v1.0.0_x5"

@@ -94,7 +94,7 @@ func run(ctx context.Context, out io.Writer, compile compiler, flags []string) (
 	tests := exec.CommandContext(ctx, binary, append([]string{
 		"-test.run=^TestAWS", "-test.v", "-test.parallel=8", "-test.timeout=20m"}, flags...)...)
 	tests.Stdout, tests.Stderr = out, out
-	tests.Env = append(os.Environ(), "TMPDIR="+scratch, prefixVariable+"="+prefix,
+	tests.Env = append(os.Environ(), "TF_ACC=1", "TMPDIR="+scratch, prefixVariable+"="+prefix,
 		inventoryVariable+"="+string(created), keysVariable+"="+strings.Join(keys, " "))
 	if err := tests.Run(); err != nil {
 		return errors.Join(context.Cause(ctx), fmt.Errorf("the tests did not pass: %w", err))

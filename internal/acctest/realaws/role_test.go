@@ -4,9 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +16,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // The headings under which the permissions guide prints a policy.
@@ -36,26 +33,19 @@ type policy struct {
 	Statement []json.RawMessage
 }
 
-var jsonBlock = regexp.MustCompile("(?s)```json\n(.*?)```")
-
 // guidePolicies returns the guide's policies by heading, filled in for the place.
 func guidePolicies(t *testing.T, p place) map[string]policy {
 	t.Helper()
-	guide, err := os.ReadFile(filepath.Join(programs.Root(), "templates/guides/permissions.md.tmpl"))
-	must(t, err)
 	placeholders := strings.NewReplacer("PARTITION", tested.partition, "REGION", tested.config.Region,
 		"ACCOUNT", tested.id, "NAME", p.name, "PREFIX", p.name)
 	policies := map[string]policy{}
-	for section := range strings.SplitSeq(string(guide), "\n#") {
-		heading, text, _ := strings.Cut(strings.TrimLeft(section, "# "), "\n")
-		for i, block := range jsonBlock.FindAllStringSubmatch(text, -1) {
-			if i > 0 {
-				t.Fatalf("the guide has several policies under %q", heading)
-			}
-			var printed policy
-			must(t, json.Unmarshal([]byte(placeholders.Replace(block[1])), &printed))
-			policies[heading] = printed
+	for _, block := range manual.Guide(t, "permissions").Blocks("json") {
+		if _, repeated := policies[block.Heading]; repeated {
+			t.Fatalf("the guide has several policies under %q", block.Heading)
 		}
+		var printed policy
+		must(t, json.Unmarshal([]byte(placeholders.Replace(block.Code)), &printed))
+		policies[block.Heading] = printed
 	}
 	return policies
 }

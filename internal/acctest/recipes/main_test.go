@@ -4,12 +4,12 @@ package recipes_test
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -23,25 +23,10 @@ terraform {
 }
 `
 
-var codeBlock = regexp.MustCompile("(?s)```\\w+\n(.*?)```")
-
 // recipe returns the code blocks between a heading of the guide and the next heading.
 func recipe(t *testing.T, heading string) []string {
 	t.Helper()
-	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "recipes.md.tmpl"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(guide), "# "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n##")
-	var blocks []string
-	for _, match := range codeBlock.FindAllStringSubmatch(section, -1) {
-		blocks = append(blocks, match[1])
-	}
-	if len(blocks) == 0 {
-		t.Fatalf("the guide has no code under %q", heading)
-	}
-	return blocks
+	return manual.Guide(t, "recipes").Section(heading).Code()
 }
 
 // replace fails if old is absent, so that an edit of the guide cannot disable part of a test.
@@ -56,7 +41,7 @@ func replace(t *testing.T, text, old, replacement string) string {
 // requireProgram returns the path of a program that only make test-compat installs.
 func requireProgram(t *testing.T, name string) string {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if os.Getenv("BILLET_TEST_COMPAT") == "" {
 		t.Skipf("needs %s: run make test-compat, or set BILLET_TEST_COMPAT=1", name)
 	}
@@ -76,7 +61,7 @@ type workspace struct {
 
 func newWorkspace(t *testing.T, variables ...string) workspace {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	mirror, err := acctest.BuildProvider(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -61,7 +61,7 @@ func useMetadata(t *testing.T, address string) {
 func sharedFile(t *testing.T, home, name, content string) string {
 	t.Helper()
 	if strings.Contains(content, "credential_process") {
-		programs.SkipIfShort(t)
+		programs.SkipUnlessAcceptance(t)
 	}
 	if err := os.MkdirAll(filepath.Join(home, ".aws"), 0o700); err != nil {
 		t.Fatal(err)

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
@@ -92,7 +93,7 @@ type comparison struct {
 
 func newComparison(t *testing.T) *comparison {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	server, directory := newServer(t, serveSecret), t.TempDir()
 	cert, key := server.ca.Issue(t, time.Now().Add(time.Hour), "holder")
 	_, otherKey := server.ca.Issue(t, time.Now().Add(time.Hour), "other")
@@ -299,12 +300,9 @@ func TestCredentials_GiveTheSameIdentityAsClientGo(t *testing.T) {
 		}
 	}
 	t.Log(used)
-	page, err := os.ReadFile("../../../templates/guides/connections.md.tmpl")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := manual.Guide(t, "connections").Text
 	for _, d := range differences {
-		if stated := strings.Contains(string(page), d.documented); !stated || used[d.documented] == 0 {
+		if stated := strings.Contains(page, d.documented); !stated || used[d.documented] == 0 {
 			t.Errorf("%q: documented %t, seen %d times", d.documented, stated, used[d.documented])
 		}
 	}

@@ -56,7 +56,7 @@ func TestSecrets_TimeoutNamesWhatWasAwaited(t *testing.T) {
 }
 
 func TestExecPlugin_ShowsStderrAfterTimeoutOrCancellation(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	server := newServer(t, serveSecret)
 	for name, c := range map[string]struct {
 		end     func(context.Context) (context.Context, context.CancelFunc)

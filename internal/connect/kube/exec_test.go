@@ -199,7 +199,7 @@ func TestExecPlugin_ErrorsShowStderrButNotStdout(t *testing.T) {
 }
 
 func TestExecPlugin_RejectsOversizedOutput(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	server := newServer(t, serveSecret)
 	reply := strings.Repeat(" ", 1<<20) + tokenReply("v1", "t", time.Time{})
 	e := &kubeconfig.Exec{
@@ -329,7 +329,7 @@ func TestExecPlugin_ErrorNamesMissingExecutable(t *testing.T) {
 
 // A TLS connection stays authenticated as the certificate that opened it.
 func TestExecPlugin_RenewsClientCertificate(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	server := newServer(t, serveSecret)
 	directory := t.TempDir()
 	var replies []string
@@ -358,7 +358,7 @@ func TestExecPlugin_RenewsClientCertificate(t *testing.T) {
 
 // Covers a relative command, provideClusterInfo and installHint.
 func TestExecPlugin_RunsFromKubeconfigEntry(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	server := newServer(t, serveSecret)
 	directory := t.TempDir()
 	info := filepath.Join(directory, "info")

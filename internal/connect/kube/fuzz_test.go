@@ -93,7 +93,7 @@ func errorsWithInjectedText(t *testing.T, place uint8, text, token string) []err
 	k.Token = setting.NewSecret(token)
 	switch place % 8 {
 	case 5: // a program's standard error
-		programs.SkipIfShort(t)
+		programs.SkipUnlessAcceptance(t)
 		k.Token = setting.NewSecret("")
 		script := connecttest.WriteFile(t, t.TempDir(), "said", text)
 		k.Exec = &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c",

@@ -23,7 +23,7 @@ import (
 )
 
 // newKeys is what a test writes in place of testKeys.
-const newKeys = "q83vEjRWeJCrze8SNFZ4kKvN7xI0VniQq83vEjRWeJA=\n"
+const newKeys = "K5epp9mtlW4XUYdjJdLe/HpmUbmzy8k9/EgVQc7I0yQ=\n"
 
 // quotes returns fragments of a key that a webhook might echo: 16 to 44 characters of its text, its
 // bytes in hex and decimal, and truncated base64.
@@ -112,7 +112,7 @@ func TestGet_RedactsPartialTokenIn401(t *testing.T) {
 
 // Covers standard error that repeats standard output, and a shell's set -x trace.
 func TestStderr_RedactsEchoedOutputAndArguments(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	const token, key = "8Qm3TzVbK5rYh7NZp4", "aXc7LrT2-ZZuP0q9"
 	reply := `{"kind":"ExecCredential","apiVersion":"` + testGroup + `v1","status":{"token":"` + token + `"}}`
 	server := newServer(t, func(w http.ResponseWriter, _ *http.Request, _ int) {

@@ -28,9 +28,10 @@ import (
 const (
 	testNamespace = "kube-system"
 	testName      = "antrea-memberlist-keys"
-	testKeys      = "cGxlYXNlLWRvLW5vdC1wcmludC10aGVzZS1rZXlzISE=\n"
-	testToken     = "token-which-no-text-may-show"
-	testAgent     = "terraform-provider-billet/test Terraform/1.11.4"
+	// testKeys is random, because a key that decodes to words shares fragments with ordinary messages.
+	testKeys  = "bbSVVO0q1hHCwWSzHePYqCq6c0Epb3TN9tew7AhaCfg=\n"
+	testToken = "token-which-no-text-may-show"
+	testAgent = "terraform-provider-billet/test Terraform/1.11.4"
 )
 
 // TestMain turns the test binary into a credential program when the environment asks for it.

@@ -96,7 +96,7 @@ func (p program) runs() []programRun {
 // exec is the exec object that runs p.
 func (p *program) exec(t testing.TB, version string) *kubeconfig.Exec {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if p.Log == "" {
 		p.Log = filepath.Join(t.TempDir(), "runs")
 	}

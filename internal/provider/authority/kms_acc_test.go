@@ -197,7 +197,7 @@ func TestAccKMS_WarningOfAWriteNamesWhatIsInEffect(t *testing.T) {
 		s.Configure(config(`kms_key_id = "alias/own"`))
 		minted := s.Apply(0)
 		harness.Wants(t, minted, scope, "The KMS key is alias/own.")
-		harness.WantsNot(t, minted, "do not apply")
+		harness.WantsNot(t, minted, "kms_key_id is not set")
 
 		c.Rotate(dir)
 		s.Configure(config(""))

@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -53,6 +54,15 @@ func (e *versionChangedError) Error() string {
 		"version %s. That may be a rotation, a republished copy, or an overwrite, as with another deployment's "+
 		"authority. To find out, plan %s. Applying that plan records the version, even if the plan is empty",
 		e.accepted.ID, current, withReadingRole)
+}
+
+const ifMetadataOnlyRole = " If this role must not read the private keys, grant nothing, and set " +
+	"BILLET_AWS_METADATA_ONLY=true or aws.metadata_only."
+
+// isValueDenied reports whether err is the denial that a role with the metadata-only policy gets.
+func isValueDenied(err error) bool {
+	call, failed := errors.AsType[*awscall.Error](err)
+	return failed && call.Call == "GetSecretValue" && awscall.IsDenied(err)
 }
 
 // metadataOnly reports whether the store's value must not be requested.

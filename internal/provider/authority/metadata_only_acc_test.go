@@ -288,3 +288,20 @@ func TestAccMetadataOnly_ArgumentOverridesEnvironmentVariable(t *testing.T) {
 	r.ApplySaved(0)
 	c.Asked("DescribeSecret")
 }
+
+func TestAccMetadataOnly_DeniedReadNamesTheVariableBeforeAnyGrant(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, storeOnlyIn(c, c.Secret(), ""))
+	s.Apply(0)
+	const variable = "BILLET_AWS_METADATA_ONLY=true"
+	c.Proxy.Inject(moto.Deny("GetSecretValue"))
+	harness.Wants(t, s.Plan(harness.Refused), variable, "Grant the missing permission")
+	// The variable cannot help a create.
+	harness.WantsNot(t, harness.NewSession(t, storeOnlyIn(c, c.Secret(), "")).Plan(harness.Refused), variable)
+	c.Proxy.Heal()
+	c.Proxy.Inject(moto.DenyExplicitly("GetSecretValue", "an identity-based policy"))
+	harness.Wants(t, s.Plan(harness.Refused), variable)
+	s.SetEnv(variable)
+	s.Plan(harness.Empty)
+}

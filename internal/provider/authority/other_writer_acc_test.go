@@ -149,3 +149,16 @@ func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing
 	restore()
 	s.Plan(harness.Empty)
 }
+
+func TestAccConflict_OnlyTheOtherCommandsAdviseStatus(t *testing.T) {
+	t.Parallel()
+	const advice = "terraform-provider-billet status"
+	p := newProduction(t, "file")
+	unrelated := p.Host()
+	p.Mint(unrelated, wirecerttest.Options{})
+	p.Rotate(p.controller)
+	for _, dir := range []string{unrelated, p.controller} {
+		harness.Wants(t, p.onHost(dir, "adopt"), advice)
+		wantAdvice(t, []string{p.onHost(dir, "status")}, []string{"the controller that serves", "status 2"}, advice)
+	}
+}

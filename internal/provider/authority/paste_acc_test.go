@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -111,8 +111,7 @@ func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 
 func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 	t.Parallel()
-	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "docs", "guides", "ca-repair.md"))
-	prepare(t, err)
+	guide := manual.Guide(t, "ca-repair").Text
 	corrupt := func(path string) error { return os.WriteFile(path, []byte("{"), 0o600) }
 	for name, c := range map[string]struct {
 		policy, command string
@@ -139,7 +138,7 @@ func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 			s.Apply(0)
 			prepare(t, c.damage(f.Store, dir))
 			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), guideForDestroy)
-			harness.Wants(t, string(guide), c.command)
+			harness.Wants(t, guide, c.command)
 			fill := strings.NewReplacer("state rm", "state rm "+harness.Authority, "destroy", "destroy -auto-approve")
 			s.Run(0, strings.Fields(fill.Replace(c.command))[1:]...)
 			if s.Attributes(harness.Authority) != nil {

@@ -118,6 +118,9 @@ func (op *operation) refresh(ctx context.Context) error {
 		observed = observed.Since(*private.Observation, false)
 	}
 	private.Observation, private.ReadFailure = &observed, readFailureOf(observed)
+	if state.comparesVersions() && isValueDenied(observed.Published.Err()) {
+		private.ReadFailure.Advice = ifMetadataOnlyRole + private.ReadFailure.Advice
+	}
 	private.Refresh = lifecycle.Refreshed
 	private.DeletionScheduled = state.deletesPublished() &&
 		wireshare.IsOwnDeletion(observed.Published.Err())

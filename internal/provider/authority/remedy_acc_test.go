@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -34,17 +34,9 @@ func newGuardedScene(t *testing.T, given situation) scene {
 // repairByGuide runs the block for a damaged host that contains text, and leaves adopting to Terraform.
 func (s scene) repairByGuide(t *testing.T, text string) {
 	t.Helper()
-	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "docs", "guides", "ca-repair.md"))
-	prepare(t, err)
-	_, section, _ := strings.Cut(string(guide), "## Repair a damaged host")
-	for _, rest := range strings.Split(section, "```shell")[1:] {
-		if block, _, _ := strings.Cut(rest, "```"); strings.Contains(block, text) {
-			runPasted(t, noAWS, strings.NewReplacer(wireshare.DefaultStateDir, paste.Quote(s.standby),
-				"DEPLOYMENT_ID", wirecerttest.Deployment, "authority adopt", "true").Replace(block))
-			return
-		}
-	}
-	t.Fatalf("no block contains %q", text)
+	block := manual.Guide(t, "ca-repair").Section("Repair a damaged host").CodeWith(text)
+	runPasted(t, noAWS, strings.NewReplacer(wireshare.DefaultStateDir, paste.Quote(s.standby),
+		"DEPLOYMENT_ID", wirecerttest.Deployment, "authority adopt", "true").Replace(block))
 }
 
 // wantSteady applies, and checks that the plan is then empty and trusts only the named authority.

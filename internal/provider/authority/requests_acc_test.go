@@ -1,13 +1,12 @@
 package authority_test
 
 import (
-	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -20,12 +19,7 @@ var (
 // kind of store, in order.
 func documentedRequests(t *testing.T, kind string) map[string][]string {
 	t.Helper()
-	text, err := os.ReadFile("../../../DESIGN.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(text), "\n## Requests\n")
-	table, _, _ = strings.Cut(table, "\n## ")
+	table := manual.Read(t, "DESIGN.md").Section("Requests").Text
 	steps := map[string][]string{}
 	for _, row := range documentedRow.FindAllStringSubmatch(table, -1) {
 		column := row[2]

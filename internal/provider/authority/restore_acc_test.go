@@ -6,15 +6,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -76,18 +75,7 @@ func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 // storesGuide returns the only block of the stores guide that contains text.
 func storesGuide(t *testing.T, text string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "stores.md.tmpl"))
-	prepare(t, err)
-	var found []string
-	for _, block := range regexp.MustCompile("(?s)```[a-z]+\n(.*?)```").FindAllStringSubmatch(string(page), -1) {
-		if strings.Contains(block[1], text) {
-			found = append(found, block[1])
-		}
-	}
-	if len(found) != 1 {
-		t.Fatalf("%d blocks of the guide contain %q, want 1", len(found), text)
-	}
-	return found[0]
+	return manual.Guide(t, "stores").CodeWith(text)
 }
 
 // The history holds the overlap, with its retired key, and the authority in use.

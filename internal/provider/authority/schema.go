@@ -27,6 +27,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
+const deploymentDescription = "billet deployment ID: 32 lowercase hex characters. A deployment that already runs " +
+	"has its ID in the file `deployment-id` of the controller's state directory, by default `/var/lib/billet/server`."
+
 func resourceSchema(ctx context.Context) schema.Schema {
 	attributes := computedAttributes()
 	replace := []planmodifier.String{stringplanmodifier.RequiresReplaceIf(replacesIfOther,
@@ -44,7 +47,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		},
 		"deployment": schema.StringAttribute{
 			Required: true, PlanModifiers: replace, Validators: []validator.String{isDeployment()},
-			MarkdownDescription: "billet deployment ID: 32 lowercase hex characters.",
+			MarkdownDescription: deploymentDescription,
 		},
 		"state_dir": schema.StringAttribute{
 			Optional: true, PlanModifiers: replace, Validators: []validator.String{attrs.AbsolutePath()},
@@ -67,8 +70,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		"allow_replacing_local": schema.StringAttribute{
 			Optional: true, Validators: consents,
 			MarkdownDescription: "Single-use consent to adopt the published authority in place of this " +
-				"fingerprint: the host's authority, which is moved aside, or without `state_dir` the " +
-				"accepted authority.",
+				"fingerprint. With `state_dir`, name the host's authority, which is then moved aside. " +
+				"Without `state_dir`, name the accepted authority.",
 		},
 		"publish_rotations": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(false),
@@ -138,7 +141,8 @@ func storeField(description string) attrs.Field {
 				"`PREFIX/node-wire-authority`.",
 				Fields: map[string]attrs.Field{
 					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
-						Description: "Path prefix, such as `/billet`."},
+						Description: "Path prefix, such as `/billet`. If billet has `identity.backend: aws-ssm`, " +
+							"this prefix must equal billet's own prefix."},
 					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter, " +
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +

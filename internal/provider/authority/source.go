@@ -45,7 +45,7 @@ func sourceFields() map[string]attrs.Field {
 	store.Required = false
 	return map[string]attrs.Field{
 		"deployment": {Required: true, Checks: []validator.String{isDeployment()},
-			Description: "billet deployment ID: 32 lowercase hex characters."},
+			Description: deploymentDescription},
 		"source": {Required: true, Checks: []validator.String{
 			attrs.OneOf(sourceLocal, sourcePublished)},
 			Description: "`local` reads `state_dir`; `published` reads `store`."},

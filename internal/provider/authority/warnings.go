@@ -102,8 +102,8 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If such nodes exist, their authority belongs in the store, from "+
-			"terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
+			"trust a new authority. If such nodes exist, the store must hold their authority instead. To put it "+
+			"there, run terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
 			wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+

@@ -3,9 +3,10 @@ package claims
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // enumerate returns every combination of the fields that Conflict reads, as resources set them.
@@ -101,12 +102,9 @@ func TestConflict_MatchesTableInDesignDocument(t *testing.T) {
 		}
 		table += "\n"
 	}
-	design, err := os.ReadFile("../../../DESIGN.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	design := manual.Read(t, "DESIGN.md").Text
 	for _, want := range append(names, table) {
-		if !strings.Contains(string(design), want) {
+		if !strings.Contains(design, want) {
 			t.Errorf("DESIGN.md lacks:\n%s", want)
 		}
 	}

@@ -91,8 +91,8 @@ func AWSField() attrs.Field {
 	const description = "AWS connection, used only by AWS stores. Names follow hashicorp/aws. " +
 		"Attributes override environment variables, which override the shared files."
 	return attrs.Field{Kind: attrs.Object, Description: description, Fields: map[string]attrs.Field{
-		"region": text("Region (`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile). Defaults to the " +
-			"store's `region` or ARN, then the EC2 instance's region."),
+		"region": text("Region of a store that names no region in its own `region` or ARN. Defaults to " +
+			"`AWS_REGION`, `AWS_DEFAULT_REGION`, the profile's region, and then the EC2 instance's region."),
 		"profile":    text("Name of an existing profile (`AWS_PROFILE`, `AWS_DEFAULT_PROFILE`)."),
 		"access_key": text("Access key ID (`AWS_ACCESS_KEY_ID`)."),
 		"secret_key": sensitive("Secret access key (`AWS_SECRET_ACCESS_KEY`)."),

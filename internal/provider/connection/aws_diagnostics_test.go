@@ -113,7 +113,7 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 	golden.Check(t, "aws", diags)
 
 	t.Run("credential_process", func(t *testing.T) {
-		programs.SkipIfShort(t)
+		programs.SkipUnlessAcceptance(t)
 		diags = nil
 		add("process fails", open(prod+"credential_process = echo please log in >&2; exit 3\n", settings{}))
 		add("process prints no JSON", open(prod+"credential_process = echo hello\n", settings{}))

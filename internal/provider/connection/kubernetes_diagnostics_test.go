@@ -105,7 +105,7 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 	golden.Check(t, "kubernetes", diags)
 
 	t.Run("running plugin", func(t *testing.T) {
-		programs.SkipIfShort(t)
+		programs.SkipUnlessAcceptance(t)
 		diags = nil
 		for _, script := range []string{
 			"echo Please log in. >&2; exit 1", `echo Update available; echo '{"kind":"ExecCredential"}'`,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
@@ -98,12 +99,9 @@ func TestAccKubernetes_MergesKubeconfigs(t *testing.T) {
 // to missing files. Tests in internal/connect cover the other details of each row.
 func TestAccKubernetes_SettingPrecedenceMatchesDocs(t *testing.T) {
 	t.Parallel()
-	documentation, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "connections.md.tmpl"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	documentation := manual.Guide(t, "connections").Text
 	var rows []string
-	_, table, _ := strings.Cut(string(documentation), "| set | sources |")
+	_, table, _ := strings.Cut(documentation, "| set | sources |")
 	table, _, _ = strings.Cut(table, "\n\n")
 	for _, row := range regexp.MustCompile("(?m)^\\| `([^|]+) \\|").FindAllStringSubmatch(table, -1) {
 		rows = append(rows, strings.ReplaceAll(row[1], "`", ""))

@@ -33,7 +33,7 @@ var startSecond = sync.OnceValue(func() (err error) {
 // secondCluster returns a cluster for tests that move a resource or replace its cluster.
 func secondCluster(t *testing.T) *acctest.Cluster {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	if err := startSecond(); err != nil {
 		t.Fatal(err)
 	}

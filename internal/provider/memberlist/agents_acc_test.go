@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,6 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -303,15 +302,7 @@ func unreadHeartbeatsAreAnError(t *testing.T) {
 // fromRotationGuide returns the guide's code block that contains the marker.
 func fromRotationGuide(t *testing.T, marker string) string {
 	t.Helper()
-	guide, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "key-rotation.md.tmpl"))
-	must(t, err)
-	for i, part := range strings.Split(string(guide), "```") {
-		if _, code, _ := strings.Cut(part, "\n"); i%2 == 1 && strings.Contains(code, marker) {
-			return code
-		}
-	}
-	t.Fatalf("no code block contains %q", marker)
-	return ""
+	return manual.Guide(t, "key-rotation").CodeWith(marker)
 }
 
 func printedCommandsAffectOnlySilentAgents(t *testing.T) {

@@ -3,14 +3,13 @@ package memberlist_test
 import (
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -36,13 +35,8 @@ func tearDownAsPrinted(t *testing.T, s *harness.Session, output, verb string, fl
 // documentedTeardown returns the command that the resource's page gives for the situation.
 func documentedTeardown(t *testing.T, situation string) string {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "resources", "memberlist_secret.md.tmpl"))
-	must(t, err)
-	row := regexp.MustCompile(`(?m)^\|[^|]*` + regexp.QuoteMeta(situation) + "[^|]*\\| `(.*)` \\|$").FindSubmatch(page)
-	if row == nil {
-		t.Fatalf("the page has no command for %q", situation)
-	}
-	return string(row[1])
+	return manual.Read(t, "docs/resources/memberlist_secret.md").
+		Find(`(?m)^\|[^|]*` + regexp.QuoteMeta(situation) + "[^|]*\\| `(.*)` \\|$")
 }
 
 func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) {

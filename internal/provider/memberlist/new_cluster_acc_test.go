@@ -146,7 +146,7 @@ func (c *twoClusters) wantNewKeyAccepted(t *testing.T, origin string) {
 
 func TestAccMemberlistSecret_HandlesRebuiltCluster(t *testing.T) {
 	t.Parallel()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	second, err := acctest.StartCluster()
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -36,10 +37,7 @@ func operatorOf(s *harness.Session, w *harness.Environment) operator {
 // guide, and with the additional verbs on the Secret.
 func useDocumentedRole(t *testing.T, w *harness.Environment, verbs ...string) {
 	t.Helper()
-	page, err := os.ReadFile(filepath.Join(acctest.Root(), "templates", "guides", "permissions.md.tmpl"))
-	must(t, err)
-	_, text, _ := strings.Cut(string(page), "```yaml\n")
-	text, _, _ = strings.Cut(text, "```")
+	text := manual.Guide(t, "permissions").Code("yaml")[0]
 	var role rbacv1.Role
 	must(t, yaml.UnmarshalStrict([]byte(text), &role))
 	role.Rules[0].Verbs = append(role.Rules[0].Verbs, verbs...)

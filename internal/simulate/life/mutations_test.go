@@ -50,7 +50,7 @@ func TestMutations_AreAllCaught(t *testing.T) {
 
 // The mutations are run only occasionally, so every test run checks that the patches still apply.
 func TestMutations_StillApply(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	programs.Require(t, "git")
 	patches, err := filepath.Glob(filepath.Join("faults", "*.patch"))
 	if err != nil || len(patches) < 20 {

@@ -39,7 +39,7 @@ func privateKey(t *testing.T) (pem, scalar string) {
 // A credential program can print secrets that it fetched itself, in a shell trace or an error
 // message.
 func TestRedaction_HidesSecretsInCredentialProgramOutput(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	const password = "Xy8Q~kT3vB.mW9-zR5nLp7Hd2Gf6Js1Qa"
 	signature := make([]byte, 256) // RS256
 	for i := range signature {
@@ -115,7 +115,7 @@ func privateOf(t *testing.T, state terraform.State, address string) string {
 // A failed refresh stores its cause in the private state, and the cause includes the program's
 // output.
 func TestRedaction_KeepsCredentialProcessOutputOutOfState(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	key, scalar := privateKey(t)
 	env := newEnvironment(t, t.TempDir())
 	config := terraform.Config{Resources: []terraform.Resource{
@@ -199,7 +199,7 @@ func TestRedaction_HidesKeyPrintedOneBytePerLine(t *testing.T) {
 
 // A program may echo arguments that it does not understand.
 func TestRedaction_HidesPasswordInExecArguments(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	const password = "Xy8Q~kT3vB.mW9-zR5nLp7Hd2Gf6Js1Qa"
 	for _, flag := range []string{"-p", "--password", "-w"} {
 		env := newEnvironment(t, "")

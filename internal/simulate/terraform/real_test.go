@@ -47,7 +47,7 @@ func cliEnv() []string {
 // the Core does not simulate.
 func orphanOrderOfCLI(t *testing.T) OrphanOrder {
 	t.Helper()
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	command := exec.Command(cliPath(), "version")
 	command.Env = cliEnv()
 	output, err := command.Output()

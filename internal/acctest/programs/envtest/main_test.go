@@ -36,7 +36,7 @@ func serveIndex(t *testing.T, archive []byte, hash [sha512.Size]byte) string {
 }
 
 func TestDownload_InstallsWorkingControlPlane(t *testing.T) {
-	programs.SkipIfShort(t)
+	programs.SkipUnlessAcceptance(t)
 	assets, err := programs.Provide(t.Context(), "controlplane", t.Output())
 	if err != nil {
 		t.Fatal(err)

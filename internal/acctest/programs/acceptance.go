@@ -1,0 +1,27 @@
+package programs
+
+import (
+	"os/exec"
+	"testing"
+)
+
+// SkipUnlessAcceptance skips the test without TF_ACC, and under -short, so that a plain go test needs
+// only Go. Call it in the helper that starts a program, or that configures the provider to start a program.
+func SkipUnlessAcceptance(t testing.TB) {
+	t.Helper()
+	if policy.acceptance && !testing.Short() {
+		return
+	}
+	const reason = "starts a program: set TF_ACC=1, and run without -short"
+	if policy.requireAll || policy.log != "" {
+		t.Fatal("make test and BILLET_TEST_REQUIRE_ALL must run this test, which " + reason)
+	}
+	t.Skip(reason)
+}
+
+// Command returns a command that is killed when the test ends. It calls SkipUnlessAcceptance.
+func Command(t testing.TB, name string, arguments ...string) *exec.Cmd {
+	t.Helper()
+	SkipUnlessAcceptance(t)
+	return exec.CommandContext(t.Context(), name, arguments...)
+}
