@@ -48,10 +48,13 @@ func (e *proxyConnectError) Error() string { return e.text }
 func (e *proxyConnectError) Unwrap() error { return e.err }
 
 // NameProxy explains a failure to connect to the proxy, which may be nil. It returns any other error
-// unchanged, including a timeout and an untrusted certificate, which have remedies of their own.
+// unchanged, including an expired deadline and an untrusted certificate, which have remedies of their own.
 func NameProxy(err error, proxy *url.URL) error {
 	connect, ok := errors.AsType[*net.OpError](err)
-	if !ok || connect.Op != "proxyconnect" || proxy == nil || CauseOf(err) != Unreachable {
+	if !ok || connect.Op != "proxyconnect" || proxy == nil || errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	if cause := CauseOf(err); cause != Unreachable && cause != Slow {
 		return err
 	}
 	const usePlain = "begin the proxy's URL with http://, also in HTTPS_PROXY"
@@ -60,7 +63,7 @@ func NameProxy(err error, proxy *url.URL) error {
 	switch {
 	case errors.As(err, new(tls.RecordHeaderError)):
 		text = fmt.Sprintf("the proxy %s does not speak TLS, so %s", proxy.Host, usePlain)
-	case proxy.Scheme == "https" && (!isNetwork || step.Op != "dial"): // some plain proxies only hang up
+	case proxy.Scheme == "https" && (!isNetwork || step.Op != "dial"): // some plain proxies hang up or stay silent
 		text += ". Unless the proxy itself speaks TLS, " + usePlain
 	}
 	return &proxyConnectError{text, err}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -22,6 +23,8 @@ func TestNameProxy_SuggestsHTTPOnlyAfterAFailedHandshake(t *testing.T) {
 		"plain response":   {"https", tls.RecordHeaderError{}, ProxyUnusable, true},
 		"hang-up":          {"https", io.EOF, ProxyUnusable, true},
 		"reset":            {"https", &net.OpError{Op: "read", Err: syscall.ECONNRESET}, ProxyUnusable, true},
+		"silence":          {"https", os.ErrDeadlineExceeded, ProxyUnusable, true},
+		"caller's timeout": {"https", context.DeadlineExceeded, Slow, false},
 		"closed port":      {"https", &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}, ProxyUnusable, false},
 		"closed HTTP port": {"http", &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}, ProxyUnusable, false},
 		"certificate":      {"https", &tls.CertificateVerificationError{Err: io.EOF}, Untrusted, false},

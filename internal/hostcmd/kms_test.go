@@ -14,6 +14,16 @@ func TestPublish_KeepsTheParametersKMSKey(t *testing.T) {
 	emptyPage := moto.Fault{Operation: "DescribeParameters", Times: 1, Act: func(x *moto.Exchange) moto.Response {
 		return x.Forward().Edit(func(page map[string]any) { page["Parameters"], page["NextToken"] = nil, "0" })
 	}}
+	listedOnce := func(parameters ...map[string]any) []moto.Fault {
+		return []moto.Fault{{Operation: "DescribeParameters", Times: 1, Act: func(x *moto.Exchange) moto.Response {
+			return x.Forward().Edit(func(page map[string]any) {
+				for _, parameter := range parameters {
+					parameter["Name"] = page["Parameters"].([]any)[0].(map[string]any)["Name"]
+				}
+				page["Parameters"] = parameters
+			})
+		}}}
+	}
 	for name, test := range map[string]struct {
 		before, flag string
 		faults       []moto.Fault
@@ -22,9 +32,12 @@ func TestPublish_KeepsTheParametersKMSKey(t *testing.T) {
 	}{
 		"its own key":         {before: "alias/own", key: own},
 		"after an empty page": {before: "alias/own", key: own, faults: []moto.Fault{emptyPage}},
-		"the default key":     {},
-		"the flag wins":       {before: "alias/own", flag: "alias/new", key: `"KeyId":"alias/new"`},
-		"lookup denied":       {before: "alias/own", warning: warning, faults: []moto.Fault{moto.Deny("DescribeParameters")}},
+		"not listed yet":      {before: "alias/own", key: own, faults: listedOnce()},
+		"deleted namesake": {before: "alias/own", key: own,
+			faults: listedOnce(map[string]any{"Version": 2, "KeyId": "alias/old"})},
+		"the default key": {},
+		"the flag wins":   {before: "alias/own", flag: "alias/new", key: `"KeyId":"alias/new"`},
+		"lookup denied":   {before: "alias/own", warning: warning, faults: []moto.Fault{moto.Deny("DescribeParameters")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, dir := harness.NewCloud(t), t.TempDir()

@@ -46,14 +46,20 @@ def inspect(module: AnsibleModule) -> Result:
 
 
 def read_status(module: AnsibleModule) -> Result:
-    """rotate records the overlap only after the publish, so from then on the previous authority is a stale read."""
     for _ in attempts():
         status = run_host_command(module, "status")
-        local, published = status["local"], status["published"].get("fingerprint")
-        is_behind = published is not None and published == local.get("previous_fingerprint")
-        if not is_behind or read_overlap(module.params["overlap_file"]) != local["fingerprint"]:
+        if not may_be_stale(status, read_overlap(module.params["overlap_file"])):
             break
     return status
+
+
+def may_be_stale(status: Result, overlap: Optional[str]) -> bool:
+    """rotate records the overlap after its publish, and retire removes that record after its publish."""
+    local, published = status["local"], status["published"]
+    if local.get("previous_fingerprint"):
+        return bool(overlap == local["fingerprint"] and published.get("fingerprint") == local["previous_fingerprint"])
+    shows_overlap = published.get("previous_fingerprint") and published["fingerprint"] == local.get("fingerprint")
+    return overlap is None and bool(shows_overlap)
 
 
 def read_overlap(path: str) -> Optional[str]:

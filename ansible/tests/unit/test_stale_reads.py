@@ -73,3 +73,16 @@ def test_an_inspection_waits_only_for_a_rotation_that_is_known_to_be_published(p
     status = controller_info.read_status(module([read], overlap_file=str(file)))
     assert status["published"].get("fingerprint") == read
     assert len(pauses) == (ALL_PAUSES if (overlap, read) == ("new", "old") else 0)
+
+
+@pytest.mark.parametrize("overlap", [None, "new"])
+@pytest.mark.parametrize("local", [None, "old"])
+@pytest.mark.parametrize("published", [None, "old"])
+@pytest.mark.parametrize("current", ["new", "other"])
+def test_an_overlap_in_the_store_is_stale_only_after_a_finished_retirement(overlap, local, published, current):
+    status = {
+        "local": {"fingerprint": "new", "previous_fingerprint": local},
+        "published": {"fingerprint": current, "previous_fingerprint": published},
+    }
+    is_finished = (overlap, local, published, current) == (None, None, "old", "new")
+    assert controller_info.may_be_stale(status, overlap) == is_finished

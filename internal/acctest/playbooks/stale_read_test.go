@@ -37,7 +37,6 @@ func TestStaleReads_RotationAndRetirementFinish(t *testing.T) {
 		f.play("retire")
 		f.wantRestarts("b", "a")
 
-		c.Proxy.Heal()
 		harness.Wants(t, f.changesNothing("retire", "--check"),
 			"hold only "+hostsim.Judge(f.controllers[0].stateDir).Fingerprint)
 	})

@@ -23,11 +23,7 @@ const defaultKey = "alias/aws/ssm"
 // service limits the rate of this call.
 const largestPage = 50
 
-var (
-	errNotListed = errors.New("the parameter's current version is not listed yet")
-	// errStaleListing means that the listed KMS key may be the key of an earlier version.
-	errStaleListing = fmt.Errorf("%w, only an earlier version", errNotListed)
-)
+var errNotListed = errors.New("the parameter's current version is not listed yet")
 
 // AllowKeyChange does nothing, because every publish uses the configured key.
 func (s *Store) AllowKeyChange() {}
@@ -57,6 +53,9 @@ func (s *Store) CheckKey(ctx context.Context) error {
 	found, err := s.describe(ctx)
 	if err != nil {
 		return err
+	}
+	if read := s.lastRead.Load(); read != nil && found.Version != 0 && found.Version < read.number {
+		return s.site.Fail("DescribeParameters", errNotListed) // the key may be that of an earlier version
 	}
 	actual := cmp.Or(aws.ToString(found.KeyId), defaultKey)
 	comparison := awssettings.CompareKeys(configured, actual, defaultKey)
@@ -91,6 +90,10 @@ func (p *publication) keepKey(ctx context.Context) error {
 		return nil
 	}
 	found, err := p.describe(ctx)
+	// Even a higher version can be stale, because a recreated parameter starts again at version 1.
+	if read := p.lastRead.Load(); read != nil && found.Version != 0 && found.Version != read.number {
+		err = p.site.Fail("DescribeParameters", errNotListed)
+	}
 	switch key := aws.ToString(found.KeyId); {
 	case awscall.IsDenied(err):
 		p.keyLookupDenied = true
@@ -118,11 +121,7 @@ func (s *Store) describe(ctx context.Context) (types.ParameterMetadata, error) {
 			return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", err)
 		}
 		for _, found := range page.Parameters {
-			switch read := s.lastRead.Load(); {
-			case aws.ToString(found.Name) != s.name:
-			case read != nil && found.Version != 0 && found.Version < read.number:
-				return types.ParameterMetadata{}, s.site.Fail("DescribeParameters", errStaleListing)
-			default:
+			if aws.ToString(found.Name) == s.name {
 				return found, nil
 			}
 		}

@@ -125,12 +125,15 @@ func (p *publication) overwrite(ctx context.Context, read wireshare.Version) err
 	// Look up the KMS key first, so that the lookup adds no time between the version comparison and
 	// the write. Report a failed lookup only after the comparison, because a deleted parameter has no
 	// key and must be reported as a change.
-	var keyErr error
+	var (
+		before      *parameter
+		keyErr, err error
+	)
 	awscall.WhileLagging(ctx, p.sleep, func() bool {
 		keyErr = p.keepKey(ctx)
-		return errors.Is(keyErr, errStaleListing)
+		before, err = p.get(ctx, 0)
+		return err == nil && before.version() == read && errors.Is(keyErr, errNotListed)
 	})
-	before, err := p.get(ctx, 0)
 	if err != nil {
 		return err
 	}
