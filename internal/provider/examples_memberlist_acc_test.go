@@ -155,7 +155,7 @@ func TestAccAdoptExample_ImportsExpectedKeyWithoutWriting(t *testing.T) {
 
 	// A rotation can leave the previous key as a secondary key.
 	both := w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
-	harness.WantsNot(t, s.Run(0, "plan", agreed("a")), "Check block assertion failed")
+	harness.WantsNot(t, s.Run(0, "plan", agreed("a")), "Warning")
 	harness.Wants(t, s.Run(0, "output", "-raw", "primary_key"), harness.Fingerprint("a"))
 	w.Unchanged(both)
 	harness.Wants(t, s.Apply(harness.Refused, agreed("b")), refusal, harness.Fingerprint("b"), harness.Fingerprint("a"))

@@ -42,12 +42,13 @@ var (
 	// ErrFingerprint says that a text is not a fingerprint.
 	ErrFingerprint = errors.New("not a fingerprint")
 
-	// ErrSymlink, ErrNotRegular, ErrTooLarge, ErrLockBusy and ErrLock are re-exported from safefile.
+	// ErrSymlink, ErrNotRegular, ErrTooLarge, ErrLockBusy, ErrLock and ErrFixedMode are re-exported from safefile.
 	ErrSymlink    = safefile.ErrSymlink
 	ErrNotRegular = safefile.ErrNotRegular
 	ErrTooLarge   = safefile.ErrTooLarge
 	ErrLockBusy   = safefile.ErrLockBusy
 	ErrLock       = safefile.ErrLock
+	ErrFixedMode  = safefile.ErrFixedMode
 )
 
 // FileError is a problem with one file. Its text names the place, the reason and the remedy, and
@@ -99,3 +100,6 @@ func statErr(path string, err error) error {
 	}
 	return &FileError{Place: path, Err: err, Detail: "the path could not be read; " + remedy}
 }
+
+// BeforeChmod is re-exported from safefile.
+const BeforeChmod = safefile.BeforeChmod

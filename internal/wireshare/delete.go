@@ -71,7 +71,8 @@ func DeletePublished(
 	case stored.side.State == Absent, errors.Is(err, ErrNoPlace):
 		return DeleteResult{Gone: true}, nil
 	case stored.side.State == Unreadable:
-		return acceptOwnDeletion(err, &Refusal{Err: ErrPublishedUnreadable, Cause: err})
+		_, refusal := refusePublished(Observation{Deployment: deployment, Published: stored.side}, fingerprint)
+		return acceptOwnDeletion(err, refusal)
 	case stored.side.Info.Fingerprint != fingerprint:
 		return DeleteResult{}, fmt.Errorf("%w: the store holds %s, not %s", ErrChanged,
 			stored.side.Info.Fingerprint, fingerprint)

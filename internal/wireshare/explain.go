@@ -42,8 +42,9 @@ type Wording struct {
 
 // Explain returns the finding, the fingerprints, one action, the consents and the guide's title.
 func (r *Refusal) Explain(w Wording) string {
+	otherCases := "For " + w.OtherCases + `, see the provider's guide "Repair billet's CA".`
 	if r.isAny(ErrOtherDeployment) {
-		return w.Finding + r.Fingerprints() + r.howToReclaimStore(w)
+		return w.Finding + r.Fingerprints() + r.howToReclaimStore(w) + " " + otherCases
 	}
 	var action []string
 	for _, used := range r.Used {
@@ -63,7 +64,7 @@ func (r *Refusal) Explain(w Wording) string {
 		action = append(action, r.firstCommand(w))
 	}
 	return w.Finding + r.Fingerprints() + strings.TrimSpace(strings.Join(action, " ")) + "\n\n" +
-		r.consentText(w) + "For " + w.OtherCases + `, see the provider's guide "Repair billet's CA".`
+		r.consentText(w) + otherCases
 }
 
 // firstCommand returns the command that precedes the consents, or "" if no controller can settle
@@ -83,8 +84,8 @@ func (r *Refusal) firstCommand(w Wording) string {
 	held := []string{"", r.Local, r.LocalPrevious, r.Published, r.PublishedPrevious}
 	compare := "To see what the nodes trust, run this on the controller that serves them:" + command("status")
 	if w.FromStatus {
-		compare = "The nodes trust the authority of the controller that serves them. If that is a different " +
-			"host, compare its fingerprint with these."
+		compare = "The nodes trust the authority of the controller that serves them. To compare the store with " +
+			"the accepted authority, run in the deployment's configuration:" + paste.Block("terraform plan")
 	} else if w.Piped {
 		compare = "To see what the nodes trust, pipe the same document into status on the controller " +
 			"that serves them."

@@ -183,6 +183,9 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 	if errors.Is(err, ErrNoAuthority) {
 		return storeContent{side: Side{State: Absent}, version: version}
 	}
+	if errors.Is(err, ErrNotText) {
+		return storeContent{side: invalidSide(ctx, store, nil, err)}
+	}
 	if err != nil {
 		return storeContent{side: UnreadableSide(err)}
 	}

@@ -3,7 +3,6 @@ package wireshare
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -44,23 +43,17 @@ func refusePublished(o Observation, accepted string) (Decision, error) {
 		Detail: fmt.Sprintf("it belongs to %s, not to %s", other.Deployment, o.Deployment)})
 }
 
-// howToReclaimStore begins with the other deployment's copy, because the restore displaces that authority.
+// howToReclaimStore begins with the ID, because a host on which billet started too early has an ID and an
+// authority of its own. The other deployment's copy comes next, because the restore displaces that authority.
 func (r *Refusal) howToReclaimStore(w Wording) string {
 	if w.Piped {
 		return "Pipe in a document of this deployment."
 	}
-	flags, note := onController(w.Location)
-	for flag, value := range map[string]string{"--deployment": r.otherDeployment, "--state-dir": DefaultStateDir} {
-		if i := slices.Index(flags, flag); i >= 0 {
-			flags[i+1] = value
-		}
-	}
-	if note != "" {
-		note += " "
-	}
-	return "If this is the right store, someone has overwritten it. First check that the other deployment " +
-		"has its own copy. On that deployment's controller, this command must say \"agree\":" +
-		paste.Block(paste.Command(append([]string{"terraform-provider-billet", "status"}, flags...)...)) + note +
+	return "If the ID or the store is wrong, correct that, and leave the published authority in place. Otherwise " +
+		"someone has overwritten the store. First check that the other deployment has its own copy. On that " +
+		"deployment's controller, with the store that it uses, this must list the published fingerprint for the host:" +
+		paste.Block(paste.Command("terraform-provider-billet", "status", "--deployment", r.otherDeployment,
+			"--state-dir", DefaultStateDir, "--store", "OTHER_STORE")) +
 		"Then correct the writer, and restore the store: see " +
 		`"If another deployment has overwritten the store" in the provider's guide "Stores and KMS keys".`
 }

@@ -24,6 +24,9 @@ type wireDocument struct {
 // is wrong without quoting the value.
 var ErrDocument = errors.New("the published document is malformed")
 
+// ErrNotText means that the store was read, and holds a binary value.
+var ErrNotText = errors.New("the published value is not text")
+
 // MaxDocument is the largest document, in bytes, that is read.
 const MaxDocument = 1 << 20
 

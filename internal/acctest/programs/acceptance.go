@@ -9,11 +9,12 @@ import (
 // only Go. Call it in the helper that starts a program, or that configures the provider to start a program.
 func SkipUnlessAcceptance(t testing.TB) {
 	t.Helper()
-	if policy.acceptance && !testing.Short() {
-		return
-	}
 	const reason = "starts a program: set TF_ACC=1, and run without -short"
-	if policy.requireAll || policy.log != "" {
+	switch {
+	case testing.Short():
+	case policy.acceptance:
+		return
+	case policy.requireAll || policy.log != "":
 		t.Fatal("make test and BILLET_TEST_REQUIRE_ALL must run this test, which " + reason)
 	}
 	t.Skip(reason)

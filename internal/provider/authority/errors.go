@@ -15,7 +15,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
@@ -102,7 +101,7 @@ var summaries = []struct {
 	{wireshare.ErrPublishedMissing, "Published authority is missing"},
 	{wireshare.ErrPublishedForeign, "Published authority is not the accepted authority"},
 	{wireshare.ErrOtherDeployment, "Store holds another deployment's authority"},
-	{safefile.ErrFixedMode, "File system would expose the private key"},
+	{wirecert.ErrFixedMode, "File system would expose the private key"},
 	{wireshare.ErrNothingToAdopt, "There is no authority to adopt"},
 	{wireshare.ErrLocalAhead, "Refusing to replace the published authority"},
 	{wireshare.ErrLocalBehind, "Refusing to replace the local authority"},
@@ -278,6 +277,9 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 			"The store %s no longer holds the accepted authority %s.%s%s %s", state.store(),
 			attrs.Fingerprint(state.Fingerprint), finding(err), report.Sentence(record, ""),
 			howToDeleteUnaccepted))
+	}
+	if errors.Is(err, wireshare.ErrOtherDeployment) {
+		return operationFailed(state, state, err)
 	}
 	summary := summaryOf(err)
 	remedy := "If the store is gone for good, " + forgetResource

@@ -22,19 +22,19 @@ type share struct {
 	backing, path string
 }
 
-func newShare(t *testing.T, mode string) share {
+func newShare(t *testing.T, mode string, options ...string) share {
 	t.Helper()
 	programs.Require(t, "bindfs", "fusermount")
 	s := share{t, t.TempDir(), t.TempDir()}
-	s.mount(mode)
+	s.mount(mode, options...)
 	t.Cleanup(s.unmount)
 	return s
 }
 
-func (s share) mount(mode string) {
+func (s share) mount(mode string, options ...string) {
 	s.t.Helper()
-	output, err := programs.Command(s.t, "bindfs", "--no-allow-other", "--perms="+mode, "--chmod-ignore",
-		s.backing, s.path).CombinedOutput()
+	output, err := programs.Command(s.t, "bindfs", append(options, "--no-allow-other", "--perms="+mode,
+		"--chmod-ignore", s.backing, s.path)...).CombinedOutput()
 	if err != nil {
 		programs.Missing(s.t, "FUSE: %v: %s", err, output)
 	}
@@ -110,4 +110,13 @@ func TestAccFixedModes_StateDirectoryIsRefusedBeforeAnythingIsMinted(t *testing.
 	// A directory that has its lock and its ID can still lack the keys.
 	prepare(t, os.RemoveAll(filepath.Join(dir, "ca")))
 	harness.Wants(t, withFileStore(t, empty, "adopt", dir), mountOptions, "Nothing was written")
+}
+
+func TestAccFixedModes_PrivateShareNeedNotAllowDeletions(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir := f.Host()
+	f.Mint(dir, wirecerttest.Options{})
+	f.Store = filepath.Join(newShare(t, "0700", "--delete-deny").path, "authority.json")
+	harness.Wants(t, withFileStore(t, f, "publish", dir), "status 0")
 }

@@ -51,8 +51,9 @@ func (e *versionChangedError) Error() string {
 		current += " of a recreated secret"
 	}
 	return fmt.Sprintf("the accepted authority was last read in version %s, but AWSCURRENT is "+
-		"version %s. That may be a rotation, a republished copy, or an overwrite, as with another deployment's "+
-		"authority. To find out, plan %s. Applying that plan records the version, even if the plan is empty",
+		"version %s. That may be a rotation, a republished copy, or an overwrite, as with another "+
+		"deployment's authority. To find out, plan %s. Applying that plan records the version, "+
+		"even if the plan is empty",
 		e.accepted.ID, current, withReadingRole)
 }
 

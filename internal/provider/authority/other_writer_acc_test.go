@@ -85,12 +85,17 @@ func (p production) overwrite(value string) (restore func()) {
 	return func() { t.Log(runPasted(t, p.Proxy.URL, strings.NewReplacer(values...).Replace(script))) }
 }
 
-func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
-	t.Parallel()
+func mintStaging(t *testing.T) (*wirecert.Authority, []byte) {
 	staging, err := wirecert.Mint(stagingID, time.Now())
 	prepare(t, err)
 	document, err := wireshare.EncodeDocument(staging, stagingID, time.Now())
 	prepare(t, err)
+	return staging, document
+}
+
+func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
+	t.Parallel()
+	staging, document := mintStaging(t)
 	stagingHost := t.TempDir()
 	prepare(t, wirecert.NewWriter(stagingHost, stagingID).Install(staging))
 
@@ -108,18 +113,34 @@ func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
 			wantAdvice(t, onHost, []string{"Nothing was written", "status 1"})
 			wantAdvice(t, append(onHost, refusal, errorOf(withHost.Plan(harness.Refused))),
 				[]string{stagingID, wirecerttest.Deployment, p.fingerprint, staging.Info().Fingerprint,
-					"its own copy", "correct", "If another deployment has overwritten the store"}, "separate store")
+					"ID or the store is wrong", "its own copy", "correct", "If another deployment has overwritten the store"}, "separate store")
 			// Nothing shows a new state or a new host that this store was ever the deployment's store.
 			wantAdvice(t, []string{p.onHost(t.TempDir(), "adopt"), harness.NewSession(t, p.config("")).Plan(harness.Refused)},
 				[]string{"Check the deployment ID", "separate store"}, "overwritten")
 
-			check := strings.Replace(harness.Pasted(t, refusal, " status "), wireshare.DefaultStateDir, stagingHost, 1)
-			harness.Wants(t, runPasted(t, p.Proxy.URL, check), "Outcome: agree")
+			harness.Wants(t, refusal, "For a destroy")
+			check := strings.NewReplacer(wireshare.DefaultStateDir, stagingHost, "OTHER_STORE", p.store).
+				Replace(harness.Pasted(t, refusal, " status "))
+			harness.Wants(t, runPasted(t, p.Proxy.URL, check), staging.Info().Fingerprint)
 			restore()
 			p.session.Plan(harness.Empty)
 			p.session.LeaksNothing(harness.KeyOf(t, stagingHost)...)
 		})
 	}
+}
+
+func TestAccOtherDeployment_IsNamedByADestroyWithoutARefresh(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir := f.Host()
+	own := f.Mint(dir, wirecerttest.Options{})
+	s := harness.NewSession(t, f.Config(dir, `deletion_policy = "delete_published"`))
+	s.Apply(0)
+	staging, document := mintStaging(t)
+	prepare(t, os.WriteFile(f.Store, document, 0o600))
+	defer harness.Untouched(t, f.Store)()
+	wantAdvice(t, []string{errorOf(s.Apply(1, "-destroy", "-refresh=false"))},
+		[]string{stagingID, own, staging.Info().Fingerprint, "its own copy"}, "separate store")
 }
 
 func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing.T) {
@@ -143,6 +164,11 @@ func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing
 	wantAdvice(t, []string{refusal, p.onHost(p.controller, "status")},
 		[]string{"is not an authority", finding, "describe-secret", "cancel-rotate-secret"}, "Xq7Wz")
 
+	p.Proxy.Inject(moto.Fault{Operation: "GetSecretValue", Times: 1, Act: func(x *moto.Exchange) moto.Response {
+		return x.Forward().Edit(func(value map[string]any) { value["SecretString"], value["SecretBinary"] = nil, "AA==" })
+	}})
+	harness.Wants(t, p.onHost(p.controller, "status"), "SecretBinary", finding)
+
 	harness.Wants(t, runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "describe-secret")), "RotationEnabled")
 	runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "cancel-rotate-secret"))
 	harness.WantsNot(t, s.Plan(harness.Refused), finding)
@@ -159,6 +185,7 @@ func TestAccConflict_OnlyTheOtherCommandsAdviseStatus(t *testing.T) {
 	p.Rotate(p.controller)
 	for _, dir := range []string{unrelated, p.controller} {
 		harness.Wants(t, p.onHost(dir, "adopt"), advice)
-		wantAdvice(t, []string{p.onHost(dir, "status")}, []string{"the controller that serves", "status 2"}, advice)
+		wantAdvice(t, []string{p.onHost(dir, "status")},
+			[]string{"the controller that serves", paste.Indent + "terraform plan", "--allow-replacing", "status 2"}, advice)
 	}
 }

@@ -27,8 +27,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-const deploymentDescription = "billet deployment ID: 32 lowercase hex characters. A deployment that already runs " +
-	"has its ID in the file `deployment-id` of the controller's state directory, by default `/var/lib/billet/server`."
+const deploymentDescription = "billet deployment ID: 32 lowercase hex characters. " +
+	"A deployment that already runs has its ID in the file `deployment-id` of the controller's " +
+	"state directory, by default `/var/lib/billet/server`."
 
 func resourceSchema(ctx context.Context) schema.Schema {
 	attributes := computedAttributes()

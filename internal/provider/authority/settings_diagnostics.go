@@ -68,9 +68,9 @@ func keyWarning(s store, err error) diag.Diagnostics {
 		return nil
 	case errors.Is(err, awssettings.ErrDefaultKeyUsed):
 		summary = "Parameter may have lost its KMS key"
-		detail = "The authority was published, and may now be encrypted with alias/aws/ssm. The parameter's " +
-			"earlier key could not be looked up, because ssm:DescribeParameters was denied. If the " +
-			"parameter had its own key, set kms_key_id and apply again."
+		detail = "The authority was published, and may now be encrypted with alias/aws/ssm. The " +
+			"parameter's earlier key could not be looked up, because ssm:DescribeParameters was denied. " +
+			"If the parameter had its own key, set kms_key_id and apply again."
 	case !compared:
 		detail = fmt.Sprintf("The key of %s cannot be looked up.\n\nCause: %s", s, err)
 	case awssettings.Mismatch(err) == nil:

@@ -16,7 +16,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -55,7 +55,8 @@ func (op *operation) warnOfDecision(
 // warnOfRotation reports the automatic rotation that any request to the store has shown so far.
 func (op *operation) warnOfRotation(store wireshare.Store) {
 	if reporter, ok := store.(wireshare.RotationReporter); ok && reporter.RotationWarning() != "" {
-		op.diags.AddWarning("Automatic rotation would overwrite the authority", reporter.RotationWarning())
+		op.diags.AddWarning("Automatic rotation would overwrite the authority",
+			reporter.RotationWarning())
 	}
 }
 
@@ -102,9 +103,9 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If such nodes exist, the store must hold their authority instead. To put it "+
-			"there, run terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
-			wireshare.ServingController, mountHint(m))
+			"trust a new authority. If such nodes exist, the store must hold their authority instead. "+
+			"To put it there, run terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(),
+			deployment, wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -163,7 +164,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	case wireshare.WarnStoreExposed:
 		return "Store file is accessible to other users",
 			"The plan found that other users can access the file, which holds private keys. " +
-				safefile.BeforeChmod + w.Command(dir)
+				wirecert.BeforeChmod + w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
 }

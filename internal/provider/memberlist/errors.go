@@ -56,11 +56,13 @@ func (in instance) explain(err error) diag.Diagnostics {
 }
 
 // isUnreadable reports whether err could mean that the cluster was removed: its address does not
-// respond or belongs to a different server, or the credential's source or the kubeconfig was removed too.
+// respond or belongs to a different server, or the credential's source or the kubeconfig was
+// removed too.
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
 	readFailed := failed && request.Verb == "get" && slices.Contains([]failure.Cause{
-		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted, failure.Anonymous, failure.Slow,
+		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted,
+		failure.Anonymous, failure.Slow,
 	}, failure.CauseOf(err))
 	return failure.WritesOf(err).Outcome() == failure.NotSent &&
 		(connection.IsSettingsError(err) || readFailed)

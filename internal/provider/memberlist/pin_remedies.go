@@ -63,11 +63,7 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 				paste.Block(a.promote.Assignment(r.Pinned)) + keepLive}
 	case keys.UndoFromBackup:
 		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
-			mismatch: a.suppliesOther(r.Pinned), advice: "The Secret does not hold the pinned key. " +
-				"To return to that key, unless it has leaked, keep the pin, and decrypt a backup " +
-				"that begins with that key to " + backupFile + ". Set this for this instance only, " +
-				"and apply. Afterwards, remove keys_wo and the file:" +
-				paste.Block("keep_previous_key = true", supplyBackup) + keepLive}
+			mismatch: a.suppliesOther(r.Pinned), advice: a.howToUndoFromBackup() + keepLive}
 	case keys.PinPromoted:
 		return wording{finding: "promote_key requests " + a.promote.Fingerprint, guide: rotationGuide,
 			advice: "If that key should be the primary key, move the pin too:" +
@@ -104,8 +100,8 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 				"If the pin was copied from a different cluster's configuration, or the key has been " +
 				"rotated or replaced, accept the live key and back it up:" + pinBlock(r.InUse)}
 	case keys.IdentifyCluster:
-		return wording{finding: "it holds no key", mismatch: a.suppliesOther(r.Pinned), guide: scriptGuide,
-			advice: a.howToIdentifyCluster()}
+		return wording{finding: "it holds no key", mismatch: a.suppliesOther(r.Pinned),
+			guide: scriptGuide, advice: a.howToIdentifyCluster()}
 	case keys.RestoreLost:
 		return wording{finding: lost, mismatch: a.suppliesOther(r.Pinned), guide: scriptGuide,
 			advice: a.howToRecoverLost() + "Only if no agent uses the key, remove " +
@@ -124,8 +120,8 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 // howToIdentifyCluster begins with a command that changes nothing, because a backup that is
 // restored to a new cluster shares the first cluster's key.
 func (a subject) howToIdentifyCluster() string {
-	restore := "decrypt this cluster's newest backup to " + backupFile + ", set this for this instance only, " +
-		"and apply. Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
+	restore := "decrypt this cluster's newest backup to " + backupFile + ", set this for this " +
+		"instance only, and apply. Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
 	if len(a.supplied) > 0 {
 		restore = "give keys_wo a backup of this cluster that begins with the pinned key, and apply.\n\n"
 	}
@@ -139,6 +135,18 @@ func (a subject) howToIdentifyCluster() string {
 		"Secret. If the key stays lost, " + restore
 }
 
+func (a subject) howToUndoFromBackup() string {
+	lines := []string{"keep_previous_key = true"}
+	backup := "give keys_wo a backup that begins with that key"
+	if len(a.supplied) == 0 {
+		lines = append(lines, supplyBackup)
+		backup = "decrypt a backup that begins with that key to " + backupFile
+	}
+	return "The Secret does not hold the pinned key. To return to that key, unless it has leaked, " +
+		"keep the pin, and " + backup + ". Set this for this instance only, and apply. Afterwards, " +
+		"remove keys_wo and the file:" + paste.Block(lines...)
+}
+
 // howToRestorePinned can offer the consent first, because the pin refuses every other key.
 func (a subject) howToRestorePinned(r keys.Remedy) string {
 	var lines []string
@@ -149,8 +157,8 @@ func (a subject) howToRestorePinned(r keys.Remedy) string {
 	if !a.allow.Allows(r.InUse) {
 		lines = append(lines, a.allow.Assignment(r.InUse))
 	}
-	next := ", set this for this instance only, and apply. The backup must begin with the pinned key. " +
-		"Afterwards, remove these settings and the file:"
+	next := ", set this for this instance only, and apply. The backup must begin with the pinned " +
+		"key. Afterwards, remove these settings and the file:"
 	if len(lines) == 0 {
 		lines, next = []string{"terraform plan"}, ", which must begin with the pinned key, and run:"
 	}

@@ -149,7 +149,7 @@ func (f *follower) follow(step keys.Step, err error) {
 		return types.StringValue(value)
 	}
 	decrypt := func(fingerprint string) {
-		if config.KeysWO.IsNull() || step == keys.UndoFromBackup {
+		if config.KeysWO.IsNull() {
 			says(supplyBackup)
 		} else {
 			says("give keys_wo")

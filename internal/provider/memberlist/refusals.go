@@ -31,8 +31,8 @@ func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagn
 	}
 	return errorAt("primary_key_fingerprint", "Primary key does not match primary_key_fingerprint",
 		"%s%s is pinned to %s, but %s.%s%s %s\n\n%s%s%s %s",
-		words.mismatch, a.inCluster(), pinned.Pinned, words.finding, owner, uidChange(pinned.Identity), outcome(err),
-		words.advice, howToFinishDestroy, ifIgnored, words.guide)
+		words.mismatch, a.inCluster(), pinned.Pinned, words.finding, owner, uidChange(pinned.Identity),
+		outcome(err), words.advice, howToFinishDestroy, ifIgnored, words.guide)
 }
 
 func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic {
@@ -74,7 +74,8 @@ func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Di
 			"accept it:" + pinBlock(changed.Live)
 	}
 	return errorf("Secret changed since the plan", "%s changed: %s.%s%s %s\n\n%s",
-		a.inCluster(), changed, a.ifControlled(changed.Controller), uidChange(changed.Identity), outcome(err), remedy)
+		a.inCluster(), changed, a.ifControlled(changed.Controller), uidChange(changed.Identity),
+		outcome(err), remedy)
 }
 
 func sameKeysDiagnostic(a subject, err error, same *keys.SameKeysError) diag.Diagnostic {

@@ -24,7 +24,8 @@ var howToForget = "To stop managing the Secret, run this before you remove the r
 
 // howToRecoverLost gives the remedies for a lost key that keys_wo can restore, the safest first.
 func (a subject) howToRecoverLost() string {
-	const wait = "A running antrea-controller restores the Secret: do not restart it, wait a minute, and plan again. "
+	const wait = "A running antrea-controller restores the Secret: do not restart it, " +
+		"wait a minute, and plan again. "
 	if len(a.supplied) > 0 {
 		return wait + "Otherwise give keys_wo a backup of this cluster that holds that key, and run:" +
 			paste.Block("terraform plan")
@@ -34,10 +35,12 @@ func (a subject) howToRecoverLost() string {
 		"Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
 }
 
-// ifControlled returns a sentence if a controller owns the Secret. found is the owner that the refusal saw.
+// ifControlled returns a sentence if a controller owns the Secret. found is the owner that the
+// refusal saw.
 func (a subject) ifControlled(found string) string {
 	if owner := cmp.Or(found, a.controller); owner != "" {
-		return fmt.Sprintf(" Its owner %q would undo a restore, so end that control first, and keep the Secret.", owner)
+		return fmt.Sprintf(" Its owner %q would undo a restore, so end that control first, "+
+			"and keep the Secret.", owner)
 	}
 	return ""
 }

@@ -51,7 +51,8 @@ func (in instance) subject() subject {
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,
 		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
-		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state), controller: in.controller,
+		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
+		controller: in.controller,
 	}
 	a.namespace, a.name = in.where()
 	if len(a.live) == 0 {

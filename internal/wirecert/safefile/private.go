@@ -34,9 +34,10 @@ func CheckKeepsPrivate(dir string) error {
 	if err != nil {
 		return nil //nolint:nilerr // no key can be written there either, and that write explains why
 	}
-	_ = probe.Chmod(0o600) // only the resulting mode matters
+	defer func() { _ = os.Remove(probe.Name()) }() // a share may allow writes and deny deletions
+	_ = probe.Chmod(0o600)                         // only the resulting mode matters
 	info, err := probe.Stat()
-	if err := errors.Join(err, probe.Close(), os.Remove(probe.Name())); err != nil {
+	if err := errors.Join(err, probe.Close()); err != nil {
 		return pathErr(dir, err)
 	}
 	if IsExposed(info) {

@@ -86,6 +86,9 @@ func (e *BinaryError) Error() string {
 		"another secret. If the value overwrote an authority, " + wireshare.HowToRestoreVersion
 }
 
+// Unwrap returns wireshare.ErrNotText.
+func (e *BinaryError) Unwrap() error { return wireshare.ErrNotText }
+
 // ReplicaError says that the secret is a replica, whose value is read-only.
 type ReplicaError struct {
 	Subject string
