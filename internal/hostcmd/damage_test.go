@@ -1,13 +1,13 @@
 package hostcmd_test
 
 import (
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -20,7 +20,7 @@ const (
 
 func shellIn(t *testing.T, dir, script string) {
 	t.Helper()
-	shell := exec.CommandContext(t.Context(), "sh", "-ec", script)
+	shell := programs.Command(t, "sh", "-ec", script)
 	shell.Dir = dir
 	exitsWith(t, 0, shell)
 }
