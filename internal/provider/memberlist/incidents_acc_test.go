@@ -127,6 +127,7 @@ func TestAccIncident_RestoreLeavesPromotionPending(t *testing.T) {
 	i := newIncident(t, rotateAt("1")+keep)
 	i.apply(rotateAt("2") + keep + keysWO("b") + promoteKey("a"))
 	promotes := rotateAt("2") + keep + promoteKey("b")
+	i.Configure(i.env.Config(promotes))
 	harness.Wants(t, i.apply(promotes+i.loseSecret("ab")), "Key will not be promoted during a restore", "Apply again")
 	must(t, i.env.HoldsKeys("ab")(nil))
 	harness.Wants(t, i.apply(promotes), "Key will be promoted")

@@ -53,8 +53,7 @@ func TestAccPinRemedy_UndoWithWrongBackupKeepsPin(t *testing.T) {
 		harness.WantsNot(t, output, unpin)
 		lines = firstCommand(t, output, summary)
 	}
-	i.Write("keys.backup", harness.KeyLine("a"))
-	i.apply(undo + lines)
+	i.apply(undo + keysWO("a") + "\n" + lines)
 	i.endsWith("ab")
 }
 
