@@ -246,7 +246,7 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
-		r.Message = differenceText(refusal, c.location())
+		r.Message = statusRefusalText(refusal, c.location())
 	default:
 		r.Message = "This host lacks the authority or deployment-id. Run adopt."
 	}

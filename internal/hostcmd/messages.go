@@ -91,8 +91,8 @@ func errorText(err error, location ...string) string {
 	return refusal.Explain(refusalWording(refusal, err, location))
 }
 
-// differenceText is errorText for the refusal that explains why status found a difference.
-func differenceText(err error, location []string) string {
+// statusRefusalText is errorText for the refusal that explains why status found a difference.
+func statusRefusalText(err error, location []string) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
 		return errorText(err)

@@ -68,7 +68,7 @@ func DeletePublished(
 	switch err := stored.side.Err(); {
 	case ctx.Err() != nil:
 		return DeleteResult{}, contextError(ctx, stored.side)
-	case stored.side.State == Absent, errors.Is(err, ErrNoPlace):
+	case stored.side.State == Absent, errors.Is(err, ErrStoreNotFound):
 		return DeleteResult{Gone: true}, nil
 	case stored.side.State == Unreadable:
 		_, refusal := refusePublished(Observation{Deployment: deployment, Published: stored.side}, fingerprint)

@@ -12,9 +12,9 @@ import (
 // never returns this error.
 var ErrNoAuthority = errors.New("no authority is published")
 
-// ErrNoPlace says that the store does not exist under an ID that the service assigns, such as an
+// ErrStoreNotFound says that the store does not exist under an ID that the service assigns, such as an
 // ARN. It never counts as "nothing published", but a deletion treats it as success.
-var ErrNoPlace = errors.New("the store does not exist")
+var ErrStoreNotFound = errors.New("the store does not exist")
 
 // ErrChanged says that the published document changed after the caller read it, and was not
 // replaced. The caller reads again to find the current state.

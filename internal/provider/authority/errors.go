@@ -125,7 +125,7 @@ var summaries = []struct {
 	{wireshare.ErrPlanChanged, "The authority changed since the plan"},
 	{wireshare.ErrChanged, "The published authority changed since the plan"},
 	{wireshare.ErrOverwritten, "Two writers published at the same moment"},
-	{wireshare.ErrNoPlace, "The store does not exist"},
+	{wireshare.ErrStoreNotFound, "The store does not exist"},
 	{wireshare.ErrNotPublished, "The authority was not published"},
 	{wireshare.ErrPublishUnknown, "The authority may not have been published"},
 	{wireshare.ErrNotConfirmed, "Published authority is not visible yet"},

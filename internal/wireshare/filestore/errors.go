@@ -19,8 +19,8 @@ var (
 	// ErrWindowsName says that a new file would be named after a whole Windows path.
 	ErrWindowsName = errors.New("the file's name is a Windows path; give the path at which this " +
 		"host mounts the store")
-	// ErrNotWritten says that the file does not hold what was just written.
-	ErrNotWritten = errors.New("the file's content differs from what was written")
+	// ErrReadBackDiffers says that the file does not hold what was just written.
+	ErrReadBackDiffers = errors.New("the file's content differs from what was written")
 )
 
 // linkError says that the store's file is a symbolic link, as every file in the volume of a

@@ -172,7 +172,7 @@ func (s *Store) verify(body []byte) error {
 		return err
 	}
 	if versionOf(got) != versionOf(body) {
-		return &safefile.PathError{Path: s.path, Err: ErrNotWritten}
+		return &safefile.PathError{Path: s.path, Err: ErrReadBackDiffers}
 	}
 	return nil
 }

@@ -111,7 +111,7 @@ func (e *ReplicaError) Error() string {
 }
 
 // AbsentError says that no secret has the configured ARN. That never means "nothing published",
-// because the ARN may lack its suffix or name the wrong region. It wraps wireshare.ErrNoPlace.
+// because the ARN may lack its suffix or name the wrong region. It wraps wireshare.ErrStoreNotFound.
 type AbsentError struct{ Subject string }
 
 // Error names the secret and the remedy.
@@ -121,8 +121,8 @@ func (e *AbsentError) Error() string {
 		"from state and set secret_id to a plain name"
 }
 
-// Unwrap gives wireshare.ErrNoPlace.
-func (e *AbsentError) Unwrap() error { return wireshare.ErrNoPlace }
+// Unwrap gives wireshare.ErrStoreNotFound.
+func (e *AbsentError) Unwrap() error { return wireshare.ErrStoreNotFound }
 
 func isNotFound(err error) bool { return awscall.Code(err) == codeNotFound }
 
