@@ -325,6 +325,25 @@ func TestAccUpgrade_FailedAuthorityRefreshKeepsLastRead(t *testing.T) {
 	})
 }
 
+// Without a refresh, only the recorded observation says whose authority the store held.
+func TestAccUpgrade_RecordedOverwriteNamesTheOtherDeployment(t *testing.T) {
+	forEachFixture(t, overwrittenFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
+		s := stores.restore(fixture)
+		defer stores.expectNoWrites()()
+		accepted := acceptedFingerprints(t, fixture.state)
+		for _, name := range []string{"file_minted", "file_" + storeOnlyScenario} {
+			refusal := s.Plan(harness.Refused, "-refresh=false", "-target=billet_wire_authority."+name)
+			harness.Wants(t, refusal, "Store holds another deployment's authority", upgradeDeployment("file_writer"),
+				accepted[name], accepted["file_writer"], "its own copy")
+			harness.WantsNot(t, refusal, "separate store")
+		}
+		s.Plan(harness.Empty)
+		s.ApplySaved(0)
+		s.Plan(harness.Empty, "-refresh=false")
+	})
+}
+
 func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 	forEachFixture(t, settingsFixture, func(t *testing.T, fixture upgradeFixture) {
 		stores := newUpgradeStores(t)

@@ -42,6 +42,8 @@ const (
 	unreadFixture = "authority_refresh"
 	// Only the releases after fifthRelease have this fixture.
 	unchangedFixture = "authority_unchanged"
+	// Only 12a38c30 and later releases have this fixture.
+	overwrittenFixture = "authority_overwritten"
 	// recordedDefaultTags is the provider argument of every fixture that has store settings.
 	recordedDefaultTags = `default_tags = { stage = "prod" }`
 )

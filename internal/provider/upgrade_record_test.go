@@ -42,6 +42,9 @@ func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 	if release != fifthRelease {
 		t.Run(unchangedFixture, func(t *testing.T) { recordUnchanged(t, binary) })
 	}
+	if !slices.Contains([]string{fifthRelease, "9670126", "d3a6a3a", "3507f558", "41eed184"}, release) {
+		t.Run(overwrittenFixture, func(t *testing.T) { recordOverwritten(t, binary) })
+	}
 }
 
 // fixtureRecorder applies configurations with the provider binary of a release.
@@ -284,6 +287,26 @@ func recordUnread(t *testing.T, binary string) {
 	}
 	r.Apply(0, "-refresh-only")
 	r.save(unreadFixture, intact)
+}
+
+// recordOverwritten records a refresh that found the authority of the resource "file_writer" in the
+// other resources' stores. Those stores are intact again in the fixture.
+func recordOverwritten(t *testing.T, binary string) {
+	stores := newUpgradeStores(t)
+	r := newFixtureRecorder(t, binary, stores.provider(""), stores.placeholders)
+	for _, scenario := range []string{"writer", "minted", storeOnlyScenario} {
+		r.setAuthority("file", scenario)
+	}
+	r.apply()
+	intact := upgradeFixture{
+		HostFiles: readFixtureFiles(t, filepath.Join(stores.root, "hosts")), Documents: r.documents(stores),
+	}
+	for name := range intact.Documents {
+		_, store := stores.location(name)
+		failOn(t, os.WriteFile(store, []byte(intact.Documents["file_writer"]), 0o600))
+	}
+	r.Apply(0, "-refresh-only")
+	r.save(overwrittenFixture, intact)
 }
 
 // recordSettings records store settings that were applied, denied, and left for a retry.
