@@ -6,6 +6,7 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
@@ -77,8 +78,22 @@ func (p *publication) create(ctx context.Context) (createdEmpty bool, err error)
 	case found.exists && awscall.Code(failed) == codeExists && ctx.Err() == nil:
 		return true, nil
 	case awscall.IsStoreDenied(failed) && len(input.Tags) == 0:
-		return false, fmt.Errorf("%w. If a policy requires tags at creation, set tags in Terraform. "+
-			"For a host command, first create the secret with its tags and without a value", failed)
+		return false, fmt.Errorf("%w. If a policy requires tags at creation, set tags in Terraform.\n\n%s",
+			failed, p.howToCreateEmpty())
 	}
 	return false, failed
+}
+
+// howToCreateEmpty is the remedy for a role that may fill the secret but not create it. The printed
+// command fails if the secret exists.
+func (s *Store) howToCreateEmpty() string {
+	command := []string{"secretsmanager", "create-secret", "--name", s.config.SecretID}
+	advice := "Add --kms-key-id if the store has its own key, and --tags if a policy requires tags:"
+	if s.config.KMSKeyID != "" {
+		command = append(command, "--kms-key-id", s.config.KMSKeyID)
+		advice = "Add --tags if a policy requires tags:"
+	}
+	return "If the secret should exist, check its name, region and account. If they are right and " +
+		"this role must not create secrets, create the secret with other credentials, and try again. " +
+		advice + paste.Block(awscall.Command(s.config.Region, command...))
 }
