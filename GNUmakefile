@@ -38,7 +38,7 @@ unavailable = [ -z "$$CI$$BILLET_TEST_REQUIRE_ALL" ] && echo "SKIP: $(1)" && \
 
 .PHONY: build build-for-checks install host-binaries quick
 .PHONY: test test-steps test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
-.PHONY: test-python test-billet test-playbook-failures test-corpus test-oldest-ansible
+.PHONY: test-python test-playbooks test-billet test-playbook-failures test-corpus test-oldest-ansible
 .PHONY: lint lint-go lint-ansible lint-python docs simulate demo bench release-snapshot
 
 build: ## the provider, into .cache/bin
@@ -106,6 +106,10 @@ testacc-aws: ## the stores and the resource against the AWS account that the env
 
 test-corpus:
 	@$(WITH_CLI) BILLET_TEST_COMPAT=1 $(TEST) -v -run TestCorpus ./internal/acctest/playbooks
+
+test-playbooks: ## the playbook tests alone, with the ansible-playbook on PATH or else the pinned version
+	playbook=$$($(PROVIDE) ansible-core) && "$$playbook" --version
+	@$(WITH_CLI) $(TEST) ./internal/acctest/playbooks
 
 test-oldest-ansible:
 	@$(WITH_CLI) playbook=$$($(PROVIDE) ansible-core-oldest) && python=$$($(PROVIDE) python-oldest) && \

@@ -51,6 +51,7 @@ jobs:
         include:
           - { cli: terraform, name: terraform }
           - { cli: tofu, name: opentofu }
+          - { cli: ansible-playbook, name: ansible-core }
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -61,12 +62,21 @@ jobs:
         uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
         with: { terraform_version: latest, terraform_wrapper: false }
       - if: matrix.cli == 'tofu'
-        uses: opentofu/setup-opentofu@9d84900f3238fab8cd84ce47d658d25dd008be2f # v1.0.8
+        uses: opentofu/setup-opentofu@a1320f892987e89d278cc92dc5adc984fb93aca4 # v2.0.2
         with: { tofu_version: latest, tofu_wrapper: false }
       # test-cli takes the program on PATH if that program has the requested version.
-      - run: |
+      - if: matrix.name != 'ansible-core'
+        run: |
           version=$(${{ matrix.cli }} version -json | jq -er .terraform_version)
           make test-cli "CLI=${{ matrix.name }}-$version"
+      # The collection uses Ansible's private API, which any release may change. PyPI has a release
+      # before conda-forge does, and the newest ansible-core may need a newer Python than the runner's.
+      - if: matrix.name == 'ansible-core'
+        run: |
+          prefix=$RUNNER_TEMP/ansible
+          micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge python pip
+          "$prefix/bin/python" -m pip install ansible-core
+          PATH="$prefix/bin:$PATH" make test-playbooks
   lint:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -24,10 +24,10 @@ jobs:
   check:
     runs-on: ubuntu-latest
     steps:
-    - uses: actions/checkout@v4
-    - uses: hashicorp/setup-terraform@v3
+    - uses: actions/checkout@v7
+    - uses: hashicorp/setup-terraform@v4
       with: { terraform_wrapper: false } # the wrapper turns exit status 2 into 0
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with: { go-version: "${{ env.GO_VERSION }}", cache: false }
     - name: Install the provider # until it is in a registry
       run: |

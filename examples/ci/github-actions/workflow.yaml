@@ -31,12 +31,12 @@ jobs:
       TF_VAR_role: arn:aws:iam::123456789012:role/billet-check
     steps:
     - &checkout
-      uses: actions/checkout@v4
+      uses: actions/checkout@v7
     - &terraform
-      uses: hashicorp/setup-terraform@v3
+      uses: hashicorp/setup-terraform@v4
       with: { terraform_wrapper: false } # the wrapper turns exit status 2 into 0
     - &go
-      uses: actions/setup-go@v6
+      uses: actions/setup-go@v7
       with: { go-version: "${{ env.GO_VERSION }}", cache: false }
     - &install
       name: Install the provider # until it is in a registry
