@@ -47,8 +47,9 @@ type proxyConnectError struct {
 func (e *proxyConnectError) Error() string { return e.text }
 func (e *proxyConnectError) Unwrap() error { return e.err }
 
-// NameProxy explains a failure to connect to the proxy, which may be nil. It returns any other error
-// unchanged, including an expired deadline and an untrusted certificate, which have remedies of their own.
+// NameProxy adds the proxy's address and a remedy to an error from connecting to the proxy. proxy may
+// be nil. Any other error is returned unchanged, including an expired deadline and an untrusted
+// certificate, which have remedies of their own.
 func NameProxy(err error, proxy *url.URL) error {
 	connect, ok := errors.AsType[*net.OpError](err)
 	if !ok || connect.Op != "proxyconnect" || proxy == nil || errors.Is(err, context.DeadlineExceeded) {
@@ -63,7 +64,8 @@ func NameProxy(err error, proxy *url.URL) error {
 	switch {
 	case errors.As(err, new(tls.RecordHeaderError)):
 		text = fmt.Sprintf("the proxy %s does not speak TLS, so %s", proxy.Host, usePlain)
-	case proxy.Scheme == "https" && (!isNetwork || step.Op != "dial"): // some plain proxies hang up or stay silent
+	case proxy.Scheme == "https" && (!isNetwork || step.Op != "dial"):
+		// A proxy without TLS may answer the handshake by hanging up or by staying silent.
 		text += ". Unless the proxy itself speaks TLS, " + usePlain
 	}
 	return &proxyConnectError{text, err}

@@ -40,7 +40,8 @@ type Page struct {
 // Block is a fenced code block, with the nearest heading above it.
 type Block struct{ Heading, Language, Code string }
 
-// element matches a whole code block or a heading, so that a comment in a block is no heading.
+// element matches a whole code block or a heading. Matching whole blocks keeps a # comment inside a
+// block from being read as a heading.
 var element = regexp.MustCompile("(?m)^ *```(\\w*)\n((?s:.*?))^ *```$|^(#+) +(.+)$")
 
 // Section returns the heading and its text, without any subsections.
@@ -55,7 +56,8 @@ func (p Page) Chapter(heading string) Page {
 	return p.cut(heading, func(own, next int) bool { return next <= own })
 }
 
-// cut gives ends the levels of the heading and of each later heading.
+// cut returns the text from the heading up to the first later heading for which ends is true. own is
+// the level of the given heading, and next is the level of the later heading.
 func (p Page) cut(heading string, ends func(own, next int) bool) Page {
 	p.t.Helper()
 	start, end, own := 0, len(p.Text), 0
@@ -88,7 +90,7 @@ func (p Page) Blocks(languages ...string) (blocks []Block) {
 	return blocks
 }
 
-// Code returns the code of each of Blocks.
+// Code returns the code of the blocks in the languages, or of all blocks if no language is given.
 func (p Page) Code(languages ...string) (code []string) {
 	p.t.Helper()
 	for _, block := range p.Blocks(languages...) {
@@ -100,7 +102,7 @@ func (p Page) Code(languages ...string) (code []string) {
 	return code
 }
 
-// CodeWith returns the only one of Code that contains text.
+// CodeWith returns the code of the block that contains text. Exactly one block must contain it.
 func (p Page) CodeWith(text string, languages ...string) string {
 	p.t.Helper()
 	found := slices.DeleteFunc(p.Code(languages...), func(code string) bool { return !strings.Contains(code, text) })

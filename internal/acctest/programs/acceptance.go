@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// SkipUnlessAcceptance skips the test without TF_ACC, and under -short, so that a plain go test needs
-// only Go. Call it in the helper that starts a program, or that configures the provider to start a program.
+// SkipUnlessAcceptance skips the test if TF_ACC is unset or -short is given, so that a plain go test
+// needs only Go. Call it from every helper that starts a program, or that makes the provider start a
+// program.
 func SkipUnlessAcceptance(t testing.TB) {
 	t.Helper()
 	const reason = "starts a program: set TF_ACC=1, and run without -short"

@@ -11,7 +11,7 @@ import (
 
 // skipPolicy says what happens to a test whose prerequisite is missing.
 type skipPolicy struct {
-	// acceptance says that TF_ACC is set.
+	// acceptance is true if TF_ACC is set.
 	acceptance bool
 	// requireAll turns the skip into a failure.
 	requireAll bool

@@ -209,7 +209,7 @@ func (a *Account) deleteSecret(c Call, in input) (output, *Refusal) {
 		return output{"ARN": found.arn, "Name": found.name, "DeletionDate": seconds(a.now())}, nil
 	}
 	next := found.with(func(s *secret) {
-		s.deletionRequested = a.now() // a second request restarts the window
+		s.deletionRequested = a.now() // deleting again restarts the recovery window
 		s.deletion = a.now().Add(time.Duration(days) * 24 * time.Hour)
 	})
 	a.store(c, at, next, "")
