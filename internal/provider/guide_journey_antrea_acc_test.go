@@ -15,6 +15,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
@@ -38,7 +39,8 @@ type antreaJourney struct {
 	variables []string
 }
 
-// newAntreaJourney grants the documented roles in a cluster that has no Secret.
+// newAntreaJourney starts a cluster without the Secret, and writes the set-up guide's main.tf. Terraform
+// may not read the heartbeats yet, because the rotation guide grants that permission.
 func newAntreaJourney(t *testing.T) antreaJourney {
 	t.Helper()
 	programs.SkipUnlessAcceptance(t)
@@ -51,12 +53,11 @@ func newAntreaJourney(t *testing.T) antreaJourney {
 
 	j.Write("ops.asc", recipient.publicKey)
 	j.Write("role.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: Role\n"))
-	j.Write("agents.yaml", printedBlock(t, "permissions", "Kubernetes", "kind: ClusterRole\n"))
 	j.env = j.addCluster("prod")
 	return j
 }
 
-// followAntreaGuide also creates the Secret.
+// followAntreaGuide is newAntreaJourney followed by the set-up guide's first apply.
 func followAntreaGuide(t *testing.T) antreaJourney {
 	t.Helper()
 	j := newAntreaJourney(t)
@@ -75,7 +76,7 @@ func (j antreaJourney) addCluster(name string) *harness.Environment {
 	t.Cleanup(func() { failOn(t, cluster.Stop()) })
 	antreaAddContext(t, j.Path(antreaAdminKubeconfig), name, cluster.Kubeconfig(t))
 	antreaAddContext(t, j.Path(antreaTerraformKubeconfig), name, cluster.Limited(t, "terraform", "default"))
-	for _, grant := range []string{"-f role.yaml", "-f agents.yaml", "clusterrole billet-cluster-uid"} {
+	for _, grant := range []string{"-f role.yaml", "clusterrole billet-cluster-uid"} {
 		j.paste(0, "permissions", "Kubernetes", grant)
 	}
 	return harness.EnvironmentAt(t, cluster, "kube-system")
@@ -148,7 +149,8 @@ func (j antreaJourney) config(arguments string) string {
 
 func (j antreaJourney) pin(fingerprint string) string {
 	j.T.Helper()
-	return strings.ReplaceAll(printedBlock(j.T, "antrea", "Pin the key", "FINGERPRINT"), "FINGERPRINT", fingerprint)
+	line := manual.Guide(j.T, "antrea").Section("Pin the key").Find(`primary_key_fingerprint = .*\n`)
+	return strings.Replace(line, "FINGERPRINT", fingerprint, 1)
 }
 
 func (j antreaJourney) checkDrift(status int) string {
@@ -220,19 +222,8 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	j.backUp()
 	j.wantKeys(old)
 
-	first := printedBlock(t, "key-rotation", "Rotate", "rotate_when_changed")
-	j.set(first + j.pin(old))
-	j.shell(0, apply)
-	j.wantKeys(old)
-	second := strings.Replace(first, "generation = 1", "generation = 2", 1)
-	j.set(second + j.pin(old))
-	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal)
-	j.set(second)
-	rotation := j.shell(0, apply)
-	harness.Wants(t, rotation, "Key will be rotated", old)
-	rotated := j.paste(0, "key-rotation", "Rotate", "terraform output")
-	j.wantShown(rotation, "key-rotation", "Rotate", rotated)
-	j.set(second + j.pin(rotated))
+	rotated := j.rotate(old)
+	const second = "rotate_when_changed = { generation = 2 }\nkeep_previous_key = true\nrequire_healthy_agents = true\n"
 	j.backUp()
 	secrets := j.wantKeys(rotated, old)
 
@@ -243,7 +234,7 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	j.wantKeys(rotated, old)
 
 	j.env.Put(harness.KeyLine("a"))
-	j.wantShown(j.checkDrift(harness.Refused), "ci", "Check for drift", rotated, harness.Fingerprint("a"))
+	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal, rotated, harness.Fingerprint("a"))
 
 	j.env.Remove()
 	j.wantShown(j.restore(second+j.pin(rotated)), "backup", restoreHeading, rotated)
@@ -255,11 +246,7 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	harness.Wants(t, j.restore(second+j.pin(rotated)), "1 added", rotated)
 	j.wantKeys(rotated, old)
 
-	undo := printedBlock(t, "key-rotation", "Undo a rotation", "promote_key")
-	j.set(second + strings.ReplaceAll(undo, "FINGERPRINT", old))
-	j.shell(0, apply)
-	j.set(second + j.pin(old))
-	j.shell(0, apply)
+	j.undo(old)
 	j.wantKeys(old, rotated)
 
 	j.tearDown()
@@ -287,17 +274,17 @@ func TestAccJourney_GivesSecondClusterItsOwnKeyPinAndBackup(t *testing.T) {
 
 	j.Configure(configFor("prod", j.pin(prodKey)))
 	j.paste(0, "antrea", heading, "mkdir")
+	inStaging(0, "antrea", heading, "use-context")
 	j.Write(stagingFile, configFor("staging", j.pin(prodKey)))
 	harness.Wants(t, inStaging(harness.Refused, "antrea", "Create the Secret", "terraform apply"), pinRefusal)
 	j.Write(stagingFile, configFor("staging", ""))
-	j.wantShown(inStaging(0, "antrea", "Create the Secret", "terraform apply"), "antrea", heading)
+	harness.Wants(t, inStaging(0, "antrea", "Create the Secret", "terraform apply"), `through context "staging"`)
 
 	stagingKey := inStaging(0, "antrea", "Pin the key", "terraform output")
 	if _, held := gossipKeys(t, staging); stagingKey == prodKey || !slices.Equal(held, []string{stagingKey}) {
 		t.Fatalf("staging holds %v, want only %s, which must differ from %s", held, stagingKey, prodKey)
 	}
 	j.Write(stagingFile, configFor("staging", j.pin(stagingKey)))
-	inStaging(0, "antrea", heading, "use-context")
 	inStaging(0, "backup", "Back up the gossip key", "--encrypt")
 	inStaging(harness.Empty, "antrea", "Check for drift", "terraform plan")
 

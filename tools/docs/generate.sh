@@ -65,6 +65,8 @@ TF_REATTACH_PROVIDERS=$(sed -n "s/.*TF_REATTACH_PROVIDERS='\(.*\)'.*/\1/p" "$scr
 export TF_REATTACH_PROVIDERS
 find "$copy/examples" -name '*.tf' -exec dirname {} \; | sort -u | while read -r example; do
     ! grep -q '"hashicorp/' "$example"/*.tf || continue
+    # FINGERPRINT stands for the reader's own fingerprint, and is not a valid pin.
+    sed -i.bak 's/"FINGERPRINT"/"SHA256:47DEQpj8HBSa+\/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"/' "$example"/*.tf
     # Resource examples leave the provider's source to examples/provider.
     grep -q required_providers "$example"/*.tf || cp "$copy/schema/main.tf" "$example/source.tf"
     terraform -chdir="$example" validate -no-color >"$scratch/said" 2>&1 || {
