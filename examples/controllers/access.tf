@@ -1,8 +1,8 @@
-# Lets the controllers adopt the authority and publish a rotation. The policy allows reading the
-# private key. It does not allow deleting the store, or creating a secret.
+# Uses "hashicorp/aws" 6 to let the controllers read the private key and publish a rotation.
 variable "controller_role_names" {
   description = "The controllers' IAM roles, such as role_name of billet's control-plane-postgres module."
   type        = set(string)
+  default     = ["ROLE"]
 }
 
 provider "aws" {

@@ -23,8 +23,7 @@ func TestAccControllersExample_AdoptsIdempotentlyWithAnsible(t *testing.T) {
 	c := harness.NewCloud(t)
 	c.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority"
 	s := harness.Example(t, "controllers", "",
-		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment),
-		`aws    = { source = "hashicorp/aws"`, "#")
+		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment))
 	// access.tf needs hashicorp/aws, so only make test-compat applies it.
 	if err := os.Remove(s.Path("access.tf")); err != nil {
 		t.Fatal(err)

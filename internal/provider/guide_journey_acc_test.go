@@ -15,6 +15,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -53,6 +54,18 @@ func TestReadme_AuthorityIsSameInIndexAndControllerExample(t *testing.T) {
 		if !strings.HasSuffix(acctest.ExampleText(t, example), readmeAuthority(t)) {
 			t.Errorf("examples/%s does not end with the README's configuration", example)
 		}
+	}
+}
+
+// The controller guide tells the README's readers that they already have main.tf and the ID.
+func TestReadme_StartsTheControllerGuide(t *testing.T) {
+	t.Parallel()
+	readme := pageBlock(t, "README.md", "terraform-provider-billet", "required_providers") + "\n" + readmeAuthority(t)
+	if guide := printedBlock(t, "controllers", createHeading, "required_providers"); guide != readme {
+		t.Errorf("the guide's main.tf is\n%s\nbut the README's is\n%s", guide, readme)
+	}
+	if guide := printedBlock(t, "controllers", createHeading, "openssl rand"); guide != readmeChooseID(t) {
+		t.Errorf("the guide chooses the ID differently from the README:\n%s", guide)
 	}
 }
 
@@ -119,15 +132,16 @@ func (j journey) wantShown(output, block string, placeholders ...string) {
 	harness.Wants(j.T, plain, strings.Split(strings.NewReplacer(placeholders...).Replace(block), "...")...)
 }
 
-// newJourney has the README's configuration, which is not applied yet.
+// newJourney starts in an empty directory, so that a page must supply every file.
 func newJourney(t *testing.T) journey {
 	t.Helper()
 	c := harness.NewCloud(t)
 	j := journey{recipient: newRecipient(t), binary: filepath.Join(t.TempDir(), "terraform-provider-billet")}
 	j.guideDeployment = guideDeployment{
-		Session: readmeSession(t, append(motoEnvironment(c), harness.StartedByTerraform)...),
+		Session: harness.NewSession(t, "", append(motoEnvironment(c), harness.StartedByTerraform)...),
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
+	j.run(0, "rm -r main.tf .terraform .terraform.lock.hcl")
 	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
 	j.backups = harness.Example(t, "backup", "", nil)
 	j.backups.Write("ops.asc", j.recipient.publicKey)
@@ -135,55 +149,67 @@ func newJourney(t *testing.T) journey {
 	return j
 }
 
-// followReadme applies the README's configuration, with the deployment ID that its command chooses.
-func followReadme(t *testing.T) journey {
+const (
+	createHeading = "1. Create the authority"
+	guardHeading  = "7. Refuse a new or different authority"
+)
+
+// createAuthority takes the controller guide's first step. It leaves out access.tf, which needs
+// hashicorp/aws, as the guide allows.
+func createAuthority(t *testing.T) journey {
 	t.Helper()
 	j := newJourney(t)
-	c := j.cloud
-	applied := runInSession(j.Session, 0, readmeChooseID(t)+"terraform init && terraform apply", motoEnvironment(c)...)
-	j.wantShown(applied, printedBlock(t, "controllers", "1. Create the authority", "Apply complete"),
-		"FINGERPRINT", terraformOutput(t, j.Session, "-raw", "fingerprint"))
+	block := func(text string) string { return printedBlock(t, "controllers", createHeading, text) }
+	// j.run would set TF_VAR_deployment, which overrides the chosen ID.
+	run := func(script string) string { return runInSession(j.Session, 0, script, motoEnvironment(j.cloud)...) }
+	j.Write("main.tf", block("required_providers"))
+	run(block("openssl rand"))
+	j.Write("controllers.tf", block("ansible_vars"))
+	applied := run(block("terraform apply"))
+	j.wantShown(applied, block("Apply complete"), "FINGERPRINT", terraformOutput(t, j.Session, "-raw", "fingerprint"))
 	j.id = deploymentID.FindString(j.run(0, "cat deployment-id.tf"))
+	j.cloud.Name = "billet/" + j.id + "/node-wire-authority"
 	// A second checkout has no *.tfvars, and pastes the command again.
-	runInSession(j.Session, 0, "rm -f *.tfvars\n"+readmeChooseID(t)+"terraform plan -detailed-exitcode",
-		motoEnvironment(c)...)
-	c.Name = "billet/" + j.id + "/node-wire-authority"
+	run("rm -f *.tfvars\n" + block("openssl rand") + "terraform plan -detailed-exitcode")
 	return j
 }
 
-// followControllerGuide takes the route without access.tf, which needs hashicorp/aws.
-func (j journey) followControllerGuide(runner *ansible.Runner) {
-	t := j.T
-	j.Write("controllers.tf", printedBlock(t, "controllers", "1. Create the authority", "ansible_vars"))
-	harness.Wants(t, j.run(0, printedBlock(t, "controllers", "1. Create the authority", "terraform apply")),
-		"0 added", "0 destroyed")
-	j.adopt(runner)
+// inCheckout returns the block with a directory in place of CHECKOUT. There, make host-binaries
+// links the test's own build, because the real target compiles everything again.
+func inCheckout(t *testing.T, block string) string {
+	t.Helper()
+	programs.Require(t, "make")
+	checkout := t.TempDir()
+	connecttest.WriteFile(t, checkout, "Makefile", "host-binaries:\n\tmkdir -p .cache/host-binaries\n\tln -s "+
+		paste.Quote(providerBinary(t))+" .cache/host-binaries/terraform-provider-billet_linux_"+runtime.GOARCH+"\n")
+	failOn(t, os.Symlink(filepath.Join(acctest.Root(), "ansible"), filepath.Join(checkout, "ansible")))
+	return strings.NewReplacer("CHECKOUT", paste.Quote(checkout), "amd64", runtime.GOARCH).Replace(block)
 }
 
+// adopt takes the controller guide's step 3, with the inventory of step 2. The tests of package
+// livebillet run the steps that need billet.
 func (j journey) adopt(runner *ansible.Runner) {
 	t := j.T
-	// The test's own build stands in for make host-binaries, which compiles everything again.
-	checkout := t.TempDir()
-	binaries := filepath.Join(checkout, ".cache", "host-binaries")
-	failOn(t, os.MkdirAll(binaries, 0o755))
-	failOn(t, os.Symlink(providerBinary(t), filepath.Join(binaries, "terraform-provider-billet_linux_"+runtime.GOARCH)))
 	j.writeInventory(j.binary)
-	played := j.play(runner, 0, strings.ReplaceAll(
-		printedBlock(t, "controllers", "3. Adopt the authority", "ansible-playbook"), "CHECKOUT", paste.Quote(checkout)))
-	j.wantShown(played, printedBlock(t, "controllers", "3. Adopt the authority", "RECAP"), "HOST", "controller")
-}
+	localHost := j.run(0, "cat inventory.yaml")
+	inventory := printedBlock(t, "controllers", "2. Install billet without starting it", "control_plane")
+	j.Write("inventory.yaml", strings.Replace(inventory, "control_plane:\n  hosts:\n    HOST:\n", localHost, 1))
 
-const guardHeading = "7. Refuse a new or different authority"
+	page := manual.Guide(t, "controllers").Section("3. Adopt the authority")
+	// The runner has already installed the collection from the same directory.
+	const galaxy = `ansible-galaxy() { test -f "$3/galaxy.yml"; }` + "\n"
+	played := j.play(runner, 0, "set -e\n"+galaxy+inCheckout(t, strings.Join(page.Code("shell"), "")))
+	j.wantShown(played, page.CodeWith("RECAP"), "HOST", "controller")
+}
 
 // guard takes the controller guide's last step.
 func (j journey) guard() {
 	t := j.T
 	const resource = `resource "billet_wire_authority" "this" {` + "\n"
-	config, err := os.ReadFile(j.Path("main.tf"))
-	failOn(t, err)
-	j.Write("main.tf", strings.Replace(string(config), resource,
+	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"), resource,
 		resource+printedBlock(t, "controllers", guardHeading, "mint_if_absent"), 1))
-	harness.Wants(t, j.Apply(0), "0 added, 1 changed, 0 destroyed")
+	harness.Wants(t, j.run(0, printedBlock(t, "controllers", guardHeading, "terraform apply")),
+		"0 added, 1 changed, 0 destroyed")
 }
 
 // addStaging follows "Add a second deployment", starting in the guarded first deployment.
@@ -197,7 +223,8 @@ func (j journey) addStaging(runner *ansible.Runner) {
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
 	// A session chooses its own directory, so the guide's copy moves there.
-	runInSession(j.Session, 0, block("mkdir")+readmeChooseID(t)+"mv * "+paste.Quote(staging.Path("")))
+	runInSession(j.Session, 0, block("mkdir")+printedBlock(t, "controllers", createHeading, "openssl rand")+
+		"mv * "+paste.Quote(staging.Path("")))
 	staging.id = deploymentID.FindString(staging.run(0, "cat deployment-id.tf"))
 	c.Name = "billet/" + staging.id + "/node-wire-authority"
 
@@ -212,8 +239,21 @@ func (j journey) addStaging(runner *ansible.Runner) {
 	}
 
 	staging.run(0, "rm terraform.tfstate*")
-	staging.wantShown(staging.run(1, "terraform plan -var deployment="+j.id),
-		printedBlock(t, "controllers", guardHeading, "Error:"))
+	refusal := staging.run(1, "terraform plan -var deployment="+j.id)
+	staging.wantShown(refusal, printedBlock(t, "controllers", postconditionHeading, "Error:"))
+	harness.Wants(t, refusal, "This run has the deployment ID "+j.id)
+	// Both deployments are healthy, so the guide's check must not lead to an edit of authority.json.
+	harness.WantsNot(t, refusal, "authority_fingerprint in")
+	staging.askController(0)
+}
+
+const postconditionHeading = "If the postcondition fails"
+
+// askController runs the guide's check for a failed postcondition, with authority.json's fingerprint.
+func (j journey) askController(status int) string {
+	j.T.Helper()
+	check := printedBlock(j.T, "controllers", postconditionHeading, " status ")
+	return j.run(status, localController+strings.Replace(check, "FINGERPRINT", j.committedFingerprint(), 1))
 }
 
 func (j journey) committedFingerprint() string {
@@ -244,12 +284,12 @@ func (j journey) loseAndRestoreEverything() {
 	}
 }
 
-// loseAndRecoverState follows "Recover a lost state": the pin, the plan, and a plain apply.
+// loseAndRecoverState follows "Recover a lost state": the guards, the plan, and a plain apply.
 func (j journey) loseAndRecoverState(fingerprint string) {
 	t := j.T
 	j.run(0, "rm terraform.tfstate*")
 
-	// A wrong ID names an empty store, which only the pin tells from a first install.
+	// A wrong ID names an empty store, which only mint_if_absent tells from a first install.
 	refusal := j.run(1, "terraform plan -var deployment="+upgradeDeployment(j.id))
 	harness.Wants(t, refusal, "mint_if_absent")
 
@@ -339,18 +379,18 @@ func (j journey) tearDown() {
 	}
 }
 
-func TestAccJourney_KeepsOneAuthorityFromReadmeToTeardown(t *testing.T) {
+func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "aws", "openssl")
-	runner, j := ansible.New(t), followReadme(t)
+	runner, j := ansible.New(t), createAuthority(t)
 	backUp := printedBlock(t, "backup", "Back up the authority", "terraform apply")
 	old := terraformOutput(t, j.Session, "-raw", "fingerprint")
 
-	j.followControllerGuide(runner)
+	j.adopt(runner)
 	j.wantOnly(old)
-	j.Plan(harness.Empty)
-	j.inBackups(backUp)
+	j.run(harness.Empty, printedBlock(t, "controllers", "6. Check for drift", "terraform plan"))
 	j.guard()
+	j.inBackups(backUp)
 	j.addStaging(runner)
 	j.wantOnly(old)
 	j.loseAndRecoverState(old)

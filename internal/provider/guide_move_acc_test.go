@@ -84,8 +84,7 @@ func newGuideDeployment(t *testing.T) guideDeployment {
 	// The example names its secret after the deployment, and all tests share one moto.
 	d := guideDeployment{cloud: c, id: upgradeDeployment(c.Name), stateDir: t.TempDir()}
 	d.Session = harness.Example(t, "controllers", "",
-		append(motoEnvironment(c), "TF_VAR_deployment="+d.id, harness.StartedByTerraform),
-		`aws    = { source = "hashicorp/aws"`, "#")
+		append(motoEnvironment(c), "TF_VAR_deployment="+d.id, harness.StartedByTerraform))
 	// access.tf needs hashicorp/aws, so only make test-compat applies it.
 	failOn(t, os.Remove(d.Path("access.tf")))
 	d.Apply(0)

@@ -241,7 +241,8 @@ func TestWithDSN_GivesEachRepairCommandTheExactDSN(t *testing.T) {
 printf '%%s\n' "$(id -u) $1 $2 $BILLET_STATE_DSN" >>%s
 exec %s "$@"
 `, paste.Command(log), paste.Command(s.deployment.Billet)), 0o755))
-	s.prelude += strings.NewReplacer("/etc/billet/server.env", environment, "--uid=billet", "--uid="+account.User).
+	s.prelude += strings.NewReplacer("/etc/billet/server.env", environment, "--uid=billet", "--uid="+account.User,
+		"/var/lib/billet/server", s.controllers[0].StateDir).
 		Replace(blockOf(t, "controllers", "Load the PostgreSQL DSN", "with_dsn")) +
 		"PATH=" + paste.Command(bin) + `:$PATH; sudo() { if [ "$1" = -u ]; then with_dsn "${@:3}"; else "$@"; fi; }` + "\n"
 

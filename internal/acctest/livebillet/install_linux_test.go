@@ -7,7 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 const (
@@ -17,7 +21,8 @@ const (
 	volumeHeading      = "With a ledger volume"
 )
 
-var laterSetting = regexp.MustCompile(`.* # omit with v0\.3\.24\n`)
+// laterSetting matches the keys that v0.3.24 rejects.
+var laterSetting = regexp.MustCompile(`(?m)^ *bootstrap_(?:listen|addr): .*\n`)
 
 // useGuideConfigs gives both hosts the guide's billet.yaml for v0.3.24.
 func (s *site) useGuideConfigs(c *Controller, n *Node) {
@@ -28,9 +33,11 @@ func (s *site) useGuideConfigs(c *Controller, n *Node) {
 		"acme/app/.github/workflows/ci.yml@refs/heads/main", workflow, "label: small", "label: t",
 		"/var/lib/billet/node", filepath.Join(dir, "state"), "/run/billet/locks", filepath.Join(dir, "lock"),
 		"/etc/billet/tls", n.TLSDir)
-	for path, heading := range map[string]string{c.Config: installHeading, n.Config: firstEnrollHeading} {
-		config := laterSetting.ReplaceAllString(manual.Guide(s.t, "controllers").Section(heading).CodeWith("bootstrap_"), "")
-		must(s.t, os.WriteFile(path, []byte(local.Replace(config)), 0o644))
+	guide := manual.Guide(s.t, "controllers")
+	// billet_config is the inventory's last variable, and YAML allows an indented document.
+	_, server, _ := strings.Cut(guide.Section(installHeading).CodeWith("control_plane"), "billet_config:\n")
+	for path, config := range map[string]string{c.Config: server, n.Config: guide.Section(firstEnrollHeading).CodeWith("tls:")} {
+		must(s.t, os.WriteFile(path, []byte(local.Replace(laterSetting.ReplaceAllString(config, ""))), 0o644))
 	}
 }
 
@@ -64,6 +71,33 @@ func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
 
 	// billet asks for the organization's name.
 	s.find("deleted scale set", s.run(s.hosts[0], "echo acme | "+blockOf(t, "teardown", "Destroy", "billet teardown")))
+}
+
+func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {
+	s := newSite(t, 1)
+	node := s.deployment.AddNode("node")
+	s.values["NODE"] = node.Name
+	s.run(s.hosts[0], blockOf(t, "controllers", "Nodes that billet's role manages", "ca issue"))
+	s.run(s.hosts[0], "cp -p /var/lib/billet/server/NODE-tls/* "+paste.Command(node.TLSDir))
+	s.wantConnected(node)
+}
+
+// billet's role writes each value to server.env as it is, and sources that file in sh.
+func TestGuides_QuotedDSNSurvivesTheShellOfTheRole(t *testing.T) {
+	t.Parallel()
+	const dsn = `postgres://billet:a$HOME;"#%27@db/billet?sslmode=verify-full&search_path=billet`
+	var variables struct {
+		Environment map[string]string `json:"billet_server_environment"`
+	}
+	must(t, yaml.Unmarshal([]byte(manual.Guide(t, "controllers").Section("With PostgreSQL").CodeWith("DSN")), &variables))
+	value := regexp.MustCompile(`\{\{.*}}`).ReplaceAllLiteralString(variables.Environment["BILLET_STATE_DSN"], dsn)
+	file := filepath.Join(t.TempDir(), "server.env")
+	must(t, os.WriteFile(file, []byte("BILLET_STATE_DSN="+value+"\n"), 0o600))
+
+	got, err := programs.Command(t, "sh", "-c", `set -a; . "$0"; printenv BILLET_STATE_DSN`, file).Output()
+	if err != nil || string(got) != dsn+"\n" {
+		t.Errorf("the shell read %q (%v), want %q", got, err, dsn)
+	}
 }
 
 // billet takes an empty -limit for the whole fleet.

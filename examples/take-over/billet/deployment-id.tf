@@ -1,0 +1,1 @@
+variable "deployment" { default = "ID" }
