@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -145,7 +146,7 @@ func TestAccBackupExample_TakesTheStoreFromItsComment(t *testing.T) {
 	}
 }
 
-func TestAccCIGuide_DriftCheckRunsAsPrinted(t *testing.T) {
+func TestAccDriftCheckExample_RunsAsItsReadmePrints(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "kubectl")
 	w := harness.NewEnvironment(t)
@@ -154,7 +155,7 @@ func TestAccCIGuide_DriftCheckRunsAsPrinted(t *testing.T) {
 	script := strings.NewReplacer("cd examples/nightly-drift-check/antrea", "", "kube-system", w.Namespace,
 		"SHA256:...", harness.Fingerprint("a"),
 		"../check.sh", paste.Quote(filepath.Join(acctest.Root(), "examples/nightly-drift-check/check.sh")),
-	).Replace(guideRecipe(t, "ci", "Without state"))
+	).Replace(manual.Read(t, "examples/nightly-drift-check/README.md").CodeWith("check.sh"))
 	harness.Wants(t, runInSession(s, 0, script, "KUBECONFIG="+w.Kubeconfig), "no drift")
 }
 

@@ -60,7 +60,7 @@ terraform fmt -check -diff -recursive "$copy/examples" >&2 ||
 # example.
 "$provider/terraform-provider-billet" -debug >"$scratch/served" 2>"$scratch/log" &
 trap 'kill $!; rm -rf "$scratch"' EXIT
-until grep -q "TF_REATTACH_PROVIDERS='.*'" "$scratch/served"; do kill -0 $!; sleep 0.1; done
+until grep -qs "TF_REATTACH_PROVIDERS='.*'" "$scratch/served"; do kill -0 $!; sleep 0.1; done
 TF_REATTACH_PROVIDERS=$(sed -n "s/.*TF_REATTACH_PROVIDERS='\(.*\)'.*/\1/p" "$scratch/served")
 export TF_REATTACH_PROVIDERS
 find "$copy/examples" -name '*.tf' -exec dirname {} \; | sort -u | while read -r example; do
