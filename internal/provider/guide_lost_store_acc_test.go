@@ -224,7 +224,7 @@ func TestAccLostStore_PrintedCommandsCarryTheKey(t *testing.T) {
 			publish := harness.Pasted(t, l.Plan(harness.Refused), "terraform-provider-billet publish")
 			if settings.kind == harness.InSecretsManager {
 				denial := l.asController(1, publish)
-				harness.Wants(t, denial, "CreateSecret", "check its name, region and account")
+				harness.Wants(t, denial, "CreateSecret", "Check the store's name, region and account", "AWS may be lagging")
 				l.asOperator(harness.Pasted(t, denial, "create-secret"))
 			}
 			l.asController(0, publish)

@@ -12,18 +12,18 @@ import (
 // never returns this error.
 var ErrNoAuthority = errors.New("no authority is published")
 
-// ErrStoreNotFound says that the store does not exist under an ID that the service assigns, such as an
-// ARN. It never counts as "nothing published", but a deletion treats it as success.
+// ErrStoreNotFound says that the store does not exist under an ID that the service assigns, such as
+// an ARN. It never counts as "nothing published", but a deletion treats it as success.
 var ErrStoreNotFound = errors.New("the store does not exist")
 
 // ErrChanged says that the published document changed after the caller read it, and was not
 // replaced. The caller reads again to find the current state.
 var ErrChanged = errors.New("the published authority changed since it was read")
 
-// ErrOverwritten says that two writers published at the same time to a store without a conditional
-// write, and that one document overwrote the other. Unlike after ErrChanged, something was written,
-// so the publish is never retried. The wrapping error names both versions.
-var ErrOverwritten = errors.New("two writers published at the same moment")
+// ErrOverwritten says that one writer's document seems to have overwritten another writer's
+// document. A stale read gives the same evidence. Unlike after ErrChanged, something was written, so
+// the publish is never retried. The wrapping error names both versions.
+var ErrOverwritten = errors.New("another writer may have published at the same moment")
 
 // Version identifies the state of a store at one read. It is opaque, reveals nothing about the
 // content, and is valid only for that store. The zero Version means that nothing is published.
@@ -73,7 +73,7 @@ type LeftoverReporter interface {
 
 // RotationReporter is a store whose service can overwrite the value on a schedule.
 type RotationReporter interface {
-	// LookUpRotation asks the service, unless an earlier request has the answer.
+	// LookUpRotation asks the service whether such a schedule exists, unless an earlier response told.
 	LookUpRotation(ctx context.Context)
 	// RotationWarning returns the finding and its remedy if a response has shown such a schedule, or "".
 	// It sends no request.

@@ -85,7 +85,8 @@ func (k *KMS) serve(x *Exchange) Response {
 	name := k.encryptedWith
 	switch x.Operation {
 	case "PutParameter":
-		// moto would keep the previous version's key. AWS may not, which is the case to guard against.
+		// Without KeyId, moto keeps the previous version's key, but AWS may use the default key. Model the
+		// worse case.
 		if name = x.Input("KeyId"); name == "" {
 			x.Request = bytes.Replace(x.Request, []byte("{"), []byte(`{"KeyId":"alias/aws/ssm",`), 1)
 		}
@@ -97,7 +98,7 @@ func (k *KMS) serve(x *Exchange) Response {
 	switch {
 	case isNew && (k.access == NoAccess || k.access == NoEncrypt && x.Operation == "PutParameter"):
 		return DenyKMS(x.Operation).Act(x)
-	case key.KeyState == "Disabled" && x.Operation != "CreateSecret": // the proxy itself refuses a create
+	case key.KeyState == "Disabled" && x.Operation != "CreateSecret": // see Proxy.createSecret
 		return keyRefusal(x, key.Arn+" is disabled.", "DisabledException")
 	case key.KeyState == "PendingDeletion":
 		return keyRefusal(x, key.Arn+" is pending deletion.", "KMSInvalidStateException")

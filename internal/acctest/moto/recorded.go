@@ -37,7 +37,8 @@ func (p *Proxy) createSecret(x *Exchange) Response {
 	return p.send(x)
 }
 
-// deleteSecret records the time of the request, and lets a second request restart the recovery window.
+// deleteSecret records the time of the request. moto refuses a second deletion, whereas AWS restarts
+// the recovery window, so the proxy restores the secret and deletes it again.
 func (p *Proxy) deleteSecret(x *Exchange) Response {
 	reply := p.send(x)
 	if bytes.Contains(reply.Body, []byte("currently marked deleted")) {
@@ -53,7 +54,8 @@ func (p *Proxy) deleteSecret(x *Exchange) Response {
 	return reply
 }
 
-// describeSecret dates a deletion by its request, and omits the versions that have no stage.
+// describeSecret sets DeletedDate to the time of the request, where moto gives the deadline. It also
+// omits the versions that have no stage.
 func (p *Proxy) describeSecret(x *Exchange) Response {
 	reply := p.send(x)
 	var secret struct {

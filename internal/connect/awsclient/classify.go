@@ -34,7 +34,8 @@ var errorCodes = map[failure.Cause][]string{
 		"InternalFailure", "InternalServerError", "InternalServiceError", "InternalServiceErrorException",
 		"ServiceUnavailable", "ServiceUnavailableException",
 	},
-	// Only the store knows what a missing object means, and the status would make it a rejection.
+	// These codes mean "not found". They are listed so that their HTTP status 400 does not classify
+	// them as Rejected, because only the store knows whether a missing object is a failure.
 	failure.Other:   {"ResourceNotFoundException", "ParameterNotFound", "ParameterVersionNotFound", "InvalidResourceId"},
 	failure.Slow:    {"RequestTimeout"},
 	failure.Changed: {"ResourceExistsException", "ParameterAlreadyExists"},

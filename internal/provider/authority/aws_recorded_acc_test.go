@@ -26,7 +26,7 @@ data "billet_wire_authority" "read" {
 	missing := moto.NotFound("GetSecretValue", 0)
 	missing.Skip = 1
 	c.Proxy.Inject(harness.After("CreateSecret", missing)...)
-	wantAdvice(t, []string{errorOf(s.Apply(1))}, []string{"ResourceNotFoundException", "try again in a minute"},
+	wantAdvice(t, []string{errorOf(s.Apply(1))}, []string{"ResourceNotFoundException", "AWS may be lagging"},
 		"Retrying will not help", "rejected")
 
 	c.Proxy.Heal()

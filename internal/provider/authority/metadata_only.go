@@ -57,14 +57,12 @@ func (e *versionChangedError) Error() string {
 		e.accepted.ID, current, withReadingRole)
 }
 
-const ifMetadataOnlyRole = " If this role must not read the private keys, grant nothing, and set " +
+// ifMetadataOnlyRole precedes the remedy of report.Cause, which has the opposite condition.
+const ifMetadataOnlyRole = " If this run must not read the private keys, grant nothing, and set " +
 	"BILLET_AWS_METADATA_ONLY=true or aws.metadata_only."
 
 // isValueDenied reports whether err is the denial that a role with the metadata-only policy gets.
-func isValueDenied(err error) bool {
-	call, failed := errors.AsType[*awscall.Error](err)
-	return failed && call.Call == "GetSecretValue" && awscall.IsDenied(err)
-}
+func isValueDenied(err error) bool { return awscall.IsValueDenied(err) }
 
 // metadataOnly reports whether the store's value must not be requested.
 func metadataOnly(c *connection.Connections, s store) bool {

@@ -296,10 +296,18 @@ func TestAccMetadataOnly_DeniedReadNamesTheVariableBeforeAnyGrant(t *testing.T) 
 	s.Apply(0)
 	const variable = "BILLET_AWS_METADATA_ONLY=true"
 	c.Proxy.Inject(moto.Deny("GetSecretValue"))
-	harness.Wants(t, s.Plan(harness.Refused), variable, "Grant the missing permission")
+	refusal := s.Plan(harness.Refused)
+	harness.Wants(t, refusal, "If this run must not read the private keys, grant nothing", variable,
+		"If this run is meant to read the private keys, grant the missing permission")
+	harness.WantsNot(t, refusal, "Grant the missing permission")
 	// The variable cannot help a create.
 	harness.WantsNot(t, harness.NewSession(t, storeOnlyIn(c, c.Secret(), "")).Plan(harness.Refused), variable)
-	c.Proxy.Heal()
+	s.SetEnv(variable)
+	s.Plan(harness.Empty)
+	s.SetEnv()
+	c.Proxy.Heal() // the grant
+	s.Plan(harness.Empty)
+
 	c.Proxy.Inject(moto.DenyExplicitly("GetSecretValue", "an identity-based policy"))
 	harness.Wants(t, s.Plan(harness.Refused), variable)
 	s.SetEnv(variable)

@@ -14,6 +14,11 @@ import (
 const SameApplyGrant = "If the same apply grants this access, apply the grant first " +
 	`with -target, or see the provider's guide "Recipes".`
 
+// grantIfKeyReader is the remedy for a denied read of a secret's value. The remedy has a condition,
+// because a role for drift checks lacks that permission on purpose.
+const grantIfKeyReader = "If this run is meant to read the private keys, grant the missing " +
+	"permission, or use another credential. " + SameApplyGrant
+
 // causes maps each cause to a finding and a remedy. A finding continues a sentence that begins with
 // the service's name.
 var causes = map[failure.Cause]struct{ finding, remedy string }{
@@ -44,8 +49,11 @@ var causes = map[failure.Cause]struct{ finding, remedy string }{
 // own text has a better remedy.
 func Cause(err error, service string) string {
 	words, known := causes[failure.CauseOf(err)]
-	if !known || needsNoGrant(err) {
+	if !known || needsNoGrant(err) || awscall.MayBeLag(err) {
 		return ""
+	}
+	if awscall.IsValueDenied(err) {
+		return " " + grantIfKeyReader
 	}
 	return " " + strings.ToUpper(service[:1]) + service[1:] + " " + words.finding + ". " + words.remedy
 }

@@ -17,7 +17,7 @@ func TestFail_NamesCallSubjectResponseAttemptsAndPermission(t *testing.T) {
 	for code, hint := range map[string]string{
 		"AccessDeniedException": ". The call needs x:Get", "DecryptionFailure": ". The call needs x:Get",
 		"KMSDisabledException": ". The call needs x:Get", "InvalidKeyId": ". The call needs x:Get",
-		"ResourceNotFoundException": "", "ExpiredTokenException": "",
+		"ResourceNotFoundException": ". " + LagAdvice, "ExpiredTokenException": "",
 	} {
 		cause := &failure.Error{Attempts: 6, Err: &smithy.GenericAPIError{Code: code, Message: "access denied"}}
 		err := site.Fail("Get", cause)

@@ -15,6 +15,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
+// CheckLocation precedes every repair of a store, because a wrong input is more common than damage.
+const CheckLocation = "Check the store's name, region and account"
+
 // Error is one failed call.
 type Error struct {
 	// Call is the operation, such as "GetSecretValue".
@@ -38,7 +41,7 @@ type Error struct {
 }
 
 // Error names the call, the subject, the service's last response, the attempts, and the permission
-// that may be missing or the remedy for an unusable KMS key or for rejected tags.
+// that may be missing or the remedy for an unusable KMS key, rejected tags or lag.
 func (e *Error) Error() string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s on %s: ", e.Call, e.Subject)
@@ -57,6 +60,8 @@ func (e *Error) Error() string {
 		text.WriteString(remedy)
 	case RejectsTags(e):
 		text.WriteString("\n\n" + TagRemedy(e.SuspectTags))
+	case MayBeLag(e):
+		return strings.TrimSuffix(text.String(), ".") + ". " + LagAdvice
 	case e.Needs != "" && (IsDenied(e) || e.namesKMSKey()):
 		text.WriteString(". The call needs " + e.Needs)
 		if e.All != "" && strings.HasPrefix(e.Call, "Put") {
@@ -122,6 +127,12 @@ func Code(err error) string {
 // IsDenied reports whether the service itself denied the call. failure.Unauthorised is wider: it also
 // covers a gateway's 403 and a role that could not be renewed, neither of which is about this call.
 func IsDenied(err error) bool { return strings.HasPrefix(Code(err), "AccessDenied") }
+
+// IsValueDenied reports whether Secrets Manager denied the read of a secret's value.
+func IsValueDenied(err error) bool {
+	failed, ok := errors.AsType[*Error](err)
+	return ok && failed.Call == "GetSecretValue" && IsDenied(err)
+}
 
 // IsExplicitDeny reports whether a denial's message blames a Deny statement. AWS uses the same error
 // code as for a missing permission.

@@ -99,7 +99,8 @@ func (e *Error) keyRemedy() string {
 // Key is a KMS key, named by its ID, its ARN or an alias.
 type Key struct{ Name, Region string }
 
-// failedKey returns the key that the message names. Only a create is sure to use the configured key.
+// failedKey returns the key that the service's message names. If the message names no key, failedKey
+// returns the configured key, but only for a create: any other call may have used an older key.
 func (e *Error) failedKey() Key {
 	var configured Key
 	if e.Call == "CreateSecret" {
@@ -111,7 +112,8 @@ func (e *Error) failedKey() Key {
 	return configured
 }
 
-// command returns a call that changes the key's state. Those calls accept no alias.
+// command returns the AWS CLI command for a KMS call that changes the key's state. Such calls accept
+// no alias, so the command looks up an alias first.
 func (k Key) command(call string) string {
 	if !strings.Contains(k.Name, "alias/") {
 		return Command(k.Region, "kms", call, "--key-id", cmp.Or(k.Name, "KEY_ID"))

@@ -59,7 +59,7 @@ func Confirm(
 		lag, err = readBack()
 	}
 	if lag != nil {
-		return Unconfirmed(written, lag)
+		return fmt.Errorf("%w: %s was written, but %w. %s", wireshare.ErrNotConfirmed, written, lag, LagAdvice)
 	}
 	return err
 }

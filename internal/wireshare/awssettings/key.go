@@ -80,9 +80,9 @@ func (e *KeyError) Error() string {
 		finding = "which cannot be compared with the configured key " + e.Configured +
 			", because an alias can point to any key"
 	}
-	return fmt.Sprintf("%s uses KMS key %s, %s. Configure that key instead. Or, if every reader may "+
-		"use the configured key, keep the old key enabled and run:%s", e.Subject, e.Actual, finding,
-		paste.Block(e.Command))
+	return fmt.Sprintf("%s uses KMS key %s, %s. %s. If they are right, configure that key instead. Or, if every "+
+		"reader may use the configured key, keep the old key enabled and run:%s", e.Subject, e.Actual, finding,
+		awscall.CheckLocation, paste.Block(e.Command))
 }
 
 // Mismatch returns the *KeyError in err if the keys are known to differ, and otherwise nil.

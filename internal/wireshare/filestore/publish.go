@@ -58,8 +58,9 @@ func (s *Store) SwapAuthority(
 	return s.publish(ctx, body, rename, func() error { return s.checkUnchanged(read) })
 }
 
-// checkFirstWrite refuses to create the store where other users could read it. The check precedes the
-// lock, whose file is never removed. An existing store stays writable, so that a rotation can finish.
+// checkFirstWrite refuses to create the store where other users could read it. The check runs
+// before locking, so that a refusal leaves no lock file behind. An existing store is not checked, so
+// that a rotation can finish.
 func (s *Store) checkFirstWrite() error {
 	if _, err := os.Lstat(s.path); errors.Is(err, fs.ErrNotExist) && errors.Is(s.absenceError(), wireshare.ErrNoAuthority) {
 		return safefile.CheckKeepsPrivate(filepath.Dir(s.path))

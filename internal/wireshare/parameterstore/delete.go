@@ -77,6 +77,6 @@ func (p *parameter) isGone(now *parameter) bool {
 }
 
 func (s *Store) changed(now *parameter, expected wireshare.Version) error {
-	return fmt.Errorf("%w: %s is at version %s, not %q, so the parameter was not deleted",
-		wireshare.ErrChanged, s.site.Subject, now.version(), string(expected))
+	return awscall.Changed(fmt.Sprintf("%s is at version %s, not %q, so the parameter was not deleted",
+		s.site.Subject, now.version(), string(expected)))
 }

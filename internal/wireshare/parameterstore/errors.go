@@ -40,10 +40,11 @@ type TypeError struct{ Subject, Type string }
 
 // Error names the type and the remedy.
 func (e *TypeError) Error() string {
-	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. Any keys in the "+
-		"parameter are stored unencrypted, also in its history. So delete the parameter and publish "+
-		"from a host that holds the same authority. If no host does, save the value "+
-		"first", e.Subject, e.Type)
+	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. %s.\n\n"+
+		"Only if the parameter holds this deployment's authority, delete the parameter, because it "+
+		"stores the keys unencrypted, also in its history. Then publish from %s. If no host holds the "+
+		"authority, save the value before you delete it",
+		e.Subject, e.Type, awscall.CheckLocation, wireshare.ServingController)
 }
 
 // OverwrittenError says that this publish overwrote another writer's version, or the reverse, which
@@ -65,11 +66,10 @@ func (e *OverwrittenError) Error() string {
 			"from the other writer's host",
 			wireshare.ErrOverwritten, e.Parameter, e.Ours)
 	}
-	what := fmt.Sprintf("this publish, stored as version %d, overwrote another writer's version %d",
-		e.Ours, e.Theirs)
-	if e.Ours < e.Theirs {
-		what = fmt.Sprintf("another writer's version %d overwrote version %d of this publish",
-			e.Theirs, e.Ours)
+	what := fmt.Sprintf("another writer's version %d overwrote version %d of this publish", e.Theirs, e.Ours)
+	if e.Ours > e.Theirs { // after a stale read, Theirs is this host's own earlier publish
+		what = fmt.Sprintf("this publish, stored as version %d, overwrote version %d, which it had not read. %s",
+			e.Ours, e.Theirs, awscall.LagAdvice)
 	}
 	lost := min(e.Ours, e.Theirs)
 	history := awscall.Command(e.Region, "ssm", "get-parameter-history", "--name", e.Parameter,

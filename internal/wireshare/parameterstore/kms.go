@@ -23,7 +23,7 @@ const defaultKey = "alias/aws/ssm"
 // service limits the rate of this call.
 const largestPage = 50
 
-var errNotListed = errors.New("the parameter's current version is not listed yet")
+var errNotListed = errors.New("the parameter's current version is not listed yet. " + awscall.LagAdvice)
 
 // AllowKeyChange does nothing, because every publish uses the configured key.
 func (s *Store) AllowKeyChange() {}
@@ -90,7 +90,8 @@ func (p *publication) keepKey(ctx context.Context) error {
 		return nil
 	}
 	found, err := p.describe(ctx)
-	// Even a higher version can be stale, because a recreated parameter starts again at version 1.
+	// The list must show exactly the version that was read. A higher version may belong to a deleted
+	// parameter of the same name, because a recreated parameter starts again at version 1.
 	if read := p.lastRead.Load(); read != nil && found.Version != 0 && found.Version != read.number {
 		err = p.site.Fail("DescribeParameters", errNotListed)
 	}
@@ -99,7 +100,7 @@ func (p *publication) keepKey(ctx context.Context) error {
 		p.keyLookupDenied = true
 	case err != nil:
 		return &failure.Error{Cause: failure.CauseOf(err), Outcome: failure.NotSent, Err: fmt.Errorf(
-			"could not look up the KMS key: %w. Try again, or name the key with kms_key_id in "+
+			"could not look up the KMS key: %w. To skip the lookup, name the key with kms_key_id in "+
 				"Terraform or --kms-key-id for a host command", err)}
 	case key != defaultKey:
 		p.keyID = key

@@ -97,9 +97,8 @@ func (p *publication) publishFirst(ctx context.Context) error {
 	case found.body == p.body:
 		return nil
 	}
-	return p.checkHistory(readCtx, 0, found, failed, fmt.Errorf(
-		"%w: %s was created since it was read, and is at version %d",
-		wireshare.ErrChanged, p.site.Subject, found.number))
+	return p.checkHistory(readCtx, 0, found, failed, awscall.Changed(fmt.Sprintf(
+		"%s was created since it was read, and is at version %d", p.site.Subject, found.number)))
 }
 
 // withTagAdvice adds to a failed creation what tags may have to do with a denial.
@@ -271,11 +270,9 @@ func (p *publication) overwritten(ours, theirs int64) error {
 // written.
 func (p *publication) lostRace(read wireshare.Version, now *parameter) error {
 	if now == nil {
-		return fmt.Errorf("%w: %s was deleted after version %s was read",
-			wireshare.ErrChanged, p.site.Subject, read)
+		return awscall.Changed(fmt.Sprintf("%s was deleted after version %s was read", p.site.Subject, read))
 	}
-	return fmt.Errorf("%w: %s was at version %s, now it is at %s",
-		wireshare.ErrChanged, p.site.Subject, read, now.version())
+	return awscall.Changed(fmt.Sprintf("%s was at version %s, now it is at %s", p.site.Subject, read, now.version()))
 }
 
 // confirm reads until the service returns the version with that number. A lower number or a missing

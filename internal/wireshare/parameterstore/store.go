@@ -140,7 +140,8 @@ func (s *Store) get(ctx context.Context, number int64) (*parameter, error) {
 	if number != 0 {
 		return read, nil
 	}
-	// A read can be older than the read before it, which would look like another writer's change.
+	// Keep the earlier result if this read is stale, because an older version would look like another
+	// writer's change.
 	if last := s.lastRead.Load(); last != nil && read.number < last.number && read.modified < last.modified {
 		return last, nil
 	}

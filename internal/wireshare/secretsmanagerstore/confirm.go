@@ -2,6 +2,7 @@ package secretsmanagerstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -32,7 +33,7 @@ func (p *publication) confirm(ctx context.Context) error {
 		_, version, err := p.value(ctx)
 		switch {
 		case isNotFound(err):
-			return err, nil
+			return errors.New("reads do not return the secret yet"), nil
 		case err != nil:
 			return nil, awscall.Unconfirmed(written, err)
 		case version == p.version:
@@ -47,8 +48,8 @@ func (p *publication) confirm(ctx context.Context) error {
 				return nil, awscall.Unconfirmed(written, err)
 			}
 			if found.current != p.version && found.current != "" {
-				return nil, fmt.Errorf("%w: %s was published, but another writer replaced it with "+
-					"version %s", wireshare.ErrOverwritten, written, found.current)
+				return nil, fmt.Errorf("%w: %s was published, but AWS returns version %s as current. %s",
+					wireshare.ErrOverwritten, written, found.current, awscall.LagAdvice)
 			}
 		}
 		return fmt.Errorf("reads return version %s", version), nil
@@ -59,15 +60,13 @@ func (p *publication) confirm(ctx context.Context) error {
 // to print, because they reveal nothing about a document.
 func (p *publication) lostRace(current string) error {
 	if current == "" {
-		return fmt.Errorf("%w: %s has no current version any more, it was %s",
-			wireshare.ErrChanged, p.site.Subject, p.from)
+		return awscall.Changed(p.site.Subject + " has no current version any more, it was " + p.from)
 	}
 	if p.from == "" {
-		return fmt.Errorf("%w: %s had no current version, now it is %s",
-			wireshare.ErrChanged, p.site.Subject, current)
+		return awscall.Changed(p.site.Subject + " had no current version, now it is " + current)
 	}
-	return fmt.Errorf("%w: the current version of %s was %s, now it is %s",
-		wireshare.ErrChanged, p.site.Subject, p.from, current)
+	return awscall.Changed(fmt.Sprintf("the current version of %s was %s, now it is %s",
+		p.site.Subject, p.from, current))
 }
 
 // notPublished marks a failure after which AWSCURRENT is known not to have moved, whatever else was

@@ -69,9 +69,8 @@ func (s *Store) deletable(ctx context.Context, expected string) (state, error) {
 	case found.replicas.exist():
 		return found, s.replicated(found)
 	case found.current == "" || found.current != expected:
-		return found, fmt.Errorf("%w: the current version of %s is %q, not %q, so the secret was not "+
-			"deleted",
-			wireshare.ErrChanged, s.site.Subject, found.current, expected)
+		return found, awscall.Changed(fmt.Sprintf("the current version of %s is %q, not %q, so the "+
+			"secret was not deleted", s.site.Subject, found.current, expected))
 	}
 	return found, nil
 }

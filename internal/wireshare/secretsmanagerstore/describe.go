@@ -73,7 +73,7 @@ func (s *Store) describeVisible(ctx context.Context) (*secretsmanager.DescribeSe
 		return nil, err
 	}
 	return nil, fmt.Errorf("DescribeSecret does not find %s, although GetSecretValue does. %s",
-		s.site.Subject, howToOutwaitLag)
+		s.site.Subject, awscall.LagAdvice)
 }
 
 // cachedState returns the result of the last describe, or calls describe. A stale result is safe,

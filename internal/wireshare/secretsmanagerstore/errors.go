@@ -51,7 +51,7 @@ func subject(config Config) string {
 type ScheduledError struct {
 	// Subject names the secret; SecretID is what the restore call takes.
 	Subject, SecretID, Region string
-	// Date is when the deletion was requested. The service does not describe the end of the window.
+	// Date is when the deletion was requested. DescribeSecret does not give the deadline.
 	Date time.Time
 	// ours means that Delete requested the deletion.
 	ours bool
@@ -60,9 +60,10 @@ type ScheduledError struct {
 // Error names the date and the call that restores the secret.
 func (e *ScheduledError) Error() string {
 	return fmt.Sprintf("%s is scheduled for deletion and was not changed. The deletion was requested at %s. "+
-		"A forced deletion can take two minutes and cannot be undone: wait, and try again. Otherwise, to restore the "+
-		"secret, run:%s",
-		e.Subject, e.Date.UTC().Format(time.RFC3339), e.restore())
+		"%s: this may be the old copy of a store that has moved.\n\n"+
+		"A forced deletion can take two minutes and cannot be undone: wait, and try again. Otherwise, if the "+
+		"deletion was a mistake, restore the secret:%s",
+		e.Subject, e.Date.UTC().Format(time.RFC3339), awscall.CheckLocation, e.restore())
 }
 
 // restore returns the command that cancels the deletion.
@@ -82,8 +83,9 @@ type BinaryError struct{ Subject string }
 
 // Error names the secret and the remedy.
 func (e *BinaryError) Error() string {
-	return e.Subject + " is stored as binary (SecretBinary) and was not changed. Publish to " +
-		"another secret. If the value overwrote an authority, " + wireshare.HowToRestoreVersion
+	return e.Subject + " is stored as binary (SecretBinary) and was not changed. " +
+		awscall.CheckLocation + ". For a first publish, choose an unused name. Only if this secret " +
+		"has held the authority before, " + wireshare.HowToRestoreVersion
 }
 
 // Unwrap returns wireshare.ErrNotText.
@@ -99,26 +101,27 @@ type ReplicaError struct {
 
 func (e *ReplicaError) crossAccount() bool { return e.PrimaryRegion == "" }
 
-// Error names the place to publish in.
+// Error says where the primary secret is.
 func (e *ReplicaError) Error() string {
 	if e.crossAccount() {
-		return fmt.Sprintf("%s is a replica, so its value is read-only. Publish or delete its "+
-			"primary secret %s, which is in another account", e.Subject, e.PrimaryARN)
+		return fmt.Sprintf("%s is a replica, so its value is read-only. Check the store's "+
+			"account: the primary secret is %s, in another account", e.Subject, e.PrimaryARN)
 	}
-	return fmt.Sprintf("%s is a replica and is read-only. Publish or delete the secret in its "+
-		"primary region %s; if secret_id is an ARN, use the primary secret's ARN",
+	return fmt.Sprintf("%s is a replica and is read-only. Check the store's region: the secret has the "+
+		"primary region %s. If secret_id is an ARN, use the primary secret's ARN",
 		e.Subject, e.PrimaryRegion)
 }
 
 // AbsentError says that no secret has the configured ARN. That never means "nothing published",
-// because the ARN may lack its suffix or name the wrong region. It wraps wireshare.ErrStoreNotFound.
+// because the ARN may lack its suffix or name the wrong region.
 type AbsentError struct{ Subject string }
 
 // Error names the secret and the remedy.
 func (e *AbsentError) Error() string {
 	return e.Subject + " does not exist, and a secret cannot be created by its ARN. Check the " +
-		"ARN, including its six-character suffix. To create the secret, remove the resource " +
-		"from state and set secret_id to a plain name"
+		"ARN, including its six-character suffix. If the secret is new, " + awscall.LagAdvice + ". " +
+		`If the secret was deleted, follow "A lost store" in the provider's guide "Repair billet's CA". ` +
+		"For a new deployment, set secret_id to a plain name"
 }
 
 // Unwrap gives wireshare.ErrStoreNotFound.

@@ -88,12 +88,10 @@ func (p *publication) create(ctx context.Context) (createdEmpty bool, err error)
 // command fails if the secret exists.
 func (s *Store) howToCreateEmpty() string {
 	command := []string{"secretsmanager", "create-secret", "--name", s.config.SecretID}
-	advice := "Add --kms-key-id if the store has its own key, and --tags if a policy requires tags:"
 	if s.config.KMSKeyID != "" {
 		command = append(command, "--kms-key-id", s.config.KMSKeyID)
-		advice = "Add --tags if a policy requires tags:"
 	}
-	return "If the secret should exist, check its name, region and account. If they are right and " +
-		"this role must not create secrets, create the secret with other credentials, and try again. " +
-		advice + paste.Block(awscall.Command(s.config.Region, command...))
+	return awscall.CheckLocation + ". If the secret is new, " + awscall.LagAdvice +
+		". If this role must not create secrets, add any missing --kms-key-id and --tags, run this " +
+		"with other credentials, and try again:" + paste.Block(awscall.Command(s.config.Region, command...))
 }

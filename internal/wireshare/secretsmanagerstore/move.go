@@ -50,7 +50,7 @@ func (p *publication) moveOnce(ctx context.Context) error {
 		_, err = p.client.UpdateSecretVersionStage(ctx, input, func(o *secretsmanager.Options) {
 			o.Retryer = awscall.RefusedOnly(o.Retryer)
 		})
-		return awscall.Code(err) == codeNotFound // The version was put a moment ago.
+		return awscall.Code(err) == codeNotFound // Retry: a new version may not be visible yet.
 	})
 	return p.requests.Add(p.site, "UpdateSecretVersionStage", err)
 }

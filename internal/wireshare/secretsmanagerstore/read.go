@@ -14,8 +14,6 @@ import (
 // visibleAttempts limits the repeats of a read that misses what another call has shown.
 const visibleAttempts = 3
 
-const howToOutwaitLag = "Secrets Manager is eventually consistent, so try again in a minute"
-
 // ReadAuthority returns the document at AWSCURRENT and its version ID, normally in one call. If the
 // value is not found, DescribeSecret tells four cases apart: no secret, a secret without a value, a
 // secret with only a pending value, and a value that is not visible yet. Only the first three give
@@ -49,7 +47,7 @@ func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, e
 		case found.current == "":
 			return nil, "", wireshare.ErrNoAuthority
 		case attempt == visibleAttempts:
-			return nil, "", fmt.Errorf("DescribeSecret lists a value that cannot be read yet: %w\n\n%s", err, howToOutwaitLag)
+			return nil, "", fmt.Errorf("DescribeSecret lists a value that cannot be read yet: %w", err)
 		}
 		if err := s.sleep(ctx, awscall.Delays()[attempt-1]); err != nil {
 			return nil, "", err

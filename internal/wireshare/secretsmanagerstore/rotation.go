@@ -15,7 +15,8 @@ func (s *Store) RotationWarning() string {
 	command := func(call string) string {
 		return paste.Block(awscall.Command(s.config.Region, "secretsmanager", call, "--secret-id", s.config.SecretID))
 	}
-	// A mistyped store may name a secret whose owner depends on the rotation.
+	// The read-only command comes first, because a mistyped name may select someone else's secret, which
+	// needs its rotation.
 	return "Automatic rotation is enabled, which overwrites this secret. Check whose secret it is:" +
 		command("describe-secret") + "If the secret is billet's, exempt it from rotation rules, and run:" +
 		command("cancel-rotate-secret")
@@ -23,5 +24,6 @@ func (s *Store) RotationWarning() string {
 
 // LookUpRotation implements wireshare.RotationReporter.
 func (s *Store) LookUpRotation(ctx context.Context) {
-	_, _ = s.cachedState(ctx) // the caller refuses the value anyway, and a reader may lack this permission
+	// Ignore a failure: the caller is already reporting an error, and a reader may lack DescribeSecret.
+	_, _ = s.cachedState(ctx)
 }

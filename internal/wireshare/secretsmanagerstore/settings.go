@@ -10,6 +10,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
@@ -23,7 +24,7 @@ func (c Config) Settings() awssettings.Settings {
 func (s *Store) ReadSettings(ctx context.Context) (awssettings.Settings, error) {
 	found, err := s.cachedState(ctx)
 	if err == nil && !found.exists {
-		err = fmt.Errorf("DescribeSecret does not find %s", s.site.Subject)
+		err = fmt.Errorf("DescribeSecret does not find %s. %s", s.site.Subject, awscall.LagAdvice)
 	}
 	return awssettings.Settings{
 		KMSKeyID: cmp.Or(found.kmsKeyID, DefaultKey), Description: found.description, Tags: found.tags,
