@@ -1,17 +1,12 @@
 """Checks that the controllers and the store agree, and returns the plan of rotate or retire."""
 
-from contextlib import suppress
-from dataclasses import asdict
-
-from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
 from ..module_utils.errors import Refusal, Result
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller, require_a_server, require_distinct
-from ..plugin_utils.inventory import is_set
 from ..plugin_utils.listeners import require_signer
-from ..plugin_utils.plans import must_answer, order_restarts, plan_retirement, plan_rotation
+from ..plugin_utils.plans import CheckedPlan, must_answer, order_restarts, plan_retirement, plan_rotation
 
 PLANNERS = {"rotate": plan_rotation, "retire": plan_retirement}
 
@@ -37,12 +32,18 @@ class ActionModule(Check):
         warnings = self.pool_warnings(hosts) if playbook == "rotate" else []
         for warning in warnings:
             Display().warning(warning)
-        return {
-            **asdict(plan),
-            "restarts": restarts,
-            "must_answer": must_answer(plan, controllers),
-            "reminders": [f"Warning: {warning}" for warning in warnings],
-        }
+        checked = CheckedPlan(
+            active=plan.active,
+            old=plan.old,
+            new=plan.new,
+            signer=plan.signer,
+            signer_certificate=plan.signer_certificate,
+            steps=plan.steps,
+            restarts=restarts,
+            must_answer=must_answer(plan, controllers),
+            reminders=[f"Warning: {warning}" for warning in warnings],
+        )
+        return dict(checked)
 
     def pool_warnings(self, controllers: list[str]) -> list[str]:
         pools = [host for host in controllers if self.has_pool(host)]
@@ -52,13 +53,6 @@ class ActionModule(Check):
             'overlap" in the provider\'s guide "Rotate billet\'s CA".'
         )
         return [warning] if pools else []
-
-    def has_pool(self, controller: str) -> bool:
-        # A rotation does not need the inventory's pool, so a locked vault there must not stop the run.
-        with suppress(AnsibleError):
-            if is_set(self.other_host(controller), "server", "pool"):
-                return True
-        return bool(self.host_variable(controller, "_controller").get("has_pool"))
 
     def named_active(self, hosts: list[str]) -> set[str]:
         name = "authority_active_controller"

@@ -12,8 +12,9 @@ from ..module_utils.errors import Refusal, Result
 from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.inventory import has_node
+from ..plugin_utils.plans import CheckedPlan
 from ..plugin_utils.renewal import Progress, State
-from ..plugin_utils.uninspected import Uninspected, explain_refusal
+from ..plugin_utils.uninspected import Uninspected
 from ..plugin_utils.variables import Unloadable, Unresolved
 
 NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
@@ -26,7 +27,7 @@ def host_names(hosts: Iterable[str]) -> set[str]:
 
 class ActionModule(Check):
     def perform(
-        self, plan: Result, hosts: list[str], doubtful: list[str], unloadable: list[str], abandoned: list[str]
+        self, plan: CheckedPlan, hosts: list[str], doubtful: list[str], unloadable: list[str], abandoned: list[str]
     ) -> Result:
         """hosts, doubtful and unloadable are the result of find_nodes."""
         unknown = [name for name in abandoned if name not in hosts and name not in unloadable]
@@ -37,7 +38,7 @@ class ActionModule(Check):
             )
         results = {host: self.host_variable(host, "_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
-        # Only the list of admitted nodes can suggest that these hosts are nodes.
+        # A doubtful host that did not answer counts as no node, unless billet's list makes the host a suspect.
         unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
         progress.update({host: Progress(State.NOT_A_NODE, "not inspected") for host in unasked})
         uninspected = Uninspected([host for host in unloadable if host not in abandoned], unasked)
@@ -58,8 +59,7 @@ class ActionModule(Check):
 
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned})
         comparison = self.compare_admissions(plan, progress)
-        unaccounted = self.without_judged_nodes(comparison, progress, uninspected)
-        suspects = uninspected.suspects(configured, unaccounted)
+        suspects = uninspected.suspects(configured, self.drop_explained_nodes(comparison, progress, uninspected))
         failures = {host: self.read_progress(results[host]) for host in suspects.unasked}
         report = renewal.summarize(progress | failures, comparison.caveats())
         reported = host_names(progress) | self.node_names([*unloadable, *(h for h in hosts if not progress[h].names)])
@@ -67,7 +67,7 @@ class ActionModule(Check):
         for warning in warnings:
             Display().warning(warning)
             report.append(f"Warning: {warning}")
-        reasons = explain_refusal(suspects, configured, unaccounted)
+        reasons = suspects.explain_refusal()
         if any(p.state in renewal.REMEDIES for p in progress.values()):
             reasons.append(
                 "The retirement would disconnect the nodes that are not ready. To give a node up, add its name to "
@@ -86,27 +86,28 @@ class ActionModule(Check):
             return {"failed": True, "msg": message, "report": report, "_ansible_verbose_always": True}
         return {"report": report, "reminders": [f"Warning: {reminder}" for reminder in comparison.reminders()]}
 
-    def compare_admissions(self, plan: Result, progress: dict[str, Progress]) -> admissions.Comparison:
+    def compare_admissions(self, plan: CheckedPlan, progress: dict[str, Progress]) -> admissions.Comparison:
         controllers = [plan["active"], *plan["steps"]]
         results = {self.installation(host): self.host_variable(host, "_admissions") for host in controllers}
         return admissions.compare(results, {name for verdict in progress.values() for name in verdict.names})
 
-    def without_judged_nodes(
+    def drop_explained_nodes(
         self, comparison: admissions.Comparison, progress: dict[str, Progress], uninspected: Uninspected
     ) -> admissions.Comparison:
-        """Leaves out the unseen nodes whose hosts are given up, or are refused for a reason of their own."""
-        judged = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
-        accounted = self.node_names(judged) - self.node_names(uninspected.unloadable + uninspected.unasked)
-        return replace(comparison, unseen=[name for name in comparison.unseen if name not in accounted])
+        """An unseen node casts no suspicion on other hosts if its own host is given up or is not ready."""
+        hosts = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
+        explained = self.node_names(hosts) - self.node_names(uninspected.unloadable + uninspected.unasked)
+        return replace(comparison, unseen=[name for name in comparison.unseen if name not in explained])
 
     def installation(self, controller: str) -> admissions.Installation:
         settings = self.host_variable(controller, "_installation")
         return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
 
     def may_have_node(self, unloadable_host: str) -> bool:
-        """A billet_config that cannot be computed may take its node from the file that cannot be loaded.
+        """Returns whether the host's readable variables suggest a node.
 
-        In the group all, such a billet_config says nothing, because unrelated hosts inherit that value too.
+        A billet_config that cannot be computed suggests a node, because its node section may come from the
+        unreadable file. The group all is the exception, because unrelated hosts inherit its variables too.
         """
         sources = self.source_reader.read(unloadable_host)
         shared, own = self.readable_configs(sources, sources.shared), self.readable_configs(sources, sources.own)
@@ -126,11 +127,7 @@ class ActionModule(Check):
                 names.update(config.text("billet_config", "node", "name") for config in configs)
         return names
 
-    def has_pool(self, controller: str) -> bool:
-        """The inventory and the controller's own file can each name a pool."""
-        return any((self.host_variable(controller, name) or {}).get("has_pool") for name in ("_controller", "_node"))
-
-    def is_true(self, plan: Result, name: str) -> bool:
+    def is_true(self, plan: CheckedPlan, name: str) -> bool:
         # hostvars lacks the variables of import_playbook.
         value = self.host_variable(plan["active"], name)
         return bool(boolean(self.host.lookup(name) if value is None else value, strict=False))

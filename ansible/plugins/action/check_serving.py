@@ -5,11 +5,11 @@ from ..module_utils.errors import Refusal, Result
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller
 from ..plugin_utils.listeners import presented_certificate, require_signer
-from ..plugin_utils.plans import Restart
+from ..plugin_utils.plans import CheckedPlan, Restart
 
 
 class ActionModule(Check):
-    def perform(self, plan: Result, restart: Restart) -> Result:
+    def perform(self, plan: CheckedPlan, restart: Restart) -> Result:
         self.refusal_advice = restart["failure_advice"]
         controllers = {
             host: Controller.from_result(host, self.host_variable(host, "_controller")) for host in plan["steps"]

@@ -9,7 +9,7 @@ author: The terraform-provider-billet maintainers
 """
 
 import subprocess
-from typing import List
+from typing import Dict, List
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -37,17 +37,18 @@ def read(module: AnsibleModule) -> Result:
         raise Refusal(f"billet did not answer within {TIMEOUT_SECONDS} seconds") from error
     if run.returncode != 0:
         raise Refusal(run.stderr.decode(errors="replace").strip() or f"billet exited with status {run.returncode}")
-    return {"admitted": parse_admitted(run.stdout.decode(errors="replace"))}
+    return parse_list(run.stdout.decode(errors="replace"))
 
 
-def parse_admitted(output: str) -> List[str]:
+def parse_list(output: str) -> Dict[str, List[str]]:
     """billet prints a table, which ends at a blank line, or one sentence if it has no rows."""
     if output.startswith("No nodes"):
-        return []
+        return {"admitted": [], "unapproved": []}
     header, *rows = (line.split() for line in output.partition("\n\n")[0].strip().split("\n"))
     if header[:3] != ["NODE", "FINGERPRINT", "STATE"]:
         raise Refusal("billet printed an unknown table")
-    return [row[0] for row in rows if "approved" in row[1:3]]
+    admitted = [row[0] for row in rows if "approved" in row[1:3]]
+    return {"admitted": admitted, "unapproved": [row[0] for row in rows if row[0] not in admitted]}
 
 
 if __name__ == "__main__":

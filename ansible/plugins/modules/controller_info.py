@@ -54,7 +54,11 @@ def read_status(module: AnsibleModule) -> Result:
 
 
 def may_be_stale(status: Result, overlap: Optional[str]) -> bool:
-    """rotate records the overlap after its publish, and retire removes that record after its publish."""
+    """Returns whether the store shows a version that a finished publish has replaced.
+
+    overlap is the content of the file authority-overlap. rotate writes that file only after publishing
+    the rotation, and retire removes the file only after publishing the retirement.
+    """
     local, published = status["local"], status["published"]
     if local.get("previous_fingerprint"):
         return bool(overlap == local["fingerprint"] and published.get("fingerprint") == local["previous_fingerprint"])

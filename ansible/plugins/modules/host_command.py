@@ -17,7 +17,7 @@ from ..module_utils.host_command import STALE_READ_PAUSES, TARGET_ARGUMENT, Comm
 def run(module: AnsibleModule) -> Result:
     command = module.params["command"]
     if module.check_mode and command != "status":
-        return {"skipped": True}
+        raise Refusal(f"The {command} command cannot run in check mode.")
     try:
         report = run_until_fresh(module)
     except CommandFailed as failure:
@@ -31,7 +31,10 @@ def run(module: AnsibleModule) -> Result:
 
 
 def run_until_fresh(module: AnsibleModule) -> Result:
-    """Repeats the whole command, because a fresh read does not show that the next read will be fresh."""
+    """Repeats the command while the store returns the superseded authority.
+
+    Waiting for one fresh read first would not help, because the command's own read could be stale again.
+    """
     superseded = module.params["superseded"]
     flags = [f"--{name}={value}" for name, value in module.params["flags"].items()]
     for _ in attempts():
@@ -55,7 +58,7 @@ if __name__ == "__main__":
         "flags": {"type": "dict", "default": {}},
         # Replaces the command's refusal of --fingerprint, a flag that the playbook's user has not typed.
         "mismatch_remedy": {"type": "str"},
-        # The authority that the store is known to hold no longer. A read that returns this authority is stale.
+        # The fingerprint that an earlier publish has replaced. A read that returns this fingerprint is stale.
         "superseded": {"type": "str"},
     }
     run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), run)

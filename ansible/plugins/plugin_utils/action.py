@@ -1,6 +1,7 @@
 """What this collection's action plugins share."""
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from functools import cached_property, reduce
 from typing import Any
 
@@ -9,6 +10,7 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.vars import combine_vars
 
 from ..module_utils.errors import Refusal, Result
+from .inventory import is_set
 from .variable_sources import Source, SourceReader, Sources
 from .variables import Unloadable, Variables
 
@@ -57,8 +59,19 @@ class Action(ActionBase):
             raise Unloadable(f"The variables of {host} cannot be loaded.") from error
         return self.with_templar(values)
 
+    def has_pool(self, controller: str) -> bool:
+        """Returns whether the inventory or the controller's own billet.yaml sets server.pool."""
+        # billet.yaml is checked too, so an encrypted value in the inventory need not stop the run.
+        with suppress(AnsibleError):
+            if is_set(self.other_host(controller), "server", "pool"):
+                return True
+        return any((self.host_variable(controller, name) or {}).get("has_pool") for name in ("_controller", "_node"))
+
     def readable_configs(self, sources: Sources, chosen: Iterable[Source]) -> list[Variables]:
-        """Returns a host's readable variables once for each chosen source that sets billet_config, with that value."""
+        """Returns one set of variables for each billet_config that the chosen sources define.
+
+        Each set holds all of the host's readable variables, because a billet_config can refer to any of them.
+        """
         merged = reduce(combine_vars, sources.shared + sources.own, {"groups": self.variables["groups"]})
         configs = [source["billet_config"] for source in chosen if "billet_config" in source]
         return [self.with_templar({**merged, "billet_config": config}) for config in configs]

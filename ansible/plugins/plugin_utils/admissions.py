@@ -51,12 +51,19 @@ class Installation:
 class Comparison:
     # The admitted nodes for which no host showed a certificate.
     unseen: list[str]
+    # The nodes that showed a certificate, and that have no row in any list. billet adds a row for each
+    # node that it certifies and deletes no row, so such a node shows that the ledger has lost rows.
+    unlisted: list[str]
     # A controller that lists each admitted node. With SQLite, each controller has its own list.
     admitted_by: Mapping[str, Installation]
     # Why a list could not be read, or empty.
     failure: str
     # The controller on which to read the list by hand after a failure.
     unread: Installation
+
+    def accounts_for_every_node(self) -> bool:
+        """Returns whether the lists show that no node runs on a host that was not inspected."""
+        return not (self.unseen or self.unlisted or self.failure)
 
     def caveats(self) -> list[str]:
         """Returns the sentences that qualify the count of ready nodes."""
@@ -102,9 +109,13 @@ def compare(results: Mapping[Installation, Result | None], shown: Collection[str
     admitted_by = {name: billet for billet in reversed(lists) for name in lists[billet].get("admitted", [])}
     failed = [billet for billet, result in lists.items() if "admitted" not in result]
     failures = [f"{billet.host}: {shorten(describe_failure(lists[billet]))}" for billet in failed]
+    failure = "; ".join(failures) if lists else "billet runs on no controller"
+    # "billet nodes deny" revokes no certificate, so a working node can have a row that is not approved.
+    unapproved = [name for result in lists.values() for name in result.get("unapproved", [])]
     return Comparison(
         unseen=sorted(set(admitted_by).difference(shown)),
+        unlisted=[] if failure else sorted(set(shown).difference(admitted_by, unapproved)),
         admitted_by=admitted_by,
-        failure="; ".join(failures) if lists else "billet runs on no controller",
+        failure=failure,
         unread=next(iter(failed or results)),
     )

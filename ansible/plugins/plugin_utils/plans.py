@@ -41,6 +41,21 @@ class Restart(TypedDict):
     failure_advice: str
 
 
+class CheckedPlan(TypedDict):
+    """The result of check_controllers, which later tasks receive as _plan. It begins with the fields of Plan."""
+
+    active: str
+    old: str | None
+    new: str | None
+    signer: str
+    signer_certificate: str
+    steps: dict[str, dict[str, str]]
+    restarts: list[Restart]
+    must_answer: bool
+    # The warnings to repeat in the playbook's last message.
+    reminders: list[str]
+
+
 def plan_rotation(controllers: Sequence[Controller], old: str, named_active: set[str]) -> Plan:
     held = copies(controllers)
     if any(copy.previous and copy.fingerprint == old for copy in held):

@@ -68,7 +68,7 @@ REMEDIES = {
     State.LEFT_EARLIER: "Correct the failure that Ansible reported above.",
 }
 
-# The states whose remedy can be a new certificate.
+# The states whose remedy mentions a new certificate. The report then adds HOW_TO_ISSUE.
 ISSUING = {
     State.NOT_RENEWED,
     State.EXPIRED,

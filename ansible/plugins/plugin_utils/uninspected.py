@@ -16,19 +16,20 @@ SHOW_ERROR = '"ansible-inventory -i INVENTORY --host NAME" shows the error.'
 
 @dataclass(frozen=True)
 class Uninspected:
-    """Hosts outside billet's groups, which are not given up."""
+    """The hosts outside billet's groups that retire could not inspect, except those that the user has given up."""
 
-    # Their variables cannot be loaded, so Ansible can run no task on them.
+    # The hosts whose variables cannot be loaded. Ansible can run no task on these hosts.
     unloadable: list[str]
-    # Their billet_config cannot be computed, and they did not answer.
+    # The hosts that did not answer, and whose billet_config cannot be computed.
     unasked: list[str]
 
-    def suspects(self, configured: Collection[str], comparison: Comparison) -> Uninspected:
-        """Returns the hosts that stop the run. A readable source gives a node to the hosts in configured."""
-        # A node's name need not be its host's name, so an admitted node can belong to any of the hosts.
-        if comparison.unseen or comparison.failure:
-            return self
-        return Uninspected([host for host in self.unloadable if host in configured], [])
+    def suspects(self, configured: Collection[str], comparison: Comparison) -> Suspects:
+        """configured holds the unloadable hosts whose readable variables suggest a node."""
+        configured = [host for host in self.unloadable if host in configured]
+        if comparison.accounts_for_every_node():
+            return Suspects(configured, [], configured, comparison)
+        # A node's name need not be its host's name, so the missing node can be on any of the hosts.
+        return Suspects(self.unloadable, self.unasked, configured, comparison)
 
     def warnings(self) -> list[str]:
         warnings = []
@@ -45,28 +46,46 @@ class Uninspected:
         return warnings
 
 
-def explain_refusal(suspects: Uninspected, configured: Collection[str], comparison: Comparison) -> list[str]:
-    """Returns the sentences of the refusal, or no sentences if there are no suspects."""
-    findings, remedies = [], []
-    if suspects.unloadable:
-        findings.append(f"These hosts may be nodes, but their variables cannot be loaded {count(suspects.unloadable)}")
-        remedies.append(f"Pass the vault password, or repair the variable file; {SHOW_ERROR}")
-    if suspects.unasked:
-        findings.append(f"These hosts may be nodes, but could not be inspected {count(suspects.unasked)}")
-        remedies.append("The report says why each host could not be inspected.")
-    if not findings:
-        return []
-    remedies.append(
-        "If a host is not a node, or you want to give its node up, add its inventory name to authority_abandoned_nodes."
-    )
-    if nodes := [host for host in suspects.unloadable if host in configured]:
-        findings.append(f"billet_config has a node section, or cannot be computed, for {abbreviate(nodes)}.")
-    if comparison.unseen:
-        findings.append(f"{UNSEEN} {count(comparison.unseen)}")
-        remedies.append(comparison.clear_advice(comparison.unseen))
-    if comparison.failure:
-        findings.append(f"{UNREAD}, so billet may have admitted any of these hosts.")
-    return findings + remedies
+@dataclass(frozen=True)
+class Suspects:
+    """The uninspected hosts that may be nodes and therefore stop the run, with the evidence."""
+
+    unloadable: list[str]
+    unasked: list[str]
+    # The unloadable hosts whose readable variables suggest a node.
+    configured: list[str]
+    comparison: Comparison
+
+    def explain_refusal(self) -> list[str]:
+        """Returns the sentences of the refusal, or no sentences if there are no suspects."""
+        findings, remedies = [], []
+        if self.unloadable:
+            findings.append(f"These hosts may be nodes, but their variables cannot be loaded {count(self.unloadable)}")
+            remedies.append(f"Pass the vault password, or repair the variable file; {SHOW_ERROR}")
+        if self.unasked:
+            findings.append(f"These hosts may be nodes, but could not be inspected {count(self.unasked)}")
+            remedies.append("The report says why each host could not be inspected.")
+        if not findings:
+            return []
+        remedies.append(
+            "If a host is not a node, or you want to give its node up, add its inventory name to "
+            "authority_abandoned_nodes."
+        )
+        if self.configured:
+            findings.append(
+                f"billet_config has a node section, or cannot be computed, for {abbreviate(self.configured)}."
+            )
+        if unseen := self.comparison.unseen:
+            findings.append(f"{UNSEEN} {count(unseen)}")
+            remedies.append(self.comparison.clear_advice(unseen))
+        if unlisted := self.comparison.unlisted:
+            findings.append(
+                f"billet's list of admitted nodes lacks nodes that retire inspected {count(unlisted)} The list is "
+                "incomplete, as after a lost ledger, so billet may have admitted any of these hosts too."
+            )
+        if self.comparison.failure:
+            findings.append(f"{UNREAD}, so billet may have admitted any of these hosts.")
+        return findings + remedies
 
 
 def count(names: Sequence[str]) -> str:

@@ -4,7 +4,7 @@ import pytest
 from support import run_action
 
 from plugins.module_utils.errors import Refusal
-from plugins.modules.admission_info import parse_admitted
+from plugins.modules.admission_info import parse_list
 from plugins.plugin_utils.admissions import Installation
 from plugins.plugin_utils.renewal import Progress, State
 
@@ -20,14 +20,14 @@ Compare a fingerprint against what the node printed on its own console, then:
 
 
 def test_only_approved_nodes_are_admitted():
-    assert parse_admitted(TABLE) == ["by-hand", "issued"]
-    assert parse_admitted("No nodes are waiting to be approved.\n") == []
+    assert parse_list(TABLE) == {"admitted": ["by-hand", "issued"], "unapproved": ["approved", "stranger"]}
+    assert parse_list("No nodes are waiting to be approved.\n") == {"admitted": [], "unapproved": []}
 
 
 @pytest.mark.parametrize("output", ["", "\n", "usage: billet nodes", '{"nodes": []}'])
 def test_unknown_output_is_not_an_empty_list(output):
     with pytest.raises(Refusal):
-        parse_admitted(output)
+        parse_list(output)
 
 
 @pytest.mark.parametrize("text", ["two words", "it's", "$HOME;*"])

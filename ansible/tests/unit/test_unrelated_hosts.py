@@ -38,13 +38,16 @@ def _vaults(monkeypatch):
     monkeypatch.setattr(support.HostVars, "__getitem__", load)
 
 
-def retire(others, admissions, abandoned=(), n1=READY):
+def retire(others, admissions, abandoned=(), n1=READY, standby=None):
     """Runs both actions on the controller a, the node n1 and the other hosts, which are in no group."""
     hostvars = {"a": {"_node": SERVER, "_admissions": admissions, **INSTALLED}, "n1": {"_node": n1}, **others}
-    variables = {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": ["a", "n1"]}}
+    controllers = ["a", "b"] if standby else ["a"]
+    if standby:
+        hostvars["b"] = {"_node": SERVER, "_admissions": standby, **INSTALLED}
+    variables = {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": [*controllers, "n1"]}}
     found = run_action("find_nodes", variables, groups=["ours"])
     candidates = {key: found[key] for key in ("hosts", "doubtful", "unloadable")}
-    plan = {"active": "a", "restarts": ["a"], "steps": {"a": {}}}
+    plan = {"active": "a", "restarts": ["a"], "steps": dict.fromkeys(controllers)}
     return run_action("check_nodes", variables, plan=plan, abandoned=abandoned, **candidates)
 
 
@@ -96,7 +99,7 @@ READABLE = [
 ]
 LISTS = [
     (admitted(), False),
-    ({"admitted": []}, False),
+    ({"admitted": []}, True),
     (admitted("vault"), True),
     (admitted("another-name"), True),
     ({"msg": "no DSN"}, True),
@@ -118,7 +121,8 @@ def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node
         for part in ("cannot be loaded (1): vault.", "vault password", "repair", "authority_abandoned_nodes"):
             assert part in message
         assert ("billet_config has a node section" in message) is config_suggests
-        assert ("billet nodes deny" in message) is (list_suggests and "admitted" in admissions)
+        assert ("billet nodes deny" in message) is (len(admissions.get("admitted", [])) > 1)
+        assert ("lacks nodes" in message) is (admissions == {"admitted": []})
         assert ("could not be read" in message) is ("admitted" not in admissions)
 
 
@@ -133,6 +137,52 @@ def test_a_host_that_could_not_be_asked_is_skipped_only_if_every_admitted_node_w
     if not result["passed"]:
         assert "could not be inspected (1): r1." in result["msg"]
         assert "not a node (1): a." in result["report"]
+
+
+# The controllers' lists, each paired with whether the lists together have a row for the node n2.
+ROWS = {
+    "approved": (admitted("n2"), admitted("n2"), True),
+    "approved by the other controller": (admitted(), {"admitted": ["n2"]}, True),
+    "denied or pending": (admitted() | {"unapproved": ["n2"]}, {"skipped": True}, True),
+    "restored from an older backup": (admitted(), admitted(), False),
+    "on a stopped controller": (admitted(), {"skipped": True}, False),
+    "only a different node is denied": (admitted() | {"unapproved": ["n3"]}, {"admitted": []}, False),
+}
+# What the host x showed, paired with whether that is the certificate of n2.
+SHOWN = {
+    "ready": (Progress(State.READY, names=("n2",)), True),
+    "second node of the host": (Progress(State.READY, names=("n1", "n2")), True),
+    "not renewed": (Progress(State.NOT_RENEWED, names=("n2",)), True),
+    "loopback node": (Progress(State.READY, "needs no certificate"), False),
+    "node of a different deployment": (Progress(State.NOT_A_NODE, State.OTHER_DEPLOYMENT.value), False),
+}
+# Hosts that cannot be inspected, and that nothing else shows to be nodes.
+HIDDEN = {"none": {}, "unloadable": {"vault": {"group_vars/all": COMPUTED}}, "unasked": {"r1": COMPUTED}}
+
+
+@pytest.mark.parametrize("given_up", ["nothing", "x", "hidden"])
+@pytest.mark.parametrize("hidden", HIDDEN.values(), ids=HIDDEN)
+@pytest.mark.parametrize(("shown", "shows_n2"), SHOWN.values(), ids=SHOWN)
+@pytest.mark.parametrize(("active", "standby", "has_row"), ROWS.values(), ids=ROWS)
+def test_a_list_that_lacks_an_inspected_node_vouches_for_no_host(
+    active, standby, has_row, shown, shows_n2, hidden, given_up
+):
+    abandoned = {"nothing": [], "x": ["x"], "hidden": list(hidden)}[given_up]
+    x = {"billet_config": {"node": {"name": "n2"}}, "_node": shown.as_result()}
+    result = retire({"x": x, **hidden}, active, abandoned, standby=standby)
+
+    skips_a_host = bool(hidden) and given_up != "hidden"
+    incomplete = given_up != "x" and shows_n2 and not has_row
+    unseen = given_up != "x" and not shows_n2 and "n2" in active["admitted"] + standby.get("admitted", [])
+    unrenewed = given_up != "x" and shown.state is State.NOT_RENEWED
+    assert result["passed"] is not (unrenewed or (skips_a_host and (incomplete or unseen)))
+    assert ("lacks nodes that retire inspected (1): n2." in result.get("msg", "")) is (skips_a_host and incomplete)
+
+
+def test_an_unreadable_list_is_not_also_called_incomplete():
+    message = retire({"vault": {}}, {"admitted": []}, standby={"msg": "no DSN"})["msg"]
+    assert "could not be read" in message
+    assert "lacks nodes" not in message
 
 
 @pytest.mark.parametrize(("host", "passed"), [("r2", True), ("x.example.com", False)])
