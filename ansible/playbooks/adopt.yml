@@ -23,10 +23,9 @@
     _binary_source: >-
       {{ authority_binary_dir | default('') | expanduser | realpath }}/terraform-provider-billet_linux_{{ _host.architecture }}
     _mismatch_remedy: >-
-      authority_fingerprint is {{ _fingerprint }}, so nothing was adopted. After a rotation or its undo,
-      run "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run
-      this playbook again. Otherwise check authority_store and authority_region, and that
-      authority_fingerprint is not from another deployment.
+      Check authority_store and authority_region, and that authority_fingerprint is not from another
+      deployment. After a rotation or its undo, run "terraform apply" and then
+      "terraform output -json ansible_vars >authority.json", and run this playbook again.
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:

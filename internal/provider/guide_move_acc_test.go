@@ -260,7 +260,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 		t.Fatalf("the controller holds %s after a refused rotation, want %s", got, old)
 	}
 
-	d.play(runner, 0, guideRecipe(t, "ca-rotation", "Rotate"))
+	d.play(runner, 0, printedBlock(t, "ca-rotation", "Rotate", "authority.rotate"))
 	d.status(0, "ssm_parameter=/billet/ID")
 	harness.Wants(t, d.Plan(harness.Changes), "Published authority was rotated", d.fingerprint(), old)
 }

@@ -4,25 +4,21 @@
   vars:
     _status: "{{ _comparison.report }}"
   block:
+    # With the fingerprint, the command can tell a wrong host from a wrong store.
     - name: Read the authority
       billetdev.authority.host_command:
         command: status
         target: "{{ _target }}"
+        flags: { fingerprint: "{{ _fingerprint }}" }
+        mismatch_remedy: "{{ _mismatch_remedy }}"
       register: _comparison
 
-    - name: Check that the store holds the expected authority
-      ansible.builtin.assert:
-        that: _status.published.fingerprint | default('') == _fingerprint
-        fail_msg: >-
-          The store holds {{ _status.published.fingerprint | default('no authority') }}.
-          {{ _mismatch_remedy }}
-        quiet: true
-
-    - name: Check that the controller holds no different authority
+    - name: Check that the store holds an authority, and the controller no different authority
       ansible.builtin.assert:
         that: >-
+          'fingerprint' in _status.published and (
           _status.outcome == 'agree' or _status.local.stage == 'absent'
-          or (_status.local == _status.published and not _host.found.identity)
+          or (_status.local == _status.published and not _host.found.identity))
         fail_msg: "{{ _status.message | default('') }}"
         quiet: true
 

@@ -14,7 +14,8 @@ from ..plugin_utils.listeners import presented_certificate
 class ActionModule(Action):
     def perform(self, restart_command: str | list[str], **arguments: Any) -> Result:
         """The other arguments are those of the module with the same name."""
-        host, unit = arguments["target"]["host"], arguments["unit"]["name"]
+        target = arguments["target"]
+        host, unit = target["host"], arguments["unit"]["name"]
         result = self.run_module("controller_info", **arguments)
         if result["unit_state"] == ABSENT and not restart_command:
             raise Refusal(
@@ -28,7 +29,7 @@ class ActionModule(Action):
                 "authority_billet_config to the server's configuration file."
             )
         server = config.server
-        result.update(unit_name=unit, has_pool=server.has_pool, listen=None, presented=None)
+        result.update(unit_name=unit, store=target["store"], has_pool=server.has_pool, listen=None, presented=None)
         if server.serves_tls:
             probe = self.run_module("listener_info", listen=server.listen)
             result.update(listen=server.listen, presented=presented_certificate(probe, host, unit))

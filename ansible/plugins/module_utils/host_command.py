@@ -21,6 +21,20 @@ TARGET_ARGUMENT = {
 # AWS can return the previous version even after a different read has confirmed a write.
 STALE_READ_PAUSES = (1, 1, 2, 2, 4, 4, 8, 8)
 
+# The playbook's user has typed no flag, so a command's message needs the variable behind each flag.
+FLAG_VARIABLES = {
+    "--deployment": "authority_deployment",
+    "--store": "authority_store",
+    "--region": "authority_region",
+    "--state-dir": "authority_dir or billet_config",
+}
+
+
+def lag_advice(store: str) -> str:
+    """Returns what precedes the other remedies if the store may have returned an older version. A file cannot."""
+    advice = "AWS may be lagging behind a recent publish, so first repeat the same command. If it fails again: "
+    return "" if store.startswith("file=") else advice
+
 
 def attempts() -> Iterator[None]:
     """Yields once for each attempt at a read that may be stale, and pauses between the attempts."""
@@ -65,7 +79,15 @@ def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] =
         report = None
     # The status command reports a difference with exit status 2.
     if report is None or status not in ((0, 2) if command == "status" else (0,)):
-        raise CommandFailed(f"{failed} {stderr.strip() or f'The exit status was {status}.'}", report or {})
+        reason = name_variables(stderr.strip()) or f"The exit status was {status}."
+        raise CommandFailed(f"{failed} {reason}", report or {})
     if "inaccessible" in report:
         raise Refusal(f"{target['host']} was not restarted. {report['inaccessible']['remedy']}")
+    if status != 0 and "message" in report:
+        report["message"] = name_variables(report["message"])
     return report
+
+
+def name_variables(message: str) -> str:
+    sources = [f"{flag} from {variable}" for flag, variable in FLAG_VARIABLES.items() if flag in message]
+    return f"{message}\n\nThe playbook takes {', '.join(sources)}." if sources else message

@@ -27,7 +27,11 @@ def inspect(module: AnsibleModule) -> Result:
     if "fingerprint" not in status["published"]:
         raise Refusal(status["message"])
     if "fingerprint" not in status["local"]:
-        raise Refusal(f"{host} holds no authority in {state_dir}. Run billetdev.authority.adopt first.")
+        raise Refusal(
+            f"{host} holds no authority in {state_dir}. Check that {host} is a controller of this deployment, and "
+            "that authority_dir or billet_config names its state directory. If both are right, run "
+            "billetdev.authority.adopt first."
+        )
     require_owner(state_dir, module.params["user"])
 
     certificates = {status["local"]["fingerprint"]: read_certificates(os.path.join(state_dir, "ca/ca.crt"))[0]}

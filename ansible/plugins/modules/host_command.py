@@ -11,7 +11,14 @@ author: The terraform-provider-billet maintainers
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Refusal, Result, run_module
-from ..module_utils.host_command import STALE_READ_PAUSES, TARGET_ARGUMENT, CommandFailed, attempts, run_host_command
+from ..module_utils.host_command import (
+    STALE_READ_PAUSES,
+    TARGET_ARGUMENT,
+    CommandFailed,
+    attempts,
+    lag_advice,
+    run_host_command,
+)
 
 
 def run(module: AnsibleModule) -> Result:
@@ -21,13 +28,21 @@ def run(module: AnsibleModule) -> Result:
     try:
         report = run_until_fresh(module)
     except CommandFailed as failure:
-        remedy = module.params["mismatch_remedy"]
-        published = failure.report.get("published", {}).get("fingerprint")
-        if remedy and published not in (None, module.params["flags"]["fingerprint"]):
-            raise Refusal(f"The store holds {published}. {remedy}") from failure
+        refuse_mismatch(module, failure.report)
         raise
+    refuse_mismatch(module, report)
     advice = report.get("warnings", []) + ([report["message"]] if "message" in report else [])
     return {"changed": report["changed"], "report": report, "advice": advice}
+
+
+def refuse_mismatch(module: AnsibleModule, report: Result) -> None:
+    remedy, published = module.params["mismatch_remedy"], report.get("published", {}).get("fingerprint")
+    expected = module.params["flags"].get("fingerprint")
+    if remedy and published not in (None, expected):
+        raise Refusal(
+            f"The store holds {published}. authority_fingerprint is {expected}, so nothing was adopted. "
+            f"{lag_advice(module.params['target']['store'])}{remedy}"
+        )
 
 
 def run_until_fresh(module: AnsibleModule) -> Result:
@@ -44,10 +59,12 @@ def run_until_fresh(module: AnsibleModule) -> Result:
             published = failure.report.get("published", {}).get("fingerprint")
             if not superseded or published != superseded or failure.report["changed"]:
                 raise
+    target = module.params["target"]
     raise Refusal(
         f"{module.params['flags']['fingerprint']} was published, but after {sum(STALE_READ_PAUSES)} seconds "
-        f"{module.params['target']['host']} still finds {superseded} in the store. Check that every controller uses "
-        "the same store and region, and that nobody has rolled the store back. Then run this playbook again."
+        f"{target['host']} still finds {superseded} in the store. {lag_advice(target['store'])}Check that every "
+        "controller uses the same store and region, and that nobody has rolled the store back. Then run this "
+        "playbook again."
     )
 
 

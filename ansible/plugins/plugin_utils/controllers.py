@@ -21,6 +21,9 @@ class Copy:
     def from_status(cls, side: Result) -> Copy:
         return cls(side["fingerprint"], side.get("previous_fingerprint"))
 
+    def fingerprints(self) -> set[str]:
+        return {self.fingerprint, self.previous or self.fingerprint}
+
     def __str__(self) -> str:
         return f"{self.fingerprint} with previous {self.previous}" if self.previous else self.fingerprint
 
@@ -42,6 +45,8 @@ class Controller:
     presented: str | None
     # Identifies the machine and its state directory.
     identity: str
+    # The value of authority_store.
+    store: str
 
     @classmethod
     def from_result(cls, name: str, result: Result | None) -> Controller:
@@ -56,15 +61,11 @@ class Controller:
             raise Refusal(f"The controller {name} has failed the previous task. Correct that failure.")
         plain = ("certificates", "loaded_overlap", "unit_name", "unit_state", "listen", "presented", "identity")
         local, published = Copy.from_status(result["local"]), Copy.from_status(result["published"])
-        return cls(name, local, published, **{field: result[field] for field in plain})
+        return cls(name, local, published, store=result["store"], **{field: result[field] for field in plain})
 
 
 def copies(controllers: Sequence[Controller]) -> set[Copy]:
     return {copy for c in controllers for copy in (c.local, c.published)}
-
-
-def describe_copies(controllers: Sequence[Controller]) -> str:
-    return " ".join(f"{c.name} holds {c.local} and finds {c.published} in the store." for c in controllers)
 
 
 def certificate_of(controllers: Sequence[Controller], fingerprint: str) -> str:

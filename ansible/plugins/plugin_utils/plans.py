@@ -10,11 +10,11 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TypedDict
 
-from ..module_utils.errors import Refusal
 from ..module_utils.unit import ABSENT
-from .controllers import Controller, Copy, certificate_of, choose_active, copies, describe_copies
+from .controllers import Controller, Copy, certificate_of, choose_active, copies
+from .disagreement import RUN_STATUS, refusal
 
-EXPORT_COMMANDS = '"terraform apply" and then "terraform output -json ansible_vars >authority.json"'
+FINISH_ROTATION = "If a rotation was interrupted, run billetdev.authority.rotate again."
 
 
 @dataclass(frozen=True)
@@ -59,19 +59,16 @@ class CheckedPlan(TypedDict):
 def plan_rotation(controllers: Sequence[Controller], old: str, named_active: set[str]) -> Plan:
     held = copies(controllers)
     if any(copy.previous and copy.fingerprint == old for copy in held):
-        raise Refusal(
-            f"The rotation to {old} was not retired yet. {describe_copies(controllers)} Run "
-            "billetdev.authority.retire first, with ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true in the "
+        remedy = (
+            "Run billetdev.authority.retire first, with ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true in the "
             "environment. To finish an interrupted rotation instead, set authority_fingerprint to the previous "
             "authority."
         )
+        raise refusal(f"The rotation to {old} was not retired yet.", controllers, old, remedy)
     successors = held - {Copy(old, None)}
     if len(successors) > 1 or any(copy.previous != old for copy in successors):
-        raise Refusal(
-            f"Every controller and the store must hold {old}, or the same rotation away from that authority. "
-            f"{describe_copies(controllers)} If authority_fingerprint is out of date, run {EXPORT_COMMANDS}. "
-            "Otherwise run the status command on the controller that differs."
-        )
+        rule = f"Every controller and the store must hold {old}, or the same rotation away from that authority."
+        raise refusal(rule, controllers, old)
     new = next((copy.fingerprint for copy in successors), None)
     due = [c.name for c in controllers if c.local.fingerprint == old or c.loaded_overlap != new]
     active = choose_active(controllers, named_active, due)
@@ -98,16 +95,12 @@ def plan_retirement(controllers: Sequence[Controller], fingerprint: str, named_a
     held = copies(controllers)
     current, previous = {copy.fingerprint for copy in held}, {copy.previous for copy in held if copy.previous}
     if len(current) > 1 or len(previous) > 1:
-        raise Refusal(
-            f"Every controller and the store must hold the same authority. {describe_copies(controllers)} If a "
-            "rotation was interrupted, run billetdev.authority.rotate again."
-        )
+        rule = "Every controller and the store must hold the same authority."
+        raise refusal(rule, controllers, fingerprint, FINISH_ROTATION if is_unfinished_rotation(held) else RUN_STATUS)
     # Terraform outputs the old fingerprint until it has accepted the rotation.
     if previous and fingerprint not in current | previous:
-        raise Refusal(
-            f"authority_fingerprint is {fingerprint}, which is neither the new nor the previous authority. "
-            f"{describe_copies(controllers)} Run {EXPORT_COMMANDS}."
-        )
+        rule = f"authority_fingerprint is {fingerprint}, which is neither the new nor the previous authority."
+        raise refusal(rule, controllers, fingerprint)
     new, old = current.pop(), next(iter(previous), None)
     due = [c.name for c in controllers if old or c.loaded_overlap is not None]
     active = choose_active(controllers, named_active, due)
@@ -125,6 +118,11 @@ def plan_retirement(controllers: Sequence[Controller], fingerprint: str, named_a
             yield "restart", "Would restart billet"
 
     return Plan(active, old, new, new, certificate_of(controllers, new), {c.name: dict(steps(c)) for c in controllers})
+
+
+def is_unfinished_rotation(held: set[Copy]) -> bool:
+    """Returns whether some copies hold one rotation, and all other copies the authority before that rotation."""
+    return any(held == {copy, Copy(copy.previous, None)} for copy in held if copy.previous)
 
 
 def must_answer(plan: Plan, controllers: Sequence[Controller]) -> bool:

@@ -59,6 +59,7 @@ def controller(name, local="old", published=None, **fields):
         "listen": ":7717",
         "presented": None,
         "identity": name,
+        "store": "file=/mnt/authority.json",
     }
     return Controller(
         name, copy(local), copy(published or local), certificates, unit_name="billet.service", **defaults | fields

@@ -64,7 +64,7 @@ def test_the_node_port_is_probed_wherever_billet_serves_tls(server, listen):
         "controller_info": lambda _: {"unit_state": RUNNING, "config_text": f"server: {server}"},
         "listener_info": lambda module: {"presented": module.params["listen"]},
     }
-    arguments = {"target": {"host": "a"}, "unit": {"name": "u"}, "restart_command": ""}
+    arguments = {"target": {"host": "a", "store": "file=s"}, "unit": {"name": "u"}, "restart_command": ""}
     result = run_action("controller_info", {}, modules, **arguments)
     assert (result["listen"], result["presented"]) == (listen, listen)
     assert "config_text" not in result

@@ -1,3 +1,6 @@
+from dataclasses import replace
+from itertools import product
+
 import pytest
 from support import controller
 
@@ -67,7 +70,7 @@ def test_retirement_does_what_remains(controllers, a, b, fingerprint):
         (plan_rotation, pair(BOTH, "other+old", "old"), "old", "or the same rotation away"),
         (plan_rotation, pair("old", "other", "old"), "old", "b holds other and finds old"),
         (plan_rotation, pair("old", "old", "other"), "old", "a holds old and finds other"),
-        (plan_rotation, pair("new", "new", "new"), "old", "If authority_fingerprint is out of date"),
+        (plan_rotation, pair("new", "new", "new"), "old", "If that file is out of date"),
         (plan_retirement, pair(BOTH, "old", BOTH), "old", "run billetdev.authority.rotate again"),
         (plan_retirement, pair(BOTH, BOTH, "old"), "old", "run billetdev.authority.rotate again"),
         (plan_retirement, pair(BOTH, "new+other", BOTH), "new", "must hold the same authority"),
@@ -77,6 +80,72 @@ def test_retirement_does_what_remains(controllers, a, b, fingerprint):
 def test_copies_that_disagree_are_refused(planner, controllers, fingerprint, reason):
     with pytest.raises(Refusal, match=reason):
         planner(controllers, fingerprint, {"a"})
+
+
+SUSPECTS = {
+    "fingerprint": "authority_fingerprint matches no controller and not the store.",
+    "hosts": "Check that the inventory",
+    "store": "Check authority_store and authority_region.",
+    "all": "Check that authority.json and the inventory",
+}
+SLIPS = {
+    "another deployment's fingerprint": (pair(BOTH, BOTH, BOTH), "other", "fingerprint"),
+    "and an interrupted rotation": (pair(BOTH, "old", BOTH), "other", "fingerprint"),
+    "another deployment's inventory": (pair("other", "other", BOTH), "new", "hosts"),
+    "whose rotation is unfinished": (pair("next+other", "next+other", "old"), "old", "hosts"),
+    "one wrong state directory": (pair(BOTH, "other", BOTH), "new", "hosts"),
+    "another deployment's store": (pair(BOTH, BOTH, "other"), "new", "store"),
+    "which is in an overlap": (pair("old", "old", "next+other"), "old", "store"),
+    "no two inputs agree": (pair("old", "old", "next"), "other", "all"),
+    "the controllers disagree": (pair("new", "old", "new"), "old", "all"),
+}
+
+
+@pytest.mark.parametrize("planner", [plan_rotation, plan_retirement])
+@pytest.mark.parametrize(("controllers", "fingerprint", "suspect"), SLIPS.values(), ids=SLIPS)
+def test_a_wrong_input_is_named_in_place_of_any_other_playbook(planner, controllers, fingerprint, suspect):
+    with pytest.raises(Refusal) as refusal:
+        planner(controllers, fingerprint, {"a"})
+    assert [name for name, text in SUSPECTS.items() if text in str(refusal.value)] == [suspect]
+    assert "billetdev.authority." not in str(refusal.value)
+
+
+@pytest.mark.parametrize("store", ["secrets_manager=billet", "ssm_parameter=/billet", "file=/mnt/authority.json"])
+@pytest.mark.parametrize(
+    ("planner", "copies", "fingerprint", "store_may_be_behind"),
+    [
+        (plan_retirement, (BOTH, BOTH, "old"), "new", True),
+        (plan_retirement, ("new", "new", "old"), "new", True),
+        (plan_retirement, ("next+new", "next+new", BOTH), "next", True),
+        (plan_rotation, ("new", "new", BOTH), "new", True),
+        (plan_rotation, ("new", "new", "old"), "new", True),
+        (plan_retirement, (BOTH, "old", BOTH), "old", False),
+        (plan_retirement, (BOTH, BOTH, BOTH), "other", False),
+        (plan_rotation, (BOTH, BOTH, BOTH), "new", False),
+        (plan_rotation, (BOTH, BOTH, "new"), "new", False),
+    ],
+)
+def test_a_store_that_may_lag_is_read_again_before_any_other_remedy(
+    planner, copies, fingerprint, store_may_be_behind, store
+):
+    controllers = [replace(c, store=store) for c in pair(*copies)]
+    with pytest.raises(Refusal) as refusal:
+        planner(controllers, fingerprint, {"a"})
+    advice = str(refusal.value).rpartition(" in the store. ")[2]
+    assert advice.startswith("AWS may be lagging") is (store_may_be_behind and not store.startswith("file="))
+
+
+def test_retire_advises_rotate_only_while_a_rotation_is_unfinished():
+    """Without an overlap, rotate would start a new rotation."""
+    every_copy = ["old", BOTH, "new", "next+new", "other"]
+    for *copies, fingerprint in product(every_copy, every_copy, every_copy, ["old", "new"]):
+        message = ""
+        try:
+            plan_retirement(pair(*copies), fingerprint, {"a"})
+        except Refusal as refusal:
+            message = str(refusal)
+        unfinished = set(copies) == {"old", BOTH} or (set(copies) == {"new", "next+new"} and fingerprint == "new")
+        assert ("billetdev.authority.rotate" in message) is unfinished, copies
 
 
 @pytest.mark.parametrize(

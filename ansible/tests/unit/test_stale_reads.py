@@ -64,6 +64,17 @@ def test_an_adoption_waits_for_nothing_else_and_not_for_ever(pauses, reads, supe
     assert len(pauses) == waits
 
 
+@pytest.mark.parametrize(("store", "may_lag"), [("ssm_parameter=/billet", True), ("file=/mnt/authority.json", False)])
+@pytest.mark.parametrize("params", [{"superseded": "old"}, {"mismatch_remedy": "Check the variables."}])
+def test_an_adoption_that_finds_an_older_version_on_aws_says_to_repeat_first(pauses, store, may_lag, params):
+    defaults = {"command": "adopt", "flags": {"fingerprint": "new"}, "superseded": None, "mismatch_remedy": None}
+    adoption = module(["old"], **defaults | params)
+    adoption.params["target"]["store"], adoption.check_mode = store, False
+    with pytest.raises(Refusal, match="Check th") as refusal:
+        host_command.run(adoption)
+    assert ("AWS may be lagging" in str(refusal.value).partition("Check th")[0]) is may_lag
+
+
 @pytest.mark.parametrize("overlap", [None, "earlier", "new"])
 @pytest.mark.parametrize("read", ["old", "new", "other", None])
 def test_an_inspection_waits_only_for_a_rotation_that_is_known_to_be_published(pauses, tmp_path, overlap, read):

@@ -120,8 +120,14 @@ func (s *site) retireByHand(connected ...*Node) {
 // issueByGuide gives the node a new bundle from the active controller.
 func (s *site) issueByGuide(n *Node) {
 	s.t.Helper()
+	s.issueWith(guideBlock(s.t, "Issue a node certificate", "ca issue"), n)
+}
+
+// issueWith is issueByGuide for a block that writes the bundle to NODE-tls.
+func (s *site) issueWith(block string, n *Node) {
+	s.t.Helper()
 	s.values["NODE"] = n.Name
-	s.run(s.hosts[0], guideBlock(s.t, "Issue a node certificate", "ca issue"))
+	s.run(s.hosts[0], block)
 	s.run(host{stateDir: s.hosts[0].stateDir, tlsDir: n.TLSDir},
 		"cp -p /var/lib/billet/server/NODE-tls/* /etc/billet/tls && rm -r /var/lib/billet/server/NODE-tls")
 }

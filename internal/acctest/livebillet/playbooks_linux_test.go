@@ -96,6 +96,27 @@ control_plane:
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory.yaml"), []byte(inventory.String()), 0o644))
 }
 
+// rotationBlock returns a shell block of the rotation guide.
+func (s *site) rotationBlock(heading, text string) string {
+	s.t.Helper()
+	return blockOf(s.t, "ca-rotation", heading, text)
+}
+
+// wantPrinted runs a block of the rotation guide, whose output must hold the guide's line with text.
+func (s *site) wantPrinted(block, text string) {
+	s.t.Helper()
+	line := strings.TrimSpace(manual.Guide(s.t, "ca-rotation").CodeWith(text, "text"))
+	output := s.run(host{}, block)
+	s.values["NEW"] = s.fingerprint(s.hosts[0])
+	line = strings.NewReplacer("OLD", s.values["OLD"], "NEW", s.values["NEW"]).Replace(line)
+	for part := range strings.SplitSeq(line, "...") {
+		if !strings.Contains(strings.Join(strings.Fields(output), " "), strings.Join(strings.Fields(part), " ")) {
+			s.t.Errorf("%s\nprinted no %q:\n%s", block, part, output)
+		}
+	}
+}
+
+// The test takes every command from the rotation guide. It skips the converge guard, which v0.3.24 lacks.
 func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T) {
 	s := newSite(t, 2)
 	nodes := []*Node{s.controllers[0].Issue("first"), s.controllers[0].Issue("second")}
@@ -105,20 +126,22 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	s.run(impostor.host(), "authority adopt --fingerprint OLD")
 	apply := s.useTerraform()
 	s.useAnsible(nodes...)
+	s.env = append(s.env, "TF_CLI_ARGS_apply=-auto-approve -no-color")
 
-	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.rotate"))
+	s.wantPrinted(s.rotationBlock("Prepare", "retire --check"), "nothing to retire")
+	s.wantPrinted(s.rotationBlock("Rotate", "billetdev.authority.rotate"), "rotated from")
 	s.wantConnected(nodes...)
-	apply()
-	progress := blockOf(t, "ca-rotation", "Rotate", "retire --check")
+	s.wantPrinted(s.rotationBlock("Rotate", "terraform apply"), "Warning: Published")
+	progress := s.rotationBlock("Rotate", "retire --check")
 	for i, n := range nodes {
 		if i == len(nodes)-1 {
 			s.wantFailure(host{}, progress)
 		}
-		s.issueByGuide(n)
+		s.issueWith(s.rotationBlock("Shorten the overlap", "ca issue"), n)
 		s.wantConnected(nodes...)
 	}
-	s.find(strings.TrimSpace(manual.Guide(t, "ca-rotation").CodeWith("nodes are ready")), s.run(host{}, progress))
-	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.retire\n"))
+	s.wantPrinted(progress, "nodes are ready")
+	s.wantPrinted(s.rotationBlock("Rotate", "billetdev.authority.retire\n"), "only NEW remains")
 	s.wantConnected(nodes...)
 	s.wantCutOff(stolen)
 

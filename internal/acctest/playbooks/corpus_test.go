@@ -15,7 +15,7 @@ import (
 )
 
 // releases holds the commit of each release that has the collection.
-var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558", "41eed184"}
+var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558", "41eed184", "12a38c30"}
 
 // corpusFleet is a directory in testdata/healthy or testdata/unhealthy. Its inventory.yml is laid over
 // an inventory of the controller a and the renewed node n1. Its a.yaml and n1.yaml, if any, replace the
@@ -25,6 +25,8 @@ type corpusFleet struct {
 	flags          []string
 	// unitConfig is the --config of a disabled billet-node.service on n1. Without it, n1 has no unit.
 	unitConfig string
+	// unlisted names the nodes that billet's list of admitted nodes lacks.
+	unlisted []string
 	// today is a part of what today's collection prints.
 	today string
 	// refusedBy names the releases that refuse the fleet, and refusedOn216By those that do so only on
@@ -51,10 +53,12 @@ var corpus = map[string][]corpusFleet{
 		{name: "outsiders", playbook: "retire", today: "no host showed a certificate (1): lazy."},
 		{name: "unreadable-list", playbook: "retire", today: "The list of admitted nodes could not be read"},
 		{name: "abandoned-gpu", playbook: "retire", today: "given up (1): n2.", refusedBy: releases[:3]},
+		{name: "unlisted-loopback", playbook: "retire", unlisted: []string{"lazy"}, today: "cannot be loaded (1): db1.",
+			refusedBy: []string{"d3a6a3a", "41eed184"}, refusedOn216By: releases[:3]},
 	},
 	"unhealthy": {
 		{name: "drop-in", playbook: "retire", today: "has not renewed (1): n2",
-			refusedBy: []string{"37d996a", "f886c25", "d3a6a3a", "3507f558", "41eed184"}},
+			refusedBy: []string{"37d996a", "f886c25", "d3a6a3a", "3507f558", "41eed184", "12a38c30"}},
 		{name: "gpu", playbook: "retire", today: "has not renewed (1): n2", refusedBy: releases[3:]},
 		{name: "gpu", playbook: "retire", flags: []string{"--limit", "!n2"}, today: "was not checked (1): n2",
 			refusedBy: releases[3:]},
@@ -62,12 +66,15 @@ var corpus = map[string][]corpusFleet{
 		{name: "two-names", playbook: "rotate", today: "are the same machine and state directory", refusedBy: releases[3:]},
 		{name: "two-names", playbook: "retire", today: "are the same machine and state directory", refusedBy: releases[3:]},
 		{name: "unit-variable", playbook: "retire", unitConfig: "${CONFIG}", today: "its files disagree (1): n1",
-			refusedBy: []string{"37d996a", "f886c25", "9670126", "3507f558", "41eed184"}},
+			refusedBy: []string{"37d996a", "f886c25", "9670126", "3507f558", "41eed184", "12a38c30"}},
 		{name: "disabled-unit", playbook: "retire", unitConfig: packagedConfig, today: "its files disagree (1): n1",
-			refusedBy: []string{"9670126", "3507f558", "41eed184"}},
+			refusedBy: []string{"9670126", "3507f558", "41eed184", "12a38c30"}},
 		{name: "locked-vault", playbook: "retire", today: "or cannot be computed, for n2.",
-			refusedBy: []string{"d3a6a3a", "41eed184"}, refusedOn216By: releases[:3]},
+			refusedBy: []string{"d3a6a3a", "41eed184", "12a38c30"}, refusedOn216By: releases[:3]},
 		{name: "invalid-host-vars", playbook: "retire", today: "These hosts may be nodes",
+			refusedBy: []string{"d3a6a3a", "41eed184", "12a38c30"}, refusedOn216By: releases[:3]},
+		{name: "lost-ledger", playbook: "retire", unlisted: []string{"n1", "lazy"},
+			today:     "lacks nodes that retire inspected (1): n1.",
 			refusedBy: []string{"d3a6a3a", "41eed184"}, refusedOn216By: releases[:3]},
 	},
 }
@@ -173,6 +180,11 @@ func (f corpusBase) check(t *testing.T, health string, c corpusFleet) ansible.Re
 	}
 	if host := f.inventory.host(n.name); c.unitConfig != "" {
 		host.Python = pythonWithDisabledUnit(t, host.Python, c.unitConfig)
+	}
+	for _, name := range c.unlisted {
+		row := filepath.Join(admittedDir(a.stateDir), name)
+		must(t, os.Remove(row))
+		t.Cleanup(func() { must(t, os.WriteFile(row, nil, 0o644)) })
 	}
 	variables := f.variables
 	if c.playbook == "adopt" {

@@ -111,7 +111,7 @@ func TestRestart_OutlastsBilletsRetriesByDefault(t *testing.T) {
 	} {
 		t.Run(unitName, func(t *testing.T) {
 			t.Parallel()
-			f := runningFleet(t, realBillet{livebillet.New(t)}, "a")
+			f := runningFleet(t, realBillet{livebillet.New(t), t}, "a")
 			a, unitVariable := f.controllers[0], "-eauthority_service_unit="+unitName
 			f.addNode("linux", "n1")
 			f.inventory.host("a").RestartCommand = "systemctl try-restart billet-server.service"

@@ -2,6 +2,9 @@ package playbooks_test
 
 import (
 	"maps"
+	"os"
+	"path/filepath"
+	"sync/atomic"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -40,4 +43,30 @@ func TestStaleReads_RotationAndRetirementFinish(t *testing.T) {
 		harness.Wants(t, f.changesNothing("retire", "--check"),
 			"hold only "+hostsim.Judge(f.controllers[0].stateDir).Fingerprint)
 	})
+}
+
+func TestStaleReads_RefusedRetirementFinishesWhenRepeated(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	p := c.Secret()
+	f := fleetOnAWS(t, c, p)
+	n := f.addNode("linux", "n1")
+	var beforeRotation atomic.Pointer[moto.Response]
+	c.Proxy.Inject(moto.Fault{Operation: p.Read, Times: 1, Act: func(x *moto.Exchange) moto.Response {
+		response := x.Forward()
+		beforeRotation.Store(&response)
+		return response
+	}})
+	f.play("rotate")
+	f.wantRestarts("b", "a")
+	n.renew()
+	// A rotation by hand leaves no record, so the playbook cannot tell that the read is stale.
+	for _, controller := range f.controllers {
+		must(t, os.Remove(filepath.Join(controller.stateDir, "authority-overlap")))
+	}
+
+	c.Proxy.Inject(moto.Fault{Operation: p.Read, Times: 1,
+		Act: func(*moto.Exchange) moto.Response { return *beforeRotation.Load() }})
+	f.refuses("retire", "in the store. AWS may be lagging behind a recent publish, so first repeat the same command.")
+	harness.Wants(t, f.play("retire"), "was retired")
 }

@@ -1,0 +1,36 @@
+from types import SimpleNamespace
+
+import pytest
+
+from plugins.module_utils.errors import Refusal
+from plugins.module_utils.host_command import TARGET_ARGUMENT, run_host_command
+from plugins.modules import host_command
+
+
+def module(stdout, stderr="", status=1):
+    target = dict.fromkeys(TARGET_ARGUMENT["options"], "a")
+    return SimpleNamespace(params={"target": target}, run_command=lambda *_, **__: (status, stdout, stderr))
+
+
+@pytest.mark.parametrize(
+    ("error", "variables"),
+    [
+        ("Check --deployment.", ["authority_deployment"]),
+        ("Check --store and --region.", ["authority_store", "authority_region"]),
+        ("--state-dir must exist.", ["authority_dir"]),
+        ("Access was denied.", []),
+    ],
+)
+def test_a_commands_message_names_the_variable_behind_each_flag(error, variables):
+    with pytest.raises(Refusal) as refusal:
+        run_host_command(module("{}", error), "adopt")
+    difference = run_host_command(module(f'{{"message": "{error}"}}', status=2), "status")
+    for message in (str(refusal.value), difference["message"]):
+        assert error in message
+        assert [word.strip(".,") for word in message.split() if word.startswith("authority_")] == variables
+
+
+@pytest.mark.parametrize("command", ["adopt", "publish"])
+def test_a_command_that_writes_does_not_run_in_check_mode(command):
+    with pytest.raises(Refusal, match="check mode"):
+        host_command.run(SimpleNamespace(params={"command": command}, check_mode=True))

@@ -1,0 +1,1 @@
+billet_config: "{{ role_config }}"
