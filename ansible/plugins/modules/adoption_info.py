@@ -75,7 +75,7 @@ def require_mount(module: AnsibleModule, host: str, state_dir: str) -> None:
         raise Refusal(
             f"The ledger volume {module.params['ledger_volume']} is not mounted on {state_dir}, and billet's role "
             "refuses to mount it over files. Mount the volume without starting billet: "
-            f"billet fleet converge -inventory INVENTORY -limit {shlex.quote(host)} "
+            f"billet fleet converge -inventory INVENTORY -limit {shlex.quote(host)} -holder first-install "
             """-extra-vars '{"billet_server_prepare_only": true}' and then run this playbook again. """
             "Before the next converge, billet must run once to bind a new ledger: see "
             '"With a ledger volume" in the provider\'s guide "Provision billet controllers".'
