@@ -153,11 +153,11 @@ func TestAccCompatJourney_TakeOverGrantsTheControllersAccess(t *testing.T) {
 	acctest.RequirePeers(t, acctest.PeerAWS)
 	programs.Require(t, "aws")
 	j := newTakeOver(t)
-	j.run(0, "aws iam create-role --role-name controller-ID --assume-role-policy-document '{}'")
+	j.run(0, "aws --region eu-west-1 iam create-role --role-name controller-ID --assume-role-policy-document '{}'")
 	j.Write("access.tf", strings.Replace(j.page.CodeWith("aws_iam_role_policy"), "ROLE", "controller-"+j.id, 1))
 	j.installBinary()
 	j.onController(0, j.page.CodeWith(" publish --"))
 	j.finish()
-	harness.Wants(t, j.run(0, "aws iam get-role-policy --role-name controller-ID --policy-name billet-authority-ID"),
-		"secretsmanager:GetSecretValue", j.cloud.Name)
+	policy := j.run(0, "aws --region eu-west-1 iam get-role-policy --role-name controller-ID --policy-name billet-authority-ID")
+	harness.Wants(t, policy, "secretsmanager:GetSecretValue", j.cloud.Name)
 }

@@ -110,7 +110,7 @@ func TestGuides_ConvergeRunsOnlyWithAHost(t *testing.T) {
 		for _, setting := range []string{"", "new_host=\n"} {
 			o.find(`\A.*set new_host.*\n\z`, o.wantFailure(host{}, setting+converge))
 		}
-		o.find("billet ran: .* -limit b ", o.run(host{}, "new_host=b\n"+converge))
+		o.find("billet ran: .* -limit b\\s", o.run(host{}, "new_host=b\n"+converge))
 	}
 }
 
