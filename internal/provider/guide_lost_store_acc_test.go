@@ -56,7 +56,9 @@ type storeSetup struct {
 	adopted bool
 	// byARN means that the configuration names the secret by its ARN.
 	byARN bool
-	tags  map[string]string
+	// importedByARN means that only the state names the secret by its ARN.
+	importedByARN bool
+	tags          map[string]string
 }
 
 func newLostStore(t *testing.T, settings storeSetup) lostStore {
@@ -82,6 +84,10 @@ func newLostStore(t *testing.T, settings storeSetup) lostStore {
 		c.Proxy.Inject(l.kms.Fault(c.Name))
 		l.asController(0, "authority publish --kms-key-id "+paste.Quote(l.key))
 		c.Proxy.Heal()
+	}
+	if settings.importedByARN {
+		l.Run(0, "import", harness.Authority,
+			"deployment="+wirecerttest.Deployment+",secrets_manager="+*c.Described().ARN)
 	}
 	c.Proxy.Inject(controllerRole(t), l.kms.Fault(c.Name))
 	l.Apply(0)
@@ -189,6 +195,7 @@ func TestAccRepairGuide_LostStoreGetsItsSettingsBack(t *testing.T) {
 		"adopted, with a description": {storeSetup: storeSetup{
 			kind: harness.InSecretsManager, adopted: true, arguments: `description = "billet's CA"`, tags: defaultTags}},
 		"by ARN":                {storeSetup: storeSetup{kind: harness.InSecretsManager, byARN: true, tags: defaultTags}},
+		"imported by ARN":       {storeSetup: storeSetup{kind: harness.InSecretsManager, adopted: true, importedByARN: true}},
 		"adopted, never tagged": {storeSetup: storeSetup{kind: harness.InSecretsManager, adopted: true, ownKey: true}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -204,8 +211,8 @@ func TestAccRepairGuide_LostStoreGetsItsSettingsBack(t *testing.T) {
 			}
 			l.asController(0, l.guideStep("authority publish", key))
 			l.wantKey(key)
-			if test.byARN {
-				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN")
+			if test.byARN || test.importedByARN {
+				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN", "set secret_id to the new secret's ARN")
 				l.configureARN()
 			}
 			harness.Wants(t, l.guideStep("terraform", key), "terraform apply")

@@ -85,7 +85,8 @@ func (p place) publish(t *testing.T) wireshare.Version {
 	return storetest.Publish(t, p.store(tested.config), storetest.Document("A"))
 }
 
-// racesFrom races two publishers in each round before end. Only round 0 creates the store.
+// racesFrom returns a check that races two publishers once in each round from first up to end. In
+// round 0 they race to create the store, and in later rounds to overwrite it.
 func racesFrom(first, end int) func(*testing.T, place) {
 	return func(t *testing.T, p place) {
 		var read wireshare.Version
@@ -157,7 +158,8 @@ func checkVersionIsReadable(t *testing.T, p place) {
 	skipOnEmulator(t)
 }
 
-// checkLag only samples the lag. A publish fails unless a read confirms the write in time.
+// checkLag publishes three times, and relies on a publish failing if no read shows its write in time.
+// Three samples cannot prove a bound on the lag.
 func checkLag(t *testing.T, p place) {
 	read := p.publish(t)
 	for _, name := range []string{"B", "C", "D"} {
@@ -223,7 +225,7 @@ func checkBadCredentials(t *testing.T, p place) {
 }
 
 func checkOverwriteLosesKey(t *testing.T, p place) {
-	_, key := testKeys() // a different test disables the old key
+	_, key := testKeys() // use the second key, because a different test disables the first
 	storetest.Publish(t, p.storeUnder(tested.config, key), storetest.Document("A"))
 	_, err := ssm.NewFromConfig(tested.config).PutParameter(t.Context(), &ssm.PutParameterInput{
 		Name: new(p.parameter()), Value: new("B"), Type: ssmtypes.ParameterTypeSecureString, Overwrite: new(true),

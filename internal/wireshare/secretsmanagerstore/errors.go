@@ -120,8 +120,9 @@ type AbsentError struct{ Subject string }
 func (e *AbsentError) Error() string {
 	return e.Subject + " does not exist, and a secret cannot be created by its ARN. Check the " +
 		"ARN, including its six-character suffix. If the secret is new, " + awscall.LagAdvice + ". " +
-		`If the secret was deleted, follow "A lost store" in the provider's guide "Repair billet's CA". ` +
-		"For a new deployment, set secret_id to a plain name"
+		`If the secret was deleted, follow "A lost store" in the provider's guide "Repair billet's CA", ` +
+		"and set secret_id to the new secret's ARN, even if the old ARN is only in the state. For a new " +
+		"deployment, set secret_id to a plain name"
 }
 
 // Unwrap gives wireshare.ErrStoreNotFound.
