@@ -182,6 +182,9 @@ type Prior struct {
 	AcceptedUID types.UID
 	// Previous is the primary key before Accepted. It affects no decision, only the remedy.
 	Previous string
+	// OtherSecret is the namespace/name in the state, if the resource now names a different Secret. It
+	// affects no decision, only the remedy.
+	OtherSecret string
 	// LastSeen is the key in use, if that key is not Accepted.
 	LastSeen string
 	// NeverRead is History.NeverRead.

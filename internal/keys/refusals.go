@@ -15,7 +15,7 @@ type Identity struct {
 	AcceptedUID types.UID
 	// LiveUID is "" if the Secret does not exist.
 	LiveUID types.UID
-	// Controller is Observation.Controller of the Secret that was found.
+	// Controller is the owner that controls the live Secret, as "Kind/name", or "".
 	Controller string
 }
 
@@ -152,7 +152,7 @@ func (e *ImmutableError) Unwrap() error { return ErrInvalidSecret }
 type InvalidError struct {
 	Namespace, Name string
 	UID             types.UID
-	// Controller is Observation.Controller.
+	// Controller is the owner that controls the Secret, as "Kind/name", or "".
 	Controller string
 	Err        error
 }

@@ -19,7 +19,8 @@ import (
 )
 
 // authTransport adds the credential of the attempt to a request, and records the response in the
-// exchange. client-go's round trippers would print headers and bodies when klog is verbose.
+// exchange. client-go's round trippers choose the credential themselves. Here the attempt chooses it,
+// so that a retry after a 401 knows which credential was rejected, and can renew that credential.
 type authTransport struct {
 	build     func(clientCert *tls.Certificate) http.RoundTripper
 	base      http.RoundTripper

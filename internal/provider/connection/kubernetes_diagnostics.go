@@ -76,8 +76,9 @@ func IsSettingsError(err error) bool {
 // refusedCluster says whether the resource or the provider set allowed_cluster_uids.
 func refusedCluster(own types.Object, err *kube.RefusedError) diag.Diagnostic {
 	detail := func(whose string) string {
-		return fmt.Sprintf("The API server at %s. %s\n\nSelect the intended cluster, or add this UID "+
-			"to allowed_cluster_uids of %s.", err, failure.NothingWritten, whose)
+		return fmt.Sprintf("The API server at %s. %s\n\nCheck the context, the workspace and the "+
+			"variables, and select the intended cluster. If this change is intended, add this UID to "+
+			"allowed_cluster_uids of %s.", err, failure.NothingWritten, whose)
 	}
 	const summary = "Cluster is not in allowed_cluster_uids"
 	if guard, ok := own.Attributes()["allowed_cluster_uids"]; ok && !guard.IsNull() {

@@ -82,6 +82,9 @@ func Diagnostic(err error) diag.Diagnostic {
 	return nil
 }
 
+// AskAboutWorkspace opens the advice if the state and the configuration name different objects.
+const AskAboutWorkspace = "Is this the right workspace, with the right variables?"
+
 // IfTwoClusters is the remedy for two Secrets that count as one Secret, because an access proxy
 // serves both clusters at one address and chooses between them by the credential.
 const IfTwoClusters = "If these are two clusters behind one address, set allowed_cluster_uids " +
@@ -131,8 +134,9 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 	case claims.AdoptsDifferent:
 		return refusal("New resource would use a different authority", fmt.Sprintf("This run removes "+
 			"a resource that accepted %s for %s, and adds a resource that would use %s without consent.",
-			first.Accepted, first.Label, second.Planned), ifRenamed+"With the old store, the next plan "+
-			"then shows how to consent. Only if the nodes trust the new authority, "+forgetOld)
+			first.Accepted, first.Label, second.Planned), AskAboutWorkspace+" "+ifRenamed+"With the "+
+			"old store, the next plan then shows how to consent. Only if no node in any environment "+
+			"needs the old authority, "+forgetOld)
 	case claims.MayBeRenamed:
 		return refusal("New resource may be a renamed resource", fmt.Sprintf("This run removes the "+
 			"resource for %s, and adds a resource that cannot be checked until apply.", first.Label),

@@ -20,6 +20,8 @@ type PriorState struct {
 	// controller passes from the refresh to the plan. It is not in private state, because
 	// -refresh-only would report a new entry there as drift.
 	controller string
+	// destination passes from the first plan of a replacement to the plan of its create.
+	destination *destination
 }
 
 type priorRecord = claims.Prior[PriorState]

@@ -184,6 +184,6 @@ func TestAccMemberlistSecret_RefusesPolicyChangeDuringReplacement(t *testing.T) 
 	s.Configure(w.Config(retain))
 	s.Apply(0)
 	s.Configure(moved)
-	harness.Wants(t, s.Plan(harness.Changes), "Key is not copied to the new Secret")
+	harness.Wants(t, s.Plan(harness.Changes), "Replacement changes the Secret", "The key is not copied")
 	w.Unchanged(before)
 }

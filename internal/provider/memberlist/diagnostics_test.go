@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
+	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/agents"
@@ -43,7 +44,10 @@ func sampleInstance() instance {
 		LiveKeyFingerprints: stringList([]string{oldKey}),
 	}
 	state.ID = state.id()
-	return instance{state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, target: `context "prod"`}
+	return instance{
+		state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, target: `context "prod"`,
+		private: privateState{History: keys.History{AcceptedUID: "UID-1"}},
+	}
 }
 
 // cannedServer responds without a network.
@@ -157,9 +161,13 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	in := sampleInstance()
 	a, recreated := in.subject(), keys.Identity{AcceptedUID: "UID-1", LiveUID: "UID-2"}
 	updateInDoubt, deletionInDoubt := writesInDoubt(t)
-	var diags []diag.Diagnostic
+	lost := func(uid ktypes.UID) error {
+		_, err := keys.Decide(keys.Observation{UID: uid}, nil, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}})
+		return err
+	}
+	diags := instance{plan: in.plan, target: in.target}.explain(&keys.ChangedError{Planned: oldKey})
 	for _, err := range []error{
-		&keys.GoneError{Accepted: oldKey}, &keys.GoneError{Accepted: oldKey, Identity: recreated},
+		lost(""), lost("UID-2"),
 		secondWriterError{&keys.ChangedError{Planned: newKey}},
 		&keys.ChangedError{Planned: oldKey, Live: newKey},
 		&keys.PromoteError{Promote: newKey, Live: []string{oldKey}},
@@ -204,6 +212,12 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	deleting, renamed, promotes := state, state, in
 	promotes.config.PromoteKey = types.StringValue(newKey)
 	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(policyDelete), types.StringValue("antrea")
+	moves := in
+	moves.plan = renamed
+	movesAndDeletes := moves
+	movesAndDeletes.state = deleting
+	pinsLive := in
+	pinsLive.config.PrimaryKeyFingerprint = types.StringValue(newKey)
 	spent := promotes
 	spent.private.Consents.Ledger = spent.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
@@ -224,6 +238,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
+		changedOutside(pinsLive.subject(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
 		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey),
 		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
 		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}),
@@ -246,7 +261,9 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 			failedWatch(t, deny("list", "secrets"))),
 		heldWarning(a, failedWatch(t, proxyDenial)),
 		heldWarning(a, failedRead(t, unauthorized)), waitExpired(a.where(), "2m", problemOf(keys.Observation{}, nil)),
-		destroyWarning(state, a.target), destroyWarning(deleting, a.target), keyNotCopied(renamed, state),
+		destroyWarning(state, a.target), destroyWarning(deleting, a.target),
+		moves.secretChanges(destination{read: &readResult{live: rotated}}, a.target),
+		movesAndDeletes.secretChanges(destination{read: &readResult{}}, a.target), moves.secretChanges(destination{}, a.target),
 		beingDeleted(a, keys.Observation{Deleting: sampleTime, Finalizers: finalizers}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
 		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
@@ -274,7 +291,7 @@ func TestFailedRead_OffersATeardownOnlyIfTheClusterMayBeGone(t *testing.T) {
 			Err: &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: "kube-system"}})[0].Detail()
 		answered := slices.Contains([]failure.Cause{failure.Unauthenticated, failure.Unauthorised, failure.Rejected,
 			failure.Changed, failure.Busy, failure.Failing}, cause)
-		local := cause == failure.ProxyUnusable || cause == failure.Exhausted || cause == failure.Cancelled
+		local := cause == failure.Exhausted || cause == failure.Cancelled
 		if strings.Contains(says, "gone for good") == (answered || local) {
 			t.Errorf("%s: %s", cause, says)
 		}

@@ -56,13 +56,13 @@ func (in instance) explain(err error) diag.Diagnostics {
 }
 
 // isUnreadable reports whether err could mean that the cluster was removed: its address does not
-// respond or belongs to a different server, or the credential's source or the kubeconfig was
-// removed too.
+// respond or belongs to a different server, or its tunnel, the credential's source or the
+// kubeconfig was removed too.
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
 	readFailed := failed && request.Verb == "get" && slices.Contains([]failure.Cause{
 		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted,
-		failure.Anonymous, failure.Slow,
+		failure.Anonymous, failure.Slow, failure.ProxyUnusable,
 	}, failure.CauseOf(err))
 	return failure.WritesOf(err).Outcome() == failure.NotSent &&
 		(connection.IsSettingsError(err) || readFailed)
@@ -190,25 +190,32 @@ func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) d
 		return invalidDiagnostic(a, err, immutable.UID)
 	}
 	return errorf("Secret is immutable",
-		"%s is immutable, so its primary key stays %s. %s\n\nRevert the change. Or, to save the keys "+
-			"to %s and recreate the Secret as mutable, %s%s",
-		a.inCluster(), immutable.Live, outcome(err), backupFile,
+		"%s is immutable, so its primary key stays %s. %s\n\nCheck the workspace and the "+
+			"variables, and revert the change. %s, the Secret must become mutable. To save the keys to "+
+			"%s and recreate the Secret, %s%s",
+		a.inCluster(), immutable.Live, outcome(err), ifIntended, backupFile,
 		a.restoreCommand(immutable.Live, immutable.UID), restoreDetails)
 }
 
 func garbledDiagnostic(a subject, err error, invalid *keys.InvalidError) diag.Diagnostic {
-	a.controller = invalid.Controller
-	return invalidDiagnostic(a, err, invalid.UID)
+	return invalidDiagnostic(a.ownedBy(invalid.Controller), err, invalid.UID)
 }
 
+// invalidDiagnostic also serves a mistyped name, which can select a different program's Secret.
 func invalidDiagnostic(a subject, err error, uid ktypes.UID) diag.Diagnostic {
-	return errorf("Secret has invalid keys", "Cannot use %s: %s.%s %s\n\n%sFor the script, or for a "+
+	suspect := keys.SuspectIn(keys.Observation{UID: uid}, a.input)
+	repair := a.howToRestore("Only if Antrea's agents read this Secret", uid)
+	if suspect == keys.SuspectName {
+		repair = ""
+	}
+	return errorf("Secret has invalid keys", "Cannot use %s: %s. %s\n\n%s%sFor the script, or for a "+
 		"destroy, %s", a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		a.ifControlled(""), outcome(err), a.howToRestore(uid), seeRestoreGuide)
+		outcome(err), a.beforeRepair(suspect), repair, seeRestoreGuide)
 }
 
 func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
-	state, remedy := "does not exist", "Create the namespace, and make this resource depend on it."
+	state, remedy := "does not exist", "Check the namespace and the context. "+ifIntended+
+		", create the namespace, and make this resource depend on it."
 	if errors.Is(err, keys.ErrNamespaceTerminating) {
 		state, remedy = "is being terminated", "Wait until the namespace is gone, then recreate it."
 	}

@@ -234,8 +234,13 @@ func TestAccFirstCommand_LeavesChangedKeyInPlace(t *testing.T) {
 		if writers, _ := o.shell(first); !regexp.MustCompile(`^20\S+Z \S+\n`).MatchString(writers) {
 			t.Errorf("%s: the command lists no writer: %q", situation, writers)
 		}
-		restore = harness.Pasted(t, output, restoreScript)
-		beforeRestore, _, _ := strings.Cut(output, restore)
+		if situation == "recreated" { // a different cluster looks the same, so only the guide has the command
+			harness.WantsNot(t, output, restoreScript)
+			harness.Wants(t, output, strings.TrimSpace(pin("a")), overwriteHeading)
+			restore = o.commandFromGuide(output, "c")
+			continue
+		}
+		beforeRestore, _, _ := strings.Cut(output, harness.Pasted(t, output, restoreScript))
 		harness.Wants(t, beforeRestore, strings.TrimSpace(pin("a")))
 	}
 	o.removeBackup()

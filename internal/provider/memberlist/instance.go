@@ -16,6 +16,9 @@ type instance struct {
 	clusterUID string
 	// controller is keys.Observation.Controller as of this run's last read.
 	controller string
+	// otherSecret is the namespace/name in the state of the instance that this new instance replaces,
+	// if the namespace or the name has changed.
+	otherSecret string
 }
 
 // refresh says how the state was read, as seen from the configured connection.
@@ -43,6 +46,9 @@ func (in instance) input() keys.Input {
 	if plan.KeepPreviousKey.ValueBool() || plan.KeepPreviousKey.IsUnknown() {
 		prior.Drop = nil
 	}
+	if in.otherSecret != "" {
+		prior.OtherSecret, prior.AcceptedUID = in.otherSecret, "" // that UID is the other Secret's
+	}
 	settings := keys.Settings{
 		Pinned:       in.config.accepted(),
 		Rotate:       compareTriggers(plan, state) == triggerChanged,
@@ -58,6 +64,8 @@ func (in instance) input() keys.Input {
 	if promote := in.promoteKey(); promote.Unspent() != "" && prior.Accepted != "" ||
 		settings.Rotate && in.stagesRotation(prior.Accepted) {
 		settings.Promote = promote.Fingerprint
+	} else if promote.Unspent() == "" {
+		settings.SpentPromote = promote.Fingerprint
 	}
 	for _, key := range []string{prior.Accepted, prior.InUse()} {
 		if in.allowReplacingKey().Allows(key) {

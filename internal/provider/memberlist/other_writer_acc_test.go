@@ -7,7 +7,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-const ownerUndoes = `Its owner "SealedSecret/gossip" would undo a restore`
+const ownerUndoes = `The owner "SealedSecret/gossip" would undo a restore`
 
 func TestAccOwner_IsNamedInEachRefusalUntilItsControlEnds(t *testing.T) {
 	t.Parallel()
@@ -21,8 +21,11 @@ func TestAccOwner_IsNamedInEachRefusalUntilItsControlEnds(t *testing.T) {
 	withoutState := harness.NewSession(t, i.env.Config(pin("a")))
 	for _, text := range []string{harness.KeyLine("b"), "garbled", ""} {
 		write(text)
-		for _, output := range []string{i.refusal(pin("a")), withoutState.Plan(harness.Refused)} {
-			harness.Wants(t, output, "Error: ", ownerUndoes, "end that control first")
+		harness.Wants(t, i.refusal(pin("a")), "Error: ", ownerUndoes, "--cascade=orphan")
+		if output := withoutState.Plan(harness.Refused); text == harness.KeyLine("b") { // offers no restore
+			harness.Wants(t, output, "Error: ", `Its owner is "SealedSecret/gossip"`, "If someone overwrote the key")
+		} else {
+			harness.Wants(t, output, "Error: ", ownerUndoes, "--cascade=orphan")
 		}
 	}
 	harness.Wants(t, i.refusal(""), "has lost its key", ownerUndoes)
@@ -31,7 +34,7 @@ func TestAccOwner_IsNamedInEachRefusalUntilItsControlEnds(t *testing.T) {
 	secret.OwnerReferences = nil
 	i.env.Update(secret)
 	output := i.refusal(pin("a"))
-	harness.WantsNot(t, output, "Its owner")
+	harness.WantsNot(t, output, "owner")
 	i.Write("keys.backup", harness.KeyLine("a"))
 	i.apply(pin("a") + firstCommand(t, output, "Memberlist Secret has lost its key"))
 	i.endsWith("a")

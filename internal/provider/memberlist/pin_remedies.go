@@ -24,14 +24,16 @@ type wording struct {
 	finding string
 	// advice ends with a blank line.
 	advice string
-	// guide names the guide that has the remaining cases.
+	// guide names the guide that has the remaining cases, unless the advice names a guide.
 	guide string
 }
 
 // wordRemedy puts the remedy into words. uid is the live Secret's UID.
 func (a subject) wordRemedy(remedy keys.Remedy, uid ktypes.UID) wording {
 	words := a.wordStep(remedy.First, remedy, uid)
-	words.advice += a.wordStep(remedy.Otherwise, remedy, uid).advice
+	otherwise := a.wordStep(remedy.Otherwise, remedy, uid)
+	words.mismatch += otherwise.mismatch
+	words.advice = a.beforeRepair(remedy.Suspect) + words.advice + otherwise.advice
 	return words
 }
 
@@ -40,65 +42,81 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 		rotationGuide = `See the provider's guide "Rotate the gossip key".`
 		restoreGuide  = `See the provider's guide "Back up and restore".`
 		scriptGuide   = `For Terraform before 1.11, see the provider's guide "Back up and restore".`
+		undoGuide     = `follow "Undo a rotation" in the provider's guide "Rotate the gossip key".`
+		byMistake     = "Only if that writer changed the key by mistake, and the pinned key has not " +
+			"leaked, "
 	)
 	live := "its primary key is " + r.InUse
 	rotates := a.triggerChange.String() + ", which requests a different key"
-	keepLive := "To keep the live key, " + revertTrigger + ", and set:" + pinBlock(r.InUse)
 	lost := "it holds no key" + pinDiffers(r)
 	switch step {
 	case keys.SupplyNewKey:
-		return wording{advice: "To rotate, " + a.keepOldKey() + "put a new key in keys_wo, or " +
+		return wording{advice: ifIntended + ", " + a.keepOldKey() + "put a new key in keys_wo, or " +
 			"remove keys_wo to generate a key. If the rotation is already done, remove " +
 			"rotate_when_changed, apply, and set it again.\n\n"}
 	case keys.RotateUnpinned:
 		return wording{finding: rotates, guide: rotationGuide,
-			advice: "To rotate, " + a.keepOldKey() + "remove primary_key_fingerprint, and apply. " +
+			advice: ifIntended + ", " + a.keepOldKey() + "remove primary_key_fingerprint, and apply. " +
 				pinAgain + " With keys_wo, you can pin its first key at once. If you rotate on a " +
-				"schedule, leave the pin out.\n\nTo keep the key, " + revertTrigger + ".\n\n"}
+				"schedule, leave the pin out.\n\n"}
+	case keys.WithdrawRotation:
+		return wording{finding: live + ", and " + rotates,
+			advice: "To keep the live key, " + revertTrigger + ", and set:" + pinBlock(r.InUse)}
 	case keys.UndoByPromotion:
-		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
-			advice: "The pinned key is a secondary key. Reverting a rotation's commit does not undo " +
-				"the rotation: it rotates again, which discards that key. To return to the pinned " +
-				"key, unless it has leaked, keep the pin, " + revertTrigger + ", and set:" +
-				paste.Block(a.promote.Assignment(r.Pinned)) + keepLive}
+		return wording{advice: "The pinned key is a secondary key. " + a.ifReverted() + ifIntended +
+			", keep the pin, and " + undoGuide + "\n\n"}
 	case keys.UndoFromBackup:
-		return wording{finding: live + ", and " + rotates, guide: rotationGuide,
-			mismatch: a.suppliesOther(r.Pinned), advice: a.howToUndoFromBackup() + keepLive}
+		return wording{mismatch: a.suppliesOther(r.Pinned), advice: ifIntended + ", you need a " +
+			"backup that begins with the pinned key. Keep the pin, and " + undoGuide + "\n\n"}
 	case keys.PinPromoted:
 		return wording{finding: "promote_key requests " + a.promote.Fingerprint, guide: rotationGuide,
-			advice: "If that key should be the primary key, move the pin too:" +
-				pinBlock(a.promote.Fingerprint) + "Otherwise remove promote_key.\n\n"}
-	case keys.PromotePinned:
+			advice: "To keep the primary key, check the variables, and remove promote_key. " +
+				ifIntended + ", move the pin too:" + pinBlock(a.promote.Fingerprint)}
+	case keys.RenewPromotion:
 		return wording{finding: live, guide: rotationGuide,
-			advice: "The pinned key is a secondary key. To make it the primary key, unless it has " +
-				"leaked, keep the pin and set" + a.inPlaceOfSpent(r.Pinned) + ":" +
+			advice: "The pinned key is a secondary key, and promote_key is already spent. " + ifIntended +
+				", and the pinned key has not leaked, keep the pin and set:" +
 				paste.Block(a.promote.Assignment(r.Pinned))}
+	case keys.PromotePinned:
+		return wording{advice: byMistake + "keep the pin, and promote the pinned key, which is now a " +
+			"secondary key:" + paste.Block(a.promote.Assignment(r.Pinned)) + a.howToEndControl()}
 	case keys.PromoteAfterAccepting:
-		return wording{advice: "The pinned key is a secondary key. To make it the primary key, " +
-			"unless it has leaked, first accept the live key and apply. Then put the pin back, and " +
-			"the plan prints the promote_key line.\n\n"}
+		return wording{advice: "The pinned key is a secondary key. " + ifIntended + ", first accept " +
+			"the live key and apply. To return to the pinned key, then " + undoGuide + "\n\n"}
 	case keys.OverwriteFromBackup:
-		return wording{advice: "Only after an accident, and if the pinned key has not leaked, " +
-			"decrypt its backup to " + backupFile + ", and run the script from examples/restore-key:" +
-			a.restoreBlock(r.Pinned, uid)}
+		return wording{advice: byMistake + "decrypt its backup to " + backupFile +
+			", and run examples/restore-key:" + a.restoreBlock(r.Pinned, uid) + a.howToEndControl()}
+	case keys.OverwriteAfterChecks:
+		return wording{advice: "Only if this cluster's agents used the pinned key until a mistake " +
+			`replaced it, follow "If someone overwrote the key" in the provider's guide "Back up and ` +
+			`restore", with the UID ` + string(uid) + ".\n\n"}
 	case keys.KeepLive:
-		return wording{advice: "If the pin is out of date, as after a rotation, pin the live key:" +
-			pinBlock(r.InUse)}
+		return wording{finding: live,
+			advice: "If the pin is mistyped or out of date, pin the live key:" + pinBlock(r.InUse)}
 	case keys.AcceptLive:
-		return wording{finding: live, guide: restoreGuide,
-			advice: a.howToFindWriter() + "After a rotation or an undo, or if a restarted " +
-				"antrea-controller replaced a lost key, accept the live key:" + pinBlock(r.InUse)}
+		return wording{finding: live,
+			advice: "The state and the pin may be out of date. " + a.howToFindWriter() +
+				"After a rotation or an undo, or if a restarted antrea-controller replaced a lost key, " +
+				"accept the live key:" + pinBlock(r.InUse)}
 	case keys.AcceptPrevious:
-		return wording{finding: "the previous key is back: " + r.InUse, guide: rotationGuide,
+		return wording{finding: "the previous key is back: " + r.InUse,
 			advice: "Someone undid the last key change, or restored the cluster, as with etcd or " +
 				"Velero. " + a.howToFindWriter() + "After a restore, restart the agents, which may " +
 				"still use the newer key. Accept the live key, and if that key had leaked, rotate " +
 				"again afterwards:" + pinBlock(r.InUse)}
 	case keys.AdoptLive:
-		return wording{finding: live, guide: restoreGuide,
-			advice: "If this is the wrong cluster, correct the connection. " + a.howToFindWriter() +
+		return wording{finding: live,
+			advice: "If these are right, the key may have changed. " + a.howToFindWriter() +
 				"If the pin was copied from a different cluster's configuration, or the key has been " +
 				"rotated or replaced, accept the live key and back it up:" + pinBlock(r.InUse)}
+	case keys.MovePin:
+		return wording{finding: live, advice: ifIntended + ", pin the new Secret's key, and read in " +
+			"the plan's warning what becomes of the old Secret.\n\n"}
+	case keys.MoveKey:
+		return wording{finding: "it holds no key", mismatch: a.suppliesOther(r.Pinned),
+			guide: restoreGuide, advice: ifIntended + ", give keys_wo a backup of the pinned key, and " +
+				"read in the plan's warning what becomes of the old Secret. For a new key, remove " +
+				"primary_key_fingerprint instead. " + pinAgain + "\n\n"}
 	case keys.IdentifyCluster:
 		return wording{finding: "it holds no key", mismatch: a.suppliesOther(r.Pinned),
 			guide: scriptGuide, advice: a.howToIdentifyCluster()}
@@ -125,26 +143,14 @@ func (a subject) howToIdentifyCluster() string {
 	if len(a.supplied) > 0 {
 		restore = "give keys_wo a backup of this cluster that begins with the pinned key, and apply.\n\n"
 	}
-	return "Without a state for this cluster, a wrong context, a new cluster and a lost key look " +
-		"alike. Point kubectl at this cluster, and see whether agents run:" +
+	return "If these are right, a new cluster and a lost key look alike. Point kubectl at this " +
+		"cluster, and see whether agents run:" +
 		paste.Block(paste.Command(
 			"kubectl", "-n", a.namespace, "get", "pods", "-l", "component=antrea-agent")) +
-		"For a wrong context, correct the connection. For a new cluster, as with a copied " +
-		"configuration, remove primary_key_fingerprint and any copied keys_wo, and apply. " + pinAgain +
-		"\n\nIf this cluster has lost the key, do not restart antrea-controller, which restores the " +
-		"Secret. If the key stays lost, " + restore
-}
-
-func (a subject) howToUndoFromBackup() string {
-	lines := []string{"keep_previous_key = true"}
-	backup := "give keys_wo a backup that begins with that key"
-	if len(a.supplied) == 0 {
-		lines = append(lines, supplyBackup)
-		backup = "decrypt a backup that begins with that key to " + backupFile
-	}
-	return "The Secret does not hold the pinned key. To return to that key, unless it has leaked, " +
-		"keep the pin, and " + backup + ". Set this for this instance only, and apply. Afterwards, " +
-		"remove keys_wo and the file:" + paste.Block(lines...)
+		"Only if this is a new cluster, remove primary_key_fingerprint and any copied keys_wo, and " +
+		"apply. " + pinAgain + "\n\nOnly if this Secret held the pinned key, it was lost. Do not " +
+		"restart antrea-controller, which restores the Secret. If the key stays lost, " + restore +
+		a.howToEndControl()
 }
 
 // howToRestorePinned can offer the consent first, because the pin refuses every other key.
@@ -157,16 +163,15 @@ func (a subject) howToRestorePinned(r keys.Remedy) string {
 	if !a.allow.Allows(r.InUse) {
 		lines = append(lines, a.allow.Assignment(r.InUse))
 	}
-	next := ", set this for this instance only, and apply. The backup must begin with the pinned " +
-		"key. Afterwards, remove these settings and the file:"
+	next := ", set this for this instance only, and apply. Afterwards, remove these settings and " +
+		"the file:"
 	if len(lines) == 0 {
 		lines, next = []string{"terraform plan"}, ", which must begin with the pinned key, and run:"
 	}
-	return "A running antrea-controller restores the Secret: do not restart it. Otherwise, if " +
-		"someone rotated and moved the pin, " + backup + next + paste.Block(lines...) +
-		"If agents use the state's key, pin that key and plan again:" + pinBlock(r.InUse) +
-		"Only if no agent uses either key, remove primary_key_fingerprint, and apply with " +
-		"allow_replacing_key alone. " + pinAgain + "\n\n"
+	return "A running antrea-controller restores the Secret: do not restart it. Only if " +
+		"someone rotated this key and moved the pin, " + backup + next + paste.Block(lines...) +
+		a.howToEndControl() +
+		"Otherwise pin the state's key, and plan again:" + pinBlock(r.InUse)
 }
 
 // pinDiffers continues a sentence if the pin does not name the lost key.
@@ -193,20 +198,21 @@ func (a subject) lacksKey(lost string) string {
 	return "keys_wo does not contain the lost key: it begins with " + a.supplied[0] + ". "
 }
 
+// ifReverted returns a sentence if the configuration also requests a rotation.
+func (a subject) ifReverted() string {
+	if !a.input.Settings.Rotate {
+		return ""
+	}
+	return "Reverting a rotation's commit does not undo the rotation: it rotates again, which " +
+		"discards that key. "
+}
+
 // keepOldKey returns a clause if a rotation would discard the key that a stale agent still uses.
 func (a subject) keepOldKey() string {
 	if a.keep.ValueBool() {
 		return ""
 	}
 	return "first set keep_previous_key = true, which allows an undo. Next, "
-}
-
-// inPlaceOfSpent explains why a promote_key that already names the key has no effect.
-func (a subject) inPlaceOfSpent(key string) string {
-	if !a.promote.Names(key) {
-		return ""
-	}
-	return " this, because promote_key is already spent"
 }
 
 func pinBlock(fingerprint string) string {

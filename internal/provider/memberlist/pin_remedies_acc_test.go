@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // Each test here follows a refusal of a pinned configuration to an empty plan.
@@ -22,6 +23,14 @@ func (i incident) refusal(arguments string) string {
 	return i.Plan(harness.Refused)
 }
 
+// undoByGuide returns the arguments from the guide's section that the refusal cites.
+func undoByGuide(t *testing.T, refusal, letter string) string {
+	t.Helper()
+	harness.Wants(t, refusal, "the pin is what changed", "If this change is intended", `"Undo a rotation"`)
+	lines := manual.Guide(t, "key-rotation").Chapter("Undo a rotation").CodeWith("promote_key", "terraform")
+	return strings.ReplaceAll(lines, "FINGERPRINT", harness.Fingerprint(letter))
+}
+
 func TestAccPinRemedy_UndoesRevertedRotationAndRenewsSpentPromotion(t *testing.T) {
 	t.Parallel()
 	first, second := keepsOld+rotateAt("1"), keepsOld+rotateAt("2")
@@ -32,10 +41,12 @@ func TestAccPinRemedy_UndoesRevertedRotationAndRenewsSpentPromotion(t *testing.T
 	output := i.refusal(first + pin("a"))
 	harness.Wants(t, output, "back to its last applied value")
 	harness.WantsNot(t, output, unpin)
-	i.apply(second + pin("a") + firstCommand(t, output, pinRefusal))
+	i.Configure(i.env.Config(second + firstCommand(t, output, pinRefusal)))
+	i.endsWith("ba")
+	i.apply(second + undoByGuide(t, output, "a"))
 	i.endsWith("ab")
 
-	i.apply(second + pin("b") + firstCommand(t, i.refusal(second+pin("b")), pinRefusal))
+	i.apply(second + undoByGuide(t, i.refusal(second+pin("b")), "b"))
 	output = i.refusal(second + pin("a") + promoteKey("a"))
 	harness.Wants(t, output, "promote_key is already spent", harness.Fingerprint("a")+"#2")
 	i.apply(second + pin("a") + firstCommand(t, output, pinRefusal))
@@ -46,14 +57,13 @@ func TestAccPinRemedy_UndoWithWrongBackupKeepsPin(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, rotateAt("1"))
 	i.apply(rotateAt("2") + keysWO("b"))
-	undo, lines := rotateAt("3")+pin("a"), ""
+	undo := keepsOld + rotateAt("3") + pin("a")
 	for backup, summary := range map[string]string{"r": pinRefusal, "b": "Rotation has no new key"} {
 		output := i.refusal(undo + keysWO(backup))
-		harness.Wants(t, output, "keys_wo does not begin with the pinned key")
+		harness.Wants(t, output, summary, "keys_wo does not begin with the pinned key", "Keep the pin", `"Undo a rotation"`)
 		harness.WantsNot(t, output, unpin)
-		lines = firstCommand(t, output, summary)
 	}
-	i.apply(undo + keysWO("a") + "\n" + lines)
+	i.apply(undo + keysWO("a"))
 	i.endsWith("ab")
 }
 
@@ -62,7 +72,7 @@ func TestAccPinRemedy_CopiedConfigurationGetsItsOwnKey(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	i := incident{harness.NewSession(t, w.Config(pin("a"))), w}
 	output := i.Plan(harness.Refused)
-	harness.Wants(t, output, "a wrong context, a new cluster and a lost key", unpin, "pin the new key and back it up")
+	harness.Wants(t, output, "the context", "a new cluster and a lost key", unpin, "pin the new key and back it up")
 	printed, status := operatorOf(i.Session, w).shell(firstCommand(t, output, pinRefusal))
 	if status != 0 || !strings.Contains(printed, "No resources found") {
 		t.Errorf("the first command ended with status %d: %s", status, printed)

@@ -25,7 +25,7 @@ type situation struct {
 	promoteAge                  promoteAge
 	rotate, keep, consent       bool
 	owned                       bool
-	recreated                   bool
+	recreated, renamed          bool
 }
 
 type promoteAge int
@@ -98,6 +98,9 @@ func (s situation) follower(t *testing.T) *follower {
 	if s.accepted == "" {
 		f.state, f.private = model{}, privateState{}
 	}
+	if s.renamed {
+		f.otherSecret = "antrea/antrea-memberlist-keys"
+	}
 	return f
 }
 
@@ -121,6 +124,7 @@ func (f *follower) apply(c change) {
 	f.state, f.config.KeysWO = f.plan, backupOf("")
 	f.state.PrimaryKeyFingerprint = types.StringValue(f.live.Primary())
 	f.state.setLive(f.live)
+	f.otherSecret = ""
 }
 
 // settle follows first remedies, and applies, until the plan is empty.
@@ -177,17 +181,31 @@ func (f *follower) follow(step keys.Step, err error) {
 		says("remove primary_key_fingerprint")
 		config.PrimaryKeyFingerprint = types.StringNull()
 	case keys.UndoByPromotion:
+		says("Undo a rotation")
+		config.RotateWhenChanged, config.PromoteKey = f.state.RotateWhenChanged, types.StringValue(remedy.Pinned)
+	case keys.UndoFromBackup:
+		says("Undo a rotation")
+		config.KeepPreviousKey, config.KeysWO = types.BoolValue(true), backupOf(f.start.pin)
+		config.PromoteKey = types.StringNull()
+	case keys.WithdrawRotation:
 		says(revertTrigger)
-		config.RotateWhenChanged, config.PromoteKey = f.state.RotateWhenChanged, printed(promoteAttribute)
-	case keys.PromotePinned:
+		config.RotateWhenChanged, config.PrimaryKeyFingerprint = f.state.RotateWhenChanged, printed("primary_key_fingerprint")
+	case keys.MovePin:
+		says("pin the new Secret's key")
+		config.PrimaryKeyFingerprint = types.StringValue(remedy.InUse)
+	case keys.MoveKey:
+		says("give keys_wo a backup of the pinned key")
+		config.KeysWO = backupOf(f.start.pin)
+	case keys.PromotePinned, keys.RenewPromotion:
 		config.PromoteKey = printed(promoteAttribute)
 	case keys.PinPromoted, keys.KeepLive, keys.AcceptLive, keys.AcceptPrevious, keys.AdoptLive, keys.PinLost:
 		config.PrimaryKeyFingerprint = printed("primary_key_fingerprint")
 	case keys.PromoteAfterAccepting:
 		config.PrimaryKeyFingerprint = printed("primary_key_fingerprint")
 		f.settle()
-		config.PrimaryKeyFingerprint = types.StringValue(remedy.Pinned)
-	case keys.UndoFromBackup, keys.IdentifyCluster: // of the three causes, only a loss puts a key at risk
+		says("Undo a rotation")
+		config.PrimaryKeyFingerprint, config.PromoteKey = types.StringValue(remedy.Pinned), types.StringValue(remedy.Pinned)
+	case keys.IdentifyCluster: // of the three causes, only a loss puts a key at risk
 		decrypt(remedy.Pinned)
 	case keys.RestoreLost:
 		decrypt(remedy.InUse)
@@ -230,7 +248,12 @@ func allSituations() []situation {
 	all = vary(all, func(s *situation) *bool { return &s.rotate }, false, true)
 	all = vary(all, func(s *situation) *bool { return &s.keep }, false, true)
 	all = vary(all, func(s *situation) *bool { return &s.consent }, false, true)
+	all = vary(all, func(s *situation) *bool { return &s.recreated }, false, true)
+	all = vary(all, func(s *situation) *bool { return &s.renamed }, false, true)
 	return slices.DeleteFunc(all, func(s situation) bool {
+		if s.renamed && s.accepted != "" || s.recreated && (s.accepted == "" || s.keep || s.backup != "") {
+			return true // only a create has a new name, and keep and backup do not depend on the UID
+		}
 		needsLoss, needsState := s.sighted != "" || s.consent, s.promoteAge != justSet || s.rotate || s.consent
 		return needsLoss && s.live != "" || needsState && s.accepted == "" || s.promote == "" && s.promoteAge != justSet
 	})
@@ -248,6 +271,12 @@ func TestFirstRemedy_EndsInEmptyPlanAndLosesNoKey(t *testing.T) {
 		remedy, before, pinned := keys.RemedyOf(err), f.live, fingerprintOf(s.pin)
 		reached[remedy.First], reached[remedy.Otherwise] = true, true
 		mayBeInUse := []string{before.Primary(), pinned, fingerprintOf(cmp.Or(s.sighted, s.accepted))}
+		if remedy.Suspect != keys.NoSuspect {
+			message := f.explain(err)[0].Detail()
+			f.require(strings.Contains(message, "the workspace"), "does not ask about the workspace")
+			f.require(!strings.Contains(message, "restore-key.sh") && !strings.Contains(message, paste.Indent+promoteAttribute),
+				"prints a change of the primary key although an input is suspect")
+		}
 		f.settle()
 		for _, removed := range keys.Without(before.Fingerprints, f.live.Fingerprints) {
 			f.require(!slices.Contains(mayBeInUse, removed), "a key that may be in use was destroyed")
@@ -256,12 +285,15 @@ func TestFirstRemedy_EndsInEmptyPlanAndLosesNoKey(t *testing.T) {
 		case s.live == "" && !s.consent:
 			f.require(slices.Contains(mayBeInUse, f.live.Primary()), "the lost key was replaced")
 		case s.live == "", s.promote != "" && s.promoteAge != alreadySpent: // the configuration asks for more
+		case remedy.Suspect == keys.SuspectPin:
+			f.require(f.live.Primary() == before.Primary(), "a wrong pin changed the primary key")
 		case before.Primary() != fingerprintOf(s.accepted):
 			f.require(f.live.Primary() == before.Primary(), "a different writer's change was undone")
-		case slices.Index(before.Fingerprints, pinned) > 0:
+		case slices.Index(before.Fingerprints, pinned) > 0 && !s.rotate:
 			f.require(f.live.Primary() == pinned, "the pinned secondary key was not promoted")
 		}
-		if remedy.Otherwise == keys.PromotePinned || remedy.Otherwise == keys.PromoteAfterAccepting {
+		undoes := []keys.Step{keys.PromotePinned, keys.PromoteAfterAccepting, keys.UndoByPromotion, keys.UndoFromBackup}
+		if slices.Contains(undoes, remedy.Otherwise) {
 			f = s.follower(t)
 			_, err = f.decide()
 			f.follow(remedy.Otherwise, err)
@@ -300,6 +332,10 @@ func TestPinRemedies_MatchGoldenFile(t *testing.T) {
 		{pin: "b", accepted: "a", backup: "a", recreated: true},
 		{pin: "a", accepted: "a", live: "b", owned: true},
 		{pin: "a", accepted: "a", owned: true},
+		{pin: "a", accepted: "b", live: "b", owned: true},
+		{pin: "a", accepted: "b", live: "ba"},
+		{pin: "a", live: "b", renamed: true},
+		{pin: "a", renamed: true},
 	} {
 		f := s.follower(t)
 		if s.owned {

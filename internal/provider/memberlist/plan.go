@@ -27,7 +27,8 @@ type proposal struct {
 func (op *operation) planCreate(ctx context.Context) error {
 	// Terraform plans the replacement of an instance that is not tainted twice, and passes the
 	// private state of the first plan to this plan.
-	replaces := op.private.PlannedLocation != ""
+	replaces, to := op.private.PlannedLocation != "", op.takeDestination()
+	op.otherSecret = to.from
 	if op.instance = op.asFirstApply(); !replaces {
 		op.instance = op.forDeleteOfTainted(priorRecord{})
 	}
@@ -35,7 +36,9 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return op.steps().PlanCreate(claim, op.plan.location(), op.plan.DeletionPolicy)
 	}
 	var decided *change // stays nil if the plan cannot read the Secret, or refuses
-	defer func() { op.diags.Append(op.targetWarnings(decided)...) }()
+	if to.from == "" {  // otherwise planReplacement has named the cluster
+		defer func() { op.diags.Append(op.targetWarnings(decided)...) }()
+	}
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
@@ -47,7 +50,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 		return register(claim)
 	}
 
-	live, err := op.observe(ctx)
+	live, err := op.observeDestination(ctx, to)
 	if err == nil {
 		err = op.identifyCluster(ctx)
 	}
@@ -315,38 +318,30 @@ func (in instance) possibleRefusal(err error) (warnings diag.Diagnostics) {
 	return warnings
 }
 
-// planReplacement plans the destroy half. Terraform then plans the create with a null state.
-func (op *operation) planReplacement() error {
-	op.instance = op.beforeReplacement()
-	err := op.steps().PlanReplacement(op.stateClaim(claims.Forget), op.identityChange(),
-		op.plan.DeletionPolicy)
-	if err == nil {
-		err = op.planDestroy()
-		// Terraform drops the warnings of the create's plan.
-		op.diags.Append(keyNotCopied(op.plan, op.state))
-		op.diags.Append(op.targetWarnings(nil)...)
-	}
+// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
+func (op *operation) planDestroy() error {
+	warning, err := op.planEnd()
+	op.diags.Append(warning)
 	return err
 }
 
-// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
-func (op *operation) planDestroy() error {
+// planEnd registers the end of the instance. It returns the warning for a plain destroy, if any.
+func (op *operation) planEnd() (diag.Diagnostic, error) {
 	claim, state := op.stateClaim(claims.Forget), op.state
 	op.claims.RecordPrior(claim.IDs, op.asPrior())
 	switch err := op.steps().PlanDestroy(claim); {
 	case err != nil:
-		return err
+		return nil, err
 	case len(op.claims.Applied(claim)) > 0:
-		return op.checkSuccessors(claim)
+		return nil, op.checkSuccessors(claim)
 	case !deletes(state):
 	case op.refresh() == lifecycle.NoCredentials:
-		return refusal{noCredentialsToDelete(state)}
+		return nil, refusal{noCredentialsToDelete(state)}
 	case op.refresh() == lifecycle.ConnectionFailed,
 		op.connections.HasUnusableSettings(state.Kubernetes):
-		return refusal{noConnectionToDelete(state)}
+		return nil, refusal{noConnectionToDelete(state)}
 	case state.livePrimary() != claim.Accepted:
-		return refusal{changedBeforeDestroy(state, state.livePrimary(), keys.Identity{})}
+		return nil, refusal{changedBeforeDestroy(state, state.livePrimary(), keys.Identity{})}
 	}
-	op.diags.Append(destroyWarning(state, op.connections.Target(state.Kubernetes)))
-	return nil
+	return destroyWarning(state, op.connections.Target(state.Kubernetes)), nil
 }

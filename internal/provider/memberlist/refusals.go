@@ -19,63 +19,80 @@ import (
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
 func pinnedDiagnostic(a subject, err error, pinned *keys.PinnedError) diag.Diagnostic {
-	words := a.wordRemedy(keys.RemedyOf(err), pinned.LiveUID)
-	// With ignore_changes, Terraform passes the fingerprint in state as if the user had configured it.
-	ifIgnored := ""
-	if pinned.Pinned == a.history.Accepted {
-		ifIgnored = " If you did not set primary_key_fingerprint, remove it from ignore_changes."
+	a = a.ownedBy(pinned.Controller)
+	remedy := keys.RemedyOf(err)
+	words := a.wordRemedy(remedy, pinned.LiveUID)
+	closing := []string{howToFinishDestroy}
+	switch {
+	case pinned.Pinned == a.history.Accepted:
+		// With ignore_changes, Terraform passes the fingerprint in state as if it were configured.
+		closing = append(closing,
+			"If you did not set primary_key_fingerprint, remove it from ignore_changes.")
+	case pinned.Live == "" && a.history.Accepted != "":
+		closing = append(closing, ifSettingsIgnored)
 	}
 	owner := ""
-	if pinned.Live != pinned.Pinned {
-		owner = a.ifControlled(pinned.Controller)
+	if remedy.Suspect != keys.NoSuspect && pinned.Live != "" && pinned.Live != a.history.Accepted {
+		owner = a.ifControlled() // without a suspect, the restore names the owner
 	}
 	return errorAt("primary_key_fingerprint", "Primary key does not match primary_key_fingerprint",
-		"%s%s is pinned to %s, but %s.%s%s %s\n\n%s%s%s %s",
+		"%s%s is pinned to %s, but %s.%s%s %s\n\n%s%s",
 		words.mismatch, a.inCluster(), pinned.Pinned, words.finding, owner, uidChange(pinned.Identity),
-		outcome(err), words.advice, howToFinishDestroy, ifIgnored, words.guide)
+		outcome(err), words.advice, strings.TrimSpace(strings.Join(append(closing, words.guide), " ")))
 }
 
 func goneDiagnostic(a subject, err error, gone *keys.GoneError) diag.Diagnostic {
+	a = a.ownedBy(gone.Controller)
 	summary, found := "Memberlist Secret is missing", "no longer exists"
 	if gone.LiveUID != "" {
 		summary, found = "Memberlist Secret has lost its key", "now holds no key"
 	}
-	found = fmt.Sprintf("%s held key %s and %s.%s%s",
-		a.inCluster(), gone.Accepted, found, a.ifControlled(gone.Controller), uidChange(gone.Identity))
-	if remedy := keys.RemedyOf(err); remedy.First == keys.RestorePinned {
+	found = fmt.Sprintf("%s held key %s and %s.%s",
+		a.inCluster(), gone.Accepted, found, uidChange(gone.Identity))
+	const closing = ifSettingsIgnored + " " + howToFinishDestroy + " For other cases, see the " +
+		`provider's guide "Back up and restore".`
+	remedy := keys.RemedyOf(err)
+	if remedy.First == keys.RestorePinned {
 		words := a.wordRemedy(remedy, gone.LiveUID)
 		return errorAt(consentAttribute, summary,
-			"%s The pin and the state differ: the pin is %s. %s\n\n%s%s %s",
-			words.mismatch+found, remedy.Pinned, outcome(err), words.advice, howToFinishDestroy, words.guide)
+			"%s The pin and the state differ: the pin is %s. %s\n\n%s%s",
+			words.mismatch+found, remedy.Pinned, outcome(err), words.advice, closing)
 	}
-	replace := "set this."
+	replace := "set this." +
+		cmp.Or(a.ifRebuilt, " For clusters that are rebuilt often, see allow_new_cluster.")
 	if gone.Pinned {
-		replace = "remove primary_key_fingerprint (also from ignore_changes), set this, and apply. " +
-			pinAgain
+		replace = "remove primary_key_fingerprint, set this, and apply. " + pinAgain + a.ifRebuilt
 	}
 	return errorAt(consentAttribute, summary,
 		"%s%s Agents still use that key, or a newer key if someone has rotated since the last apply. "+
-			"%s\n\n%sOnly if no agent uses the key, as in a rebuilt cluster, %s%s%s%s For a newer "+
-			"key, or Terraform before 1.11, %s",
-		a.lacksKey(gone.Accepted), found, outcome(err), a.howToRecoverLost(), replace,
-		cmp.Or(a.ifRebuilt, " For clusters that are rebuilt often, see allow_new_cluster."),
-		a.allow.HowToConsent(gone.Accepted), howToFinishDestroy, seeRestoreGuide)
+			"%s\n\n%s%sOnly if no agent uses the key, as in a rebuilt cluster, %s%s%s",
+		a.lacksKey(gone.Accepted), found, outcome(err), a.beforeRepair(remedy.Suspect),
+		a.howToRecoverLost(), replace, a.allow.HowToConsent(gone.Accepted), closing)
 }
 
 func changedDiagnostic(a subject, err error, changed *keys.ChangedError) diag.Diagnostic {
 	remedy := "Review a new plan, without -refresh=false or -minimal-refresh:" +
 		paste.Block("terraform plan")
-	if errors.As(err, new(secondWriterError)) {
+	switch {
+	case errors.As(err, new(secondWriterError)):
 		remedy = "The expected key comes from a different resource in this apply, which uses the " +
 			"same Secret name and server address. " + lifecycle.IfTwoClusters + "\n\n" + remedy
+	case changed.Live == "" && a.history.InUse() == "":
+		// No state guards the key that the plan was to adopt.
+		remedy += "Restore the key before you apply again, or that apply generates a new key. A " +
+			"rename without a moved block can delete the Secret. With this pin, the plan says how to " +
+			"restore the key:" + pinBlock(changed.Planned)
 	}
 	if changed.Live != "" && len(changed.Added) == 0 {
 		remedy += "If the cluster is unknown in every plan, and agents should use the live key, " +
 			"accept it:" + pinBlock(changed.Live)
 	}
+	if changed.Recreated() {
+		remedy = checkCluster + " " + remedy
+	}
 	return errorf("Secret changed since the plan", "%s changed: %s.%s%s %s\n\n%s",
-		a.inCluster(), changed, a.ifControlled(changed.Controller), uidChange(changed.Identity),
-		outcome(err), remedy)
+		a.inCluster(), changed, a.ownedBy(changed.Controller).ifControlled(),
+		uidChange(changed.Identity), outcome(err), remedy)
 }
 
 func sameKeysDiagnostic(a subject, err error, same *keys.SameKeysError) diag.Diagnostic {
@@ -90,7 +107,8 @@ func promoteDiagnostic(a subject, err error, promote *keys.PromoteError) diag.Di
 		cmp.Or(strings.Join(promote.Live, ", "), "no key"))
 	if !promote.Rotation {
 		return errorAt(promoteAttribute, "Key to promote is not in the Secret",
-			"%s %s\n\nRemove promote_key, or name a key that the Secret holds. %s",
+			"%s %s\n\nCheck the context, the workspace and the variables. Remove promote_key. "+
+				ifIntended+", name a key that the Secret holds. %s",
 			found, outcome(err), howToFinishDestroy)
 	}
 	return errorAt(promoteAttribute, "Cannot rotate and promote in one apply",
@@ -105,7 +123,8 @@ func notAcceptedDiagnostic(a subject, err error, found *keys.NotAcceptedError) d
 	switch {
 	case found.Recreated():
 		summary = "Cannot delete a recreated Secret"
-		remedy = "Run the command again with a refresh, which leaves the Secret in the cluster. "
+		remedy = checkCluster + " Then run the command again with a refresh, which leaves the Secret " +
+			"in the cluster. "
 	case found.Live != "":
 		remedy = "Agents may use the live key. To delete it anyway, first accept it: apply with " +
 			"the resource and its name unchanged (after terraform untaint, if tainted). "
@@ -147,7 +166,7 @@ func uidChange(uids keys.Identity) string {
 	if !uids.Recreated() {
 		return ""
 	}
-	return fmt.Sprintf(" The Secret was recreated, or this is another cluster (UID %s, not %s).",
+	return fmt.Sprintf(" This is another cluster, or the Secret was recreated (UID %s, not %s).",
 		uids.LiveUID, uids.AcceptedUID)
 }
 
@@ -160,24 +179,26 @@ func importedKeyMissing(a subject) diag.Diagnostic {
 	return errorf("Imported key is missing from the resource's cluster",
 		"The import accepted key %s from the provider's cluster, but %s holds no key. Agents may "+
 			"use that key, so no new key was generated. %s\n\nIf these are two clusters, remove the "+
-			"import or moved block, or run terraform state rm. Otherwise the key was lost. %s%s",
-		a.history.Accepted, a.inCluster(), failure.NothingWritten, a.howToRestore(""), restoreDetails)
+			"import or moved block, or run terraform state rm. %s%s",
+		a.history.Accepted, a.inCluster(), failure.NothingWritten,
+		a.howToRestore("Only if both are one cluster, which has lost the key", ""), restoreDetails)
 }
 
 func nothingToImport(a subject) diag.Diagnostic {
 	return errorf("No key to import",
-		"%s holds no key. %s\n\nTo generate a key, remove the import block or run terraform state "+
-			"rm.",
+		"%s holds no key. %s\n\nCheck the import ID and the context. Only if no agent uses a key, "+
+			"remove the import block or run terraform state rm, and apply generates a key.",
 		a.inCluster(), failure.NothingWritten)
 }
 
 func unseenDiagnostic(a subject, err error, _ *keys.NeverReadError) diag.Diagnostic {
 	return errorf("Moved or imported Secret has no key",
 		"%s is missing or empty, and the state has no fingerprint for it. A new key could "+
-			"partition running agents. %s\n\nA running antrea-controller restores the Secret. %s"+
+			"partition running agents. %s\n\n%s A running antrea-controller restores the Secret. %s"+
 			"If no agent uses the old key, run terraform state rm, or replace the moved block with a "+
 			"removed block.\n\n%s",
-		a.inCluster(), outcome(err), a.howToRestore(""), restoreDetails)
+		a.inCluster(), outcome(err), checkLocation,
+		a.howToRestore("Only if this Secret has lost its key", ""), restoreDetails)
 }
 
 const (

@@ -16,6 +16,10 @@ const (
 	supplyBackup    = `keys_wo = [file("` + backupFile + `")]`
 	seeRestoreGuide = `see "Restore the gossip key" in the provider's guide "Back up and restore".`
 	restoreDetails  = "For the script and the other cases, " + seeRestoreGuide
+	seeOwnerGuide   = `see "If a controller owns the Secret" in the provider's guide ` +
+		`"Back up and restore".`
+	// Terraform hides an ignored argument from the provider, so no message can tell that it is set.
+	ifSettingsIgnored = "ignore_changes, including all, hides these settings."
 )
 
 // howToForget works in every state of the Secret and under every deletion_policy.
@@ -26,23 +30,38 @@ var howToForget = "To stop managing the Secret, run this before you remove the r
 func (a subject) howToRecoverLost() string {
 	const wait = "A running antrea-controller restores the Secret: do not restart it, " +
 		"wait a minute, and plan again. "
+	owner := a.howToEndControl()
 	if len(a.supplied) > 0 {
 		return wait + "Otherwise give keys_wo a backup of this cluster that holds that key, and run:" +
-			paste.Block("terraform plan")
+			paste.Block("terraform plan") + owner
 	}
 	return wait + "Otherwise decrypt your newest backup to " + backupFile + ", " +
 		"set this for this instance only, and apply. A backup without that key is refused. " +
-		"Afterwards, remove the line and the file:" + paste.Block(supplyBackup)
+		"Afterwards, remove the line and the file:" + paste.Block(supplyBackup) + owner
 }
 
-// ifControlled returns a sentence if a controller owns the Secret. found is the owner that the
-// refusal saw.
-func (a subject) ifControlled(found string) string {
-	if owner := cmp.Or(found, a.controller); owner != "" {
-		return fmt.Sprintf(" Its owner %q would undo a restore, so end that control first, "+
-			"and keep the Secret.", owner)
+// ownedBy returns the subject with the controller that a refusal saw, if the refusal saw any.
+func (a subject) ownedBy(controller string) subject {
+	a.controller = cmp.Or(controller, a.controller)
+	return a
+}
+
+// ifControlled returns a sentence if a controller owns the Secret, and so may have changed the key.
+func (a subject) ifControlled() string {
+	if a.controller == "" {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf(" Its owner is %q.", a.controller)
+}
+
+// howToEndControl is a paragraph that follows a restore, if a controller owns the Secret. It never
+// stands alone, because a plain deletion of the owner also deletes a healthy Secret.
+func (a subject) howToEndControl() string {
+	if a.controller == "" {
+		return ""
+	}
+	return fmt.Sprintf("The owner %q would undo a restore. Only for that restore, first delete the "+
+		"owner with kubectl delete --cascade=orphan.\n\n", a.controller)
 }
 
 // restoreCommand runs the script for the cases that keys_wo does not cover. uid is the Secret whose
@@ -62,14 +81,14 @@ func (a subject) restoreBlock(fingerprint string, uid ktypes.UID) string {
 }
 
 // howToRestore restores the key that the state or the configuration names. Without such a key, no
-// command could tell the right backup from a wrong backup.
-func (a subject) howToRestore(uid ktypes.UID) string {
+// command could tell the right backup from a wrong backup. condition begins the sentence.
+func (a subject) howToRestore(condition string, uid ktypes.UID) string {
 	if a.inUse == "" {
-		return "To restore a backup, set primary_key_fingerprint of the billet_memberlist_secret " +
-			"resource to the key that agents use. Its plan then prints the command.\n\n"
+		return condition + ", set primary_key_fingerprint of the billet_memberlist_secret resource " +
+			"to the key that agents use. Its plan then prints the command that restores a backup.\n\n"
 	}
-	return "To restore the last known key, decrypt its backup to " + backupFile + ", " +
-		a.restoreCommand(a.inUse, uid)
+	return condition + ", decrypt a backup of the last known key to " + backupFile + ", " +
+		a.restoreCommand(a.inUse, uid) + a.howToEndControl()
 }
 
 // howToFindWriter changes nothing. Only the writer knows whether a key change was a rotation, an

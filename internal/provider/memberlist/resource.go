@@ -112,7 +112,7 @@ func (r *secret) ModifyPlan(
 	case req.State.Raw.IsNull():
 		err = op.planCreate(ctx)
 	case op.identityChange() != nil:
-		err = op.planReplacement()
+		err = op.planReplacement(ctx)
 	default:
 		err = op.planUpdate(ctx)
 	}

@@ -124,14 +124,15 @@ func problemOf(live keys.Observation, invalid error) string {
 
 func waitExpired(id, waited, problem string) diag.Diagnostic {
 	return warningAt("wait_for", "Timed out waiting for memberlist keys",
-		"Secret %s, after %s: %s. Check that antrea-controller is running, or increase wait_for.",
-		id, waited, problem)
+		"Secret %s, after %s: %s. %s Then check that antrea-controller is running, or increase "+
+			"wait_for.", id, waited, problem, checkLocation)
 }
 
 func noKeys(a subject, live keys.Observation) diag.Diagnostic {
 	return errorf("No memberlist keys to read",
-		"Cannot read keys from %s: %s.\n\nSet wait_for to wait for antrea-controller. %s",
-		a, problemOf(live, nil), report.SameRunHint("origin of the billet_memberlist_secret"))
+		"Cannot read keys from %s: %s.\n\n%s Set wait_for to wait for antrea-controller. %s",
+		a.inCluster(), problemOf(live, nil), checkLocation,
+		report.SameRunHint("origin of the billet_memberlist_secret"))
 }
 
 // subject is the diagnostic context of the data source and the ephemeral resource.

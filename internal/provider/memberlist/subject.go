@@ -23,6 +23,8 @@ type subject struct {
 
 	// The remaining fields are zero for a data source or an ephemeral resource.
 	history keys.History
+	// input is what the state and the configuration contribute to a decision.
+	input keys.Input
 	// live are the keys as last read. If that read found no key, the key in use stands in for them.
 	live []string
 	// inUse is the key in use, or else the pinned key.
@@ -34,7 +36,8 @@ type subject struct {
 	suppliesKeys, checksAgents bool
 	// supplied lists the keys of keys_wo, and is empty while they are unknown.
 	supplied []string
-	// controller is instance.controller, for a refusal that was decided from the state.
+	// controller is the owner that controls the Secret. The state does not record the owner, so it
+	// comes from this run's last read.
 	controller string
 	// ifRebuilt is instance.whyNotRebuilt.
 	ifRebuilt string
@@ -46,7 +49,7 @@ func (in instance) subject() subject {
 	plan, history := in.plan, in.history()
 	a := subject{
 		own: in.config.Kubernetes, target: in.target, needs: []string{"get", "create", "update"},
-		history: history, live: in.state.liveKeys(),
+		history: history, input: in.input(), live: in.state.liveKeys(),
 		inUse: cmp.Or(history.InUse(), in.config.accepted()),
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,

@@ -48,7 +48,8 @@ func TestAccTargetWarning_NamesContextInUseIfContextArgumentIsMisspelt(t *testin
 	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
 	harness.WantsNot(t, s.Plan(harness.Empty, "-refresh=false"), "Warning")
 
-	plan(e.TestResource(`name = "replacement"`))
+	s.Configure(provider + e.TestResource(`name = "replacement"`))
+	harness.Wants(t, s.Plan(harness.Changes), "Replacement changes the Secret", "/replacement", `context "prod"`, e.RecordingProxy.URL)
 	s.Run(0, "taint", harness.SecretAddress)
 	plan(e.TestResource(""))
 	s.Run(0, "untaint", harness.SecretAddress)

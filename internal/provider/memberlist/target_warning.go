@@ -49,7 +49,9 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 func keyToWrite(a subject, c change) diag.Diagnostic {
 	if c.supply.primary() == generated {
 		return warningf("A key will be generated",
-			"This plan found no key in %s, so apply generates a new key.", a.inCluster())
+			"This plan found no key in %s, so apply generates a new key.\n\nIf agents already use a key, "+
+				"check the context, the namespace and the name. If the Secret was deleted, as by a rename "+
+				"without a moved block, restore that key before you apply again.", a.inCluster())
 	}
 	return warningf("A key will be written from keys_wo",
 		"This plan found no key in %s, so apply writes key %s.", a.inCluster(),

@@ -148,13 +148,21 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 		writer      = "An interrupted apply or another writer changed the key"
 		howToRefuse = "To refuse such changes, set primary_key_fingerprint. The refusal says how to " +
 			"find the writer, and how to restore the pinned key."
-		advice = "Agents follow the Secret, so accepting is right after a rotation or an undo. " +
-			howToRefuse
+		accepting = "Agents follow the Secret, so accepting is right after a rotation or an undo. "
+		ifLeaked  = "If the live key must go, as after a leak, change rotate_when_changed again after " +
+			"this apply."
 	)
 	promoted := input.Settings.Promote == live.Primary() && !uids.Recreated()
-	wrongCluster := ""
 	if uids.Recreated() {
-		wrongCluster = "If this is the wrong cluster, correct the connection. "
+		input.Settings.Pinned = a.input.Settings.Pinned // a create's input has only the prior key
+		found += "\n\n" + a.checkInput(keys.SuspectIn(live, input))
+	}
+	advice := howToRefuse
+	switch {
+	case input.Settings.Rotate:
+		advice = "The requested rotation does not happen. " + ifLeaked
+	case input.Settings.Pinned != "":
+		advice = ""
 	}
 	switch {
 	case live.Primary() == a.history.Previous && !promoted:
@@ -164,18 +172,19 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 				"change, or restored the cluster from a backup, as with etcd or Velero.\n\nAfter a "+
 				"restore, restart the agents, which may still use the newer key. If the live key had "+
 				"leaked, rotate again: this apply does not rotate, so change rotate_when_changed "+
-				"afterwards.\n\n%s%s", found, wrongCluster, howToRefuse)
+				"afterwards.\n\n%s", found, advice)
 	case input.Settings.Rotate && !uids.Recreated():
 		return warningAt(rotateAttribute, "Key was already rotated",
-			"%s %s, so it is not rotated again.", found, writer)
+			"%s %s, or this state is out of date, so the key is not rotated again.\n\n%s",
+			found, writer, ifLeaked)
 	case promoted:
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
 	case !uids.Recreated():
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
-			"%s\n\n%s. %s", found, writer, advice)
+			"%s\n\n%s. %s", found, writer, accepting+advice)
 	}
 	return warningAt("primary_key_fingerprint", "Secret was recreated with a different key",
-		"%s\n\n%s%s", found, wrongCluster, advice)
+		"%s\n\n%s", found, accepting+advice)
 }
 
 // controllerWarning names the owner whose controller also writes the Secret. It returns nil for "".
@@ -185,8 +194,8 @@ func controllerWarning(a subject, owner string) diag.Diagnostic {
 	}
 	return warningf("Secret is controlled by another object",
 		"%s has the controller owner %q. That owner may overwrite the key, which undoes a rotation, "+
-			"and deleting the owner deletes the Secret.\n\nChange the key through the owner, or end "+
-			"its control of the Secret.", a, owner)
+			"and deleting the owner deletes the Secret.\n\nChange the key through the owner. Terraform can "+
+			"change the key only once that control has ended: %s", a, owner, seeOwnerGuide)
 }
 
 func standingConsent(a subject, accepted string) diag.Diagnostic {
@@ -222,7 +231,8 @@ func destroyWarning(state model, target string) diag.Diagnostic {
 			"The last applied deletion_policy deletes %s. A running antrea-controller restores "+
 				"the Secret, but a restarted controller generates a new key, which cuts off any agent "+
 				"that misses the change.\n\nA destroy keeps the Secret only after an apply of "+
-				"deletion_policy = \"retain\", or after terraform state rm.", a.inCluster())
+				"deletion_policy = \"retain\", or after terraform state rm. If this is a rename, add a "+
+				"moved block.", a.inCluster())
 	}
 	// The list is null after a create that failed before its read, and empty for a missing Secret.
 	wasRead := !state.LiveKeyFingerprints.IsNull()
@@ -236,14 +246,6 @@ func destroyWarning(state model, target string) diag.Diagnostic {
 	}
 	return warningf("Secret is retained",
 		"Terraform removes %s from state and deletes nothing.%s", a, why)
-}
-
-func keyNotCopied(plan, state model) diag.Diagnostic {
-	return warningf("Key is not copied to the new Secret",
-		"The resource changes from Secret %s to %s. If the new Secret has no key, apply writes a "+
-			"new key. Agents with different keys cannot communicate.\n\nThe key carries over only if "+
-			"someone has copied the Secret before the apply.",
-		state.ID.ValueString(), plan.id().ValueString())
 }
 
 func clusterUnknown(unknown []string) diag.Diagnostic {
@@ -270,8 +272,8 @@ func newClusterWarning(a subject, oldUID, newUID, primary string) diag.Diagnosti
 		effect = "adopts key " + primary + " and rotates nothing"
 	}
 	return warningAt("allow_new_cluster", "New cluster detected",
-		"The cluster of %s has UID %s in place of %s. Apply %s.",
-		a.inCluster(), newUID, oldUID, effect)
+		"The cluster of %s has UID %s in place of %s. Apply %s.\n\nIf no cluster was rebuilt, check "+
+			"the context, the workspace and the variables.", a.inCluster(), newUID, oldUID, effect)
 }
 
 // checksMayBeSkipped is the warning for -refresh=false, where the deferred checks may never run:
