@@ -1,10 +1,10 @@
-# Writes an encrypted backup whenever the published authority changes. The private keys pass
-# through Terraform's memory to the encryption command, and never enter the state or a plan.
+# Writes an encrypted backup whenever the published authority changes. The private keys never
+# enter the state or a plan.
 #
 #   terraform init
 #   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
 #
-# ops.asc must hold the recipient's public key. docs/guides/backup.md has the restore command.
+# ops.asc must hold the recipient's public key.
 terraform {
   required_version = ">= 1.10"
 
@@ -55,7 +55,7 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    # The previous backup stays under a dated name, because undoing a rotation may need it.
+    # Undoing a rotation may need the previous backup.
     command = <<-SHELL
       umask 077
       file=node-wire-authority.gpg

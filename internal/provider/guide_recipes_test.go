@@ -50,7 +50,10 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w.Put("\n" + both) // Antrea skips blank lines.
 	config := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"),
 		"  keys_wo", fmt.Sprintf("  namespace = %q\n  keys_wo", w.Namespace), 1)
-	s := harness.NewSession(t, w.Kube()+config, harness.StartedByTerraform)
+	pinning := func(letter string) string {
+		return w.Kube() + strings.Replace(config, "FINGERPRINT", harness.Fingerprint(letter), 1)
+	}
+	s := harness.NewSession(t, pinning("a"), harness.StartedByTerraform)
 	s.Apply(0)
 	runWith := func(keyring string, status int, script string) string {
 		t.Helper()
@@ -95,6 +98,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	s.LeaksNothing([]byte(strings.Repeat("a", 32)))
 
 	w.Put(harness.KeyLine("c"))
+	s.Configure(pinning("c"))
 	s.Apply(0)
 	w.Remove()
 	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo does not contain the lost key")

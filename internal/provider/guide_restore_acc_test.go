@@ -158,7 +158,8 @@ func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a"))
-	block := guideBlock(t, "backup", variableHeading, "terraform")
+	// The test rotates the key, which a pin would refuse.
+	block := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"), `"FINGERPRINT"`, "null", 1)
 	variable, _, _ := strings.Cut(block, "resource ")
 	root := func(arguments string) string {
 		return w.Kube() + variable + "module \"child\" {\n  source = \"./child\"\n  " + arguments + "\n}\n"

@@ -116,10 +116,11 @@ func TestGuides_ConvergeRunsOnlyWithAHost(t *testing.T) {
 
 func TestHeldHost_UndoesOnlyAnAdoptionThatTheStoreCanRepeat(t *testing.T) {
 	t.Parallel()
-	o, held := newOperator(t, t.TempDir()), host{stateDir: t.TempDir()}
+	o, held := newOperator(t, t.TempDir()), host{stateDir: t.TempDir(), systemctl: "false"}
 	o.provision(held)
 	undo := blockOf(t, "troubleshooting", "Retirement holds this host", "mv ")
 
+	o.wantFailure(host{stateDir: held.stateDir}, undo) // billet is active there
 	o.run(held, "mv STORE_FILE STORE_FILE.away")
 	o.wantFailure(held, undo)
 	o.run(held, "mv STORE_FILE.away STORE_FILE && authority status --fingerprint OLD")
