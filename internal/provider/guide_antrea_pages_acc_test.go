@@ -26,8 +26,8 @@ type printedSteps struct {
 	blocks []manual.Block
 }
 
-// stepsOf returns the blocks under the headings, with their subsections.
-func stepsOf(t *testing.T, guide string, headings ...string) *printedSteps {
+// readSteps returns the blocks under the headings, with their subsections.
+func readSteps(t *testing.T, guide string, headings ...string) *printedSteps {
 	t.Helper()
 	steps := &printedSteps{t: t}
 	for _, heading := range headings {
@@ -72,7 +72,7 @@ func (j antreaJourney) addArguments(lines string) {
 func (j antreaJourney) rotate(old string) string {
 	t := j.T
 	t.Helper()
-	steps := stepsOf(t, "key-rotation", "Prepare once", "Rotate")
+	steps := readSteps(t, "key-rotation", "Prepare once", "Rotate")
 	before := j.env.Secret()
 	j.Write("main.tf", strings.Replace(steps.next("required_providers"), "FINGERPRINT", old, 1))
 	j.shell(0, steps.next("terraform apply"))
@@ -99,7 +99,7 @@ func (j antreaJourney) rotate(old string) string {
 // requestUndo takes the first step of the undo.
 func (j antreaJourney) requestUndo(old string) {
 	j.T.Helper()
-	j.edit(pinLine, strings.ReplaceAll(stepsOf(j.T, "key-rotation", "Undo a rotation").next("promote_key"), "FINGERPRINT", old))
+	j.edit(pinLine, strings.ReplaceAll(readSteps(j.T, "key-rotation", "Undo a rotation").next("promote_key"), "FINGERPRINT", old))
 }
 
 func (j antreaJourney) undo(old string) {
@@ -113,7 +113,7 @@ func (j antreaJourney) undo(old string) {
 func TestAccJourney_SetsUpAntreaFromItsPageAlone(t *testing.T) {
 	t.Parallel()
 	programs.SkipUnlessAcceptance(t)
-	steps := stepsOf(t, "antrea", "Create the Secret", "Install Antrea", "Pin the key", "Check for drift")
+	steps := readSteps(t, "antrea", "Create the Secret", "Install Antrea", "Pin the key", "Check for drift")
 	j := antreaJourney{Session: harness.NewSession(t, "", harness.StartedByTerraform)}
 	cluster, err := acctest.StartCluster()
 	failOn(t, err)
