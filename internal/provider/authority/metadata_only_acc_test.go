@@ -298,7 +298,7 @@ func TestAccMetadataOnly_DeniedReadNamesTheVariableBeforeAnyGrant(t *testing.T) 
 	c.Proxy.Inject(moto.Deny("GetSecretValue"))
 	refusal := s.Plan(harness.Refused)
 	harness.Wants(t, refusal, "If this run must not read the private keys, grant nothing", variable,
-		"If this run is meant to read the private keys, grant the missing permission")
+		"a run that is meant to read the private keys, grant the missing permission")
 	harness.WantsNot(t, refusal, "Grant the missing permission")
 	// The variable cannot help a create.
 	harness.WantsNot(t, harness.NewSession(t, storeOnlyIn(c, c.Secret(), "")).Plan(harness.Refused), variable)
