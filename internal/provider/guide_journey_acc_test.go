@@ -383,7 +383,7 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "aws", "openssl")
 	runner, j := ansible.New(t), createAuthority(t)
-	backUp := printedBlock(t, "backup", "Back up the authority", "terraform apply")
+	backUp := printedBlock(t, "backup", "Back up the authority", "terraform init &&")
 	old := terraformOutput(t, j.Session, "-raw", "fingerprint")
 
 	j.adopt(runner)
@@ -396,6 +396,8 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	j.loseAndRecoverState(old)
 	keys := harness.KeyOf(t, j.stateDir)
 
+	prepare := manual.Guide(t, "ca-rotation").Section("Prepare")
+	j.wantShown(j.play(runner, 0, prepare.CodeWith("retire --check")), prepare.CodeWith("nothing to retire"), "OLD", old)
 	rotation := func(text string) string { return printedBlock(t, "ca-rotation", "Rotate", text) }
 	played := j.play(runner, 0, rotation("authority.rotate"))
 	rotated := j.fingerprint()

@@ -119,7 +119,7 @@ func TestAccJourney_TakesOverARunningDeployment(t *testing.T) {
 		t.Errorf("the default tags did not reach the adopted secret, which has %v", tags)
 	}
 
-	j.inBackups(printedBlock(t, "backup", "Back up the authority", "terraform apply"))
+	j.inBackups(printedBlock(t, "backup", "Back up the authority", "terraform init &&"))
 	j.restore("node-wire-authority.gpg", j.committedFingerprint())
 	j.loseAndRecoverState(fingerprint)
 
