@@ -16,8 +16,8 @@ const SameApplyGrant = "If the same apply grants this access, apply the grant fi
 
 // grantIfKeyReader is the remedy for a denied read of a secret's value. The remedy has a condition,
 // because a role for drift checks lacks that permission on purpose.
-const grantIfKeyReader = "If the store denied access to a run that is meant to read the private keys, " +
-	"grant the missing permission, or use another credential. " + SameApplyGrant
+const grantIfKeyReader = "If the store denied access to a run that is meant to read the " +
+	"private keys, grant the missing permission, or use another credential. " + SameApplyGrant
 
 // causes maps each cause to a finding and a remedy. A finding continues a sentence that begins with
 // the service's name.
