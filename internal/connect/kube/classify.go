@@ -84,6 +84,16 @@ func isNonKubernetesResponse(err error) bool {
 	return apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
 }
 
+// isProxyGone must see err before redaction, which keeps only the root cause.
+func isProxyGone(err error) bool {
+	connect, ok := errors.AsType[*net.OpError](err)
+	if !ok || failure.CauseOf(err) != failure.ProxyUnusable {
+		return false
+	}
+	step, ok := errors.AsType[*net.OpError](connect.Err)
+	return ok && step.Op == "dial"
+}
+
 // isWebhookDenial reads the message, because a webhook chooses its own code, sometimes 500.
 func isWebhookDenial(err error) bool {
 	message := statusMessage(err)

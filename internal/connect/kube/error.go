@@ -32,6 +32,9 @@ type RequestError struct {
 	// Err is client-go's *StatusError, a *ResponseError, a *credproc.Error, or the root cause of a
 	// network error.
 	Err error
+	// ProxyGone is true if nothing accepted the connection to the proxy, as when a tunnel was removed.
+	// It is false for a proxy that responds, even with a refusal.
+	ProxyGone bool
 
 	stopped error  // the error of the context, if the context ended the attempts
 	history string // message suffix with the write outcome and the attempt count
@@ -82,7 +85,7 @@ func (c *Cluster) newError(op operation, failed failure.Error, note string, stop
 	case stopped != nil && failed.Cause == failure.Cancelled: // a deadline cancelled the attempt
 		failed.Cause = failure.Slow
 	}
-	request := &RequestError{Verb: op.verb, Resource: op.resource, stopped: stopped}
+	request := &RequestError{Verb: op.verb, Resource: op.resource, ProxyGone: isProxyGone(failed.Err), stopped: stopped}
 	if isPlainNotFound(op, failed.Err) {
 		request.Namespace, request.Name = op.namespace, op.name
 		request.Message, request.Err = failed.Err.Error(), failed.Err

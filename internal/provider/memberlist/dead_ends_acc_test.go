@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -76,4 +77,30 @@ func TestAccLostTunnel_NamesProxyAndFinishesDestroy(t *testing.T) {
 			harness.WantsNot(t, i.State(), "primary_key_fingerprint")
 		})
 	}
+}
+
+// The Secret disappears after the plan during apply, so only the create itself can report the loss.
+func TestAccLostDuringAdoption_SaysToRestoreBeforeNextApply(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, e.TestResource(ownContext(e)))
+	s.Plan(harness.Changes)
+	var reads atomic.Int32
+	e.RecordingProxy.Intercept(func(http.ResponseWriter, *http.Request) bool {
+		if reads.Add(1) == 2 {
+			e.Remove()
+		}
+		return false
+	})
+	output := s.ApplySaved(harness.Refused)
+	harness.Wants(t, output, "Secret changed since the plan", "Restore the key before you apply again")
+	pinned := ownContext(e) + "\n" + harness.Pasted(t, output, "primary_key_fingerprint")
+	s.Configure(e.TestResource(pinned))
+	s.Write("keys.backup", harness.KeyLine("a"))
+	s.Configure(e.TestResource(pinned + harness.Pasted(t, s.Plan(harness.Refused), "keys_wo")))
+	s.Apply(0)
+	s.Configure(e.TestResource(pinned))
+	must(t, e.HoldsKeys("a")(nil))
+	s.Plan(harness.Empty)
 }

@@ -291,7 +291,7 @@ func TestFailedRead_OffersATeardownOnlyIfTheClusterMayBeGone(t *testing.T) {
 			Err: &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: "kube-system"}})[0].Detail()
 		answered := slices.Contains([]failure.Cause{failure.Unauthenticated, failure.Unauthorised, failure.Rejected,
 			failure.Changed, failure.Busy, failure.Failing}, cause)
-		local := cause == failure.Exhausted || cause == failure.Cancelled
+		local := cause == failure.ProxyUnusable || cause == failure.Exhausted || cause == failure.Cancelled
 		if strings.Contains(says, "gone for good") == (answered || local) {
 			t.Errorf("%s: %s", cause, says)
 		}

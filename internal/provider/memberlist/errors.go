@@ -60,12 +60,12 @@ func (in instance) explain(err error) diag.Diagnostics {
 // kubeconfig was removed too.
 func isUnreadable(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
-	readFailed := failed && request.Verb == "get" && slices.Contains([]failure.Cause{
+	mayBeGone := failed && request.ProxyGone || slices.Contains([]failure.Cause{
 		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted,
-		failure.Anonymous, failure.Slow, failure.ProxyUnusable,
+		failure.Anonymous, failure.Slow,
 	}, failure.CauseOf(err))
 	return failure.WritesOf(err).Outcome() == failure.NotSent &&
-		(connection.IsSettingsError(err) || readFailed)
+		(connection.IsSettingsError(err) || failed && request.Verb == "get" && mayBeGone)
 }
 
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {

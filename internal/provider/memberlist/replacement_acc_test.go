@@ -53,6 +53,24 @@ func TestAccMemberlistSecret_NamespaceChangeDeletesOldSecret(t *testing.T) {
 	}
 }
 
+func TestAccMemberlistSecret_NameChangeReadsEachSecretOnce(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.Put(harness.KeyLine("a"))
+	e.PutNamed("other", harness.KeyLine("b"))
+	s := harness.NewSession(t, e.TestResource(ownContext(e)))
+	s.Apply(0)
+	s.Configure(e.TestResource(ownContext(e) + "\nname = \"other\""))
+	before := len(e.RecordingProxy.Requests())
+	harness.Wants(t, s.Plan(harness.Changes), "Replacement changes the Secret", harness.Fingerprint("a"),
+		harness.Fingerprint("b"), "deletes nothing")
+	if sent := e.RecordingProxy.Requests()[before:]; len(sent) != 2 {
+		t.Errorf("the plan sent %v, want the refresh and one read of the new Secret", sent)
+	}
+	s.ApplySaved(0)
+	s.Plan(harness.Empty)
+}
+
 // Terraform plans the new instance without prior state, before or after refreshing the old
 // instance.
 func TestAccMemberlistSecret_ReplacementWarnsOfExternalRotation(t *testing.T) {
