@@ -83,7 +83,7 @@ func TestPublish_RefusesAHostOnWhichBilletStartedEarly(t *testing.T) {
 
 		harness.Wants(t, h.run(failed, "publish", early), "fills an empty store only with --deployment")
 		harness.Wants(t, h.run(failed, "publish", early, "--fingerprint", own), "only with --deployment")
-		harness.Wants(t, h.run(failed, "publish", early, "--deployment", wirecerttest.Deployment), "billet generated that id")
+		harness.Wants(t, h.run(failed, "publish", early, "--deployment", wirecerttest.Deployment), "If billet started before adopt ran")
 		h.run(differs, "status", early)
 		c.WroteNothing(p)
 

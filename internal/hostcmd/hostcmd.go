@@ -77,7 +77,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		}
 	}
 	if err != nil {
-		r.Outcome, r.Error = outcomeFailed, errorText(err, c.location()...)
+		r.Outcome, r.Error = outcomeFailed, c.errorText(err)
 	}
 	if c.defaultDeployment && (errors.Is(err, wirecert.ErrDeployment) || errors.Is(err, wireshare.ErrOtherDeployment)) {
 		r.Error += noteDefaultDeployment
@@ -186,9 +186,7 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 		wireshare.Command{Expected: o.fingerprint, Consent: o.consent})
 	if result.Outcome == wireshare.OutcomeNothingPublished {
 		// billet must not start without the authority, so the command fails, or waits with --wait.
-		local := result.Observation.Local.Info
-		err = &wireshare.Refusal{Err: wireshare.ErrNoAuthority,
-			Local: local.Fingerprint, LocalPrevious: local.PreviousFingerprint}
+		err = result.Observation.NothingPublished()
 	}
 	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
@@ -239,16 +237,18 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 		}
 		return r, refusal
 	case observation.Published.State == wireshare.Absent:
-		r.Message = "No authority is published. " + remedyEmptyStore
+		r.Message = c.statusText("No authority is published.", observation.NothingPublished())
 	case c.fingerprint != "" && c.fingerprint != observation.Published.Info.Fingerprint:
-		r.Message = "The published authority is not the expected " + c.fingerprint + ". " +
-			remedyUnexpected
+		r.Message = c.statusText("The published authority is not the expected "+c.fingerprint+".",
+			observation.Unexpected(c.fingerprint))
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
-		r.Message = statusRefusalText(refusal, c.location())
+		r.Message = c.statusText("", refusal)
+	case observation.Local.State == wireshare.Whole:
+		r.Message = "This host lacks deployment-id. Run adopt."
 	default:
-		r.Message = "This host lacks the authority or deployment-id. Run adopt."
+		r.Message = "This host lacks the authority. " + remedyEmptyHost
 	}
 	if r.Inaccessible != nil {
 		r.Outcome, r.Message = outcomeDiffer, r.Inaccessible.Remedy+r.Message

@@ -1,10 +1,10 @@
 package hostcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,14 +17,16 @@ import (
 
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
-var remedyUnexpected = "Check --store and --state-dir, and that the fingerprint is not from another deployment. " +
+var remedyUnexpected = "Check that the fingerprint, --store and --state-dir belong to one environment. " +
 	"After a rotation or its undo, accept in Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
 	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
 	"deployment's configuration:" + paste.Block("terraform plan")
 
 const (
-	remedyEmptyStore = "Check --store and --region. Then run publish on " +
-		wireshare.ServingController + ". " + wireshare.HowToFillWithoutController
+	remedyEmptyStore = "If the inputs are right, run publish on " + wireshare.ServingController + ". " +
+		wireshare.HowToFillWithoutController
+	remedyEmptyHost = "Check --state-dir, and that this is the right host with its disk mounted. " +
+		"If this change is intended, as on a new controller, run adopt."
 
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
@@ -38,7 +40,7 @@ const (
 var remedies = map[error]string{
 	wireshare.ErrNoAuthority:      remedyEmptyStore,
 	wireshare.ErrUnexpected:       remedyUnexpected,
-	wireshare.ErrNothingToPublish: "Check --state-dir, or run adopt.",
+	wireshare.ErrNothingToPublish: remedyEmptyHost,
 	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
@@ -76,9 +78,11 @@ func timedOut(err error) bool {
 		errors.Is(err, context.DeadlineExceeded) && failure.CauseOf(err) != failure.Unreachable
 }
 
-// errorText explains a failure. It names flags where a refusal's own text names Terraform
-// arguments. location is needed for a refusal that offers a consent.
-func errorText(err error, location ...string) string {
+// errorText explains a failure whose remedy does not depend on the command's flags.
+func errorText(err error) string { return new(invocation).errorText(err) }
+
+// errorText explains a failure. It names flags where a refusal's own text names Terraform arguments.
+func (c *invocation) errorText(err error) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
 	case timedOut(err):
@@ -88,25 +92,37 @@ func errorText(err error, location ...string) string {
 	case !refused:
 		return withRemedy(err.Error(), err)
 	}
-	return refusal.Explain(refusalWording(refusal, err, location))
+	return refusal.Explain(c.wording(refusal, withRemedy(refusal.Error(), err)))
 }
 
-// statusRefusalText is errorText for the refusal that explains why status found a difference.
-func statusRefusalText(err error, location []string) string {
+// statusText explains the difference that status found. finding replaces the refusal's own finding,
+// unless it is "".
+func (c *invocation) statusText(finding string, err error) string {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
 		return errorText(err)
 	}
-	wording := refusalWording(refusal, err, location)
+	wording := c.wording(refusal, cmp.Or(finding, withRemedy(refusal.Error(), err)))
 	wording.FromStatus = true
 	return refusal.Explain(wording)
 }
 
-func refusalWording(refusal *wireshare.Refusal, err error, location []string) wireshare.Wording {
+func (c *invocation) wording(refusal *wireshare.Refusal, finding string) wireshare.Wording {
+	names := wireshare.InputNames{ID: "--deployment", Host: "the host and --state-dir", Store: "--store and --region",
+		Fingerprint: "--fingerprint"}
+	inAWS := c.store.Kind != "" && c.store.Kind != stores.File
+	switch {
+	case inAWS:
+		names.Store = "--store, --region and the AWS account"
+	case c.readsStdin():
+		names.Store = "the piped document"
+	case c.store.Kind == stores.File:
+		names.Store = "--store"
+	}
 	return wireshare.Wording{
-		Finding: withRemedy(refusal.Error(), err), Remedy: remedies[refusal.Err], Location: location,
+		Finding: finding, Expected: wireshare.Expectation{Fingerprint: c.fingerprint}, Names: names,
+		Remedy: remedies[refusal.Err], MayLag: inAWS, Location: c.location(), Piped: c.readsStdin(),
 		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
-		Piped: slices.Contains(location, stores.File+"="+stdinPlace),
 	}
 }
 

@@ -45,11 +45,16 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		{Err: wireshare.ErrExpired, Published: old},
 		{Err: wireshare.ErrPublishedUnreadable, Cause: context.DeadlineExceeded},
 	} {
-		diags.AddError("(host command)", errorText(refusal, command.location()...))
+		diags.AddError("(host command)", command.errorText(refusal))
 	}
 	piped := invocation{options: options{store: stores.Config{Kind: stores.File, Place: stdinPlace}}}
-	diags.AddError("(host command)", errorText(&wireshare.Refusal{Err: wireshare.ErrDiffer, Local: old,
-		Published: next, Consents: []wireshare.Consent{published, local}}, piped.location()...))
+	diags.AddError("(host command)", piped.errorText(&wireshare.Refusal{Err: wireshare.ErrDiffer, Local: old,
+		Published: next, Consents: []wireshare.Consent{published, local}}))
+	for _, slip := range slips(old, next) {
+		expecting := command
+		expecting.fingerprint = slip.expected
+		diags.AddError("(host command)", expecting.errorText(slip.refusal))
+	}
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
 		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
@@ -76,6 +81,32 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)
+}
+
+// slip is a refusal that a wrong input causes, with the value of --fingerprint.
+type slip struct {
+	expected string
+	refusal  error
+}
+
+func slips(own, other string) []slip {
+	const otherID = "ffffffffffffffffffffffffffffffff"
+	observe := func(local, published wireshare.Side) wireshare.Observation {
+		return wireshare.Observation{Deployment: "0123456789abcdef0123456789abcdef", Local: local, Published: published}
+	}
+	holds := func(fingerprint string) wireshare.Side {
+		return wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: fingerprint}}
+	}
+	foreign := wireshare.Side{State: wireshare.Unreadable, Reason: "wrong deployment",
+		Other: wireshare.OtherAuthority{Deployment: otherID, Fingerprint: other}}
+	empty := wireshare.Side{State: wireshare.Absent}
+	_, differ := wireshare.Decide(observe(holds(own), holds(other)), "", wireshare.Settings{}, time.Time{})
+	return []slip{
+		{own, differ}, {other, differ}, {other, observe(holds(own), holds(own)).Unexpected(other)},
+		{"", observe(foreign, foreign).CheckReadable("")}, {"", observe(foreign, holds(own)).CheckReadable("")},
+		{"", observe(holds(own), foreign).CheckReadable("")}, {"", observe(empty, foreign).CheckReadable("")},
+		{"", observe(holds(own), empty).NothingPublished()},
+	}
 }
 
 func TestErrorText_NamesFlagsInsteadOfTerraformArguments(t *testing.T) {

@@ -21,6 +21,19 @@ func CheckDeployment(id string) error {
 	return nil
 }
 
+// OtherDeploymentError says that a state directory belongs to a different deployment. The error matches
+// ErrDeployment. It has no remedy, because the directory is probably healthy and the caller's input wrong.
+type OtherDeploymentError struct {
+	Deployment string
+	// Fingerprint identifies the directory's authority, or is "" if the directory has no readable certificate.
+	Fingerprint string
+
+	finding error
+}
+
+func (e *OtherDeploymentError) Error() string { return e.finding.Error() }
+func (e *OtherDeploymentError) Unwrap() error { return e.finding }
+
 // checkSameDeployment compares the id found at place with the configured id. The error quotes the
 // found text only if it is a valid id, because the file may hold anything.
 func checkSameDeployment(place, found, want string) error {

@@ -58,7 +58,8 @@ type FileError struct {
 	Place string
 	// Detail says what was found and what to do. It may be empty.
 	Detail string
-	// Repair is a step that a whole copy in the store makes unnecessary, or NoStep.
+	// Repair is the step that mends the file in place, or NoStep. It is kept apart from Detail, so that
+	// DamageError can leave the step out if the host can adopt a whole copy from the store instead.
 	Repair Step
 	// Err is the reason: a sentinel error of this package, or the operating system's error.
 	Err error

@@ -47,8 +47,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 				deployment, deployment)
 		}
 		if err != nil {
-			return State{}, fmt.Errorf("%w. Correct the configuration or, if billet generated that id "+
-				"on its first start, stop billet and move the directory's contents aside", err)
+			return State{}, s.otherDeployment(markerID(s.id), err)
 		}
 	}
 	state, onDisk := s.State, s.files
@@ -62,6 +61,9 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 			s.files[MarkerName] = marker
 		}
 		err := checkSameDeployment(place(MarkerName), markerID(marker), deployment)
+		if err != nil && !s.hasID && !s.certificateBelongsTo(deployment, place) {
+			return State{}, s.otherDeployment(markerID(marker), err)
+		}
 		if err != nil {
 			return State{}, err
 		}
@@ -85,6 +87,15 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 func (s snapshot) certificateBelongsTo(deployment string, place func(string) string) bool {
 	cert, err := parseCertificate(place(CertificateName), s.files[CertificateName])
 	return err == nil && checkAuthority(place(CertificateName), cert, deployment) == nil
+}
+
+// otherDeployment describes a directory whose files name the deployment found.
+func (s snapshot) otherDeployment(found string, finding error) error {
+	other := &OtherDeploymentError{Deployment: found, finding: finding}
+	if cert, err := parseCertificate(CertificateName, s.files[CertificateName]); err == nil {
+		other.Fingerprint = fingerprint(cert)
+	}
+	return other
 }
 
 // stablePeriod is how long an inconclusive snapshot must stay unchanged before Observe accepts it.

@@ -191,9 +191,10 @@ func reissued(local, published wirecert.Info) bool {
 
 // refuse adds the observed fingerprints to the refusal.
 func refuse(o Observation, r *Refusal) (Decision, error) {
-	r.Local, r.LocalPrevious = o.Local.Info.Fingerprint, o.Local.Info.PreviousFingerprint
-	r.Published = o.Published.Info.Fingerprint
-	r.PublishedPrevious = o.Published.Info.PreviousFingerprint
+	r.Local = cmp.Or(o.Local.Info.Fingerprint, o.Local.Other.Fingerprint)
+	r.Published = cmp.Or(o.Published.Info.Fingerprint, o.Published.Other.Fingerprint)
+	r.LocalPrevious, r.PublishedPrevious = o.Local.Info.PreviousFingerprint, o.Published.Info.PreviousFingerprint
+	r.hostDeployment, r.storeDeployment = o.Local.Other.Deployment, o.Published.Other.Deployment
 	return Decision{}, r
 }
 

@@ -18,12 +18,20 @@ const ServingController = "the controller that serves the nodes"
 // DefaultStateDir is billet's default, for commands that run on a different host.
 const DefaultStateDir = "/var/lib/billet/server"
 
+// ifIntended is the condition of a step that fills an empty place, although an input may be wrong.
+const ifIntended = "If this change is intended"
+
 // Wording is the part of a refusal's message that differs between Terraform and the host commands.
 type Wording struct {
 	// Finding opens the message.
 	Finding string
+	// Expected selects the Suspect, and Names words the suspect.
+	Expected Expectation
+	Names    InputNames
 	// Remedy is the action for a refusal that no consent overrides.
 	Remedy string
+	// MayLag says that the store's service may answer with an outdated value.
+	MayLag bool
 	// Location holds the flags that select the deployment, the directory and the store in a host
 	// command. PublishFlags holds the flags that only publish takes.
 	Location, PublishFlags []string
@@ -36,35 +44,64 @@ type Wording struct {
 	Verb string
 	// Spell returns a consent's name and its line, or no line if the caller has no such setting.
 	Spell func(Consent) (name, line string)
+	// AfterConsents is a sentence that follows the consents' lines, or "".
+	AfterConsents string
 	// OtherCases says what else the guide covers.
 	OtherCases string
 }
 
-// Explain returns the finding, the fingerprints, one action, the consents and the guide's title.
+// Explain returns the finding, the fingerprints, the suspect, one action, the consents and the guide's title.
 func (r *Refusal) Explain(w Wording) string {
+	suspect := r.Suspect(w.Expected)
+	opening := w.Finding + r.Fingerprints() + join(r.suspicion(suspect, w.Names), r.uselessConsents(w))
 	otherCases := "For " + w.OtherCases + `, see the provider's guide "Repair billet's CA".`
-	if r.isAny(ErrOtherDeployment) {
-		return w.Finding + r.Fingerprints() + r.howToReclaimStore(w) + " " + otherCases
+	if advice := r.otherDeploymentAdvice(suspect, w); advice != "" {
+		return join(opening, advice, otherCases)
 	}
-	var action []string
+	// A step that fills an empty store replaces nothing, so that step may follow any suspect.
+	if suspect.PointsToInput() && r.Published != "" && suspect != SuspectFingerprint {
+		return join(opening, "Replace neither authority, because a different environment may use either.") +
+			"\n\nIf every input is right, or for " + w.OtherCases +
+			`, see "Resolve a refusal" in the provider's guide "Repair billet's CA".`
+	}
+	var lag, remedy, command string
+	if w.MayLag && r.isAny(ErrPublishedMissing, ErrNothingToAdopt, ErrNoAuthority) {
+		lag = "If the store was just created, AWS may be lagging, so repeat the same command first."
+	}
+	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
+	if !errors.Is(r.Err, ErrLost) || r.Detail == "" {
+		if command = r.firstCommand(suspect, w); len(r.Consents) == 0 && suspect != SuspectNewStore {
+			remedy = w.Remedy
+		}
+	}
+	return strings.TrimSpace(join(opening, lag, remedy, command)) + "\n\n" + join(r.consentText(suspect, w), otherCases)
+}
+
+// join puts a space between sentences, except where a paragraph ends. It skips empty sentences.
+func join(sentences ...string) string {
+	var text string
+	for _, sentence := range sentences {
+		if text != "" && sentence != "" && !strings.HasSuffix(text, "\n") {
+			text += " "
+		}
+		text += sentence
+	}
+	return text
+}
+
+// uselessConsents names the configured consents that are spent, or that name neither side.
+func (r *Refusal) uselessConsents(w Wording) string {
+	var sentences []string
 	for _, used := range r.Used {
-		action = append(action, fmt.Sprintf(
+		sentences = append(sentences, fmt.Sprintf(
 			"The consent in %s for %s is spent: it was used on %s, or superseded then.",
 			used.Attribute, used.Fingerprint, used.Last.Format(time.DateOnly)))
 	}
 	for _, attribute := range r.Stray {
 		name, _ := w.Spell(Consent{Attribute: attribute})
-		action = append(action, name+" matches none of these fingerprints.")
+		sentences = append(sentences, name+" matches none of these fingerprints.")
 	}
-	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
-	if !errors.Is(r.Err, ErrLost) || r.Detail == "" {
-		if len(r.Consents) == 0 && w.Remedy != "" {
-			action = append(action, w.Remedy)
-		}
-		action = append(action, r.firstCommand(w))
-	}
-	return w.Finding + r.Fingerprints() + strings.TrimSpace(strings.Join(action, " ")) + "\n\n" +
-		r.consentText(w) + otherCases
+	return join(sentences...)
 }
 
 // firstCommand returns the command that precedes the consents, or "" if no controller can settle
@@ -73,7 +110,7 @@ func (r *Refusal) Explain(w Wording) string {
 // People paste the first command of a refusal, whatever their situation. That command must
 // therefore change nothing, or check its own precondition. Neither the state nor the store's
 // history can tell an overwrite from a rotation, so the command asks the serving controller.
-func (r *Refusal) firstCommand(w Wording) string {
+func (r *Refusal) firstCommand(suspect Suspect, w Wording) string {
 	location, note := onController(w.Location)
 	command := func(name string, flags ...string) string {
 		return paste.Block(paste.Command(
@@ -81,7 +118,7 @@ func (r *Refusal) firstCommand(w Wording) string {
 	}
 	// A host that holds the accepted authority may have missed a rotation, and publish would succeed
 	// there.
-	held := []string{"", r.Local, r.LocalPrevious, r.Published, r.PublishedPrevious}
+	acceptedIsGone := r.Accepted != "" && !r.holds(r.Accepted) && !r.publishes(r.Accepted)
 	compare := "To see what the nodes trust, run this on the controller that serves them:" + command("status")
 	if w.FromStatus {
 		compare = "The nodes trust the authority of the controller that serves them. To compare the store with " +
@@ -91,15 +128,19 @@ func (r *Refusal) firstCommand(w Wording) string {
 			"that serves them."
 	}
 	switch {
-	case r.isAny(ErrPublishedForeign, ErrDiffer, ErrAcceptedGone) && r.Published != "" &&
-		!slices.Contains(held, r.Accepted):
-		return "Run this on " + ServingController + ", and on no other host. The command publishes " +
-			"only the accepted authority or its successor:" + command("publish", slices.Concat(
+	case r.isAny(ErrPublishedForeign, ErrDiffer, ErrAcceptedGone) && r.Published != "" && acceptedIsGone:
+		return "If the store was overwritten, run this only on " + ServingController + ". " +
+			"The command publishes only the accepted authority or its successor:" + command("publish", slices.Concat(
 			w.PublishFlags, []string{"--fingerprint", r.Accepted, "--allow-replacing-published", r.Published})...) + note
 	case r.isAny(ErrPublishedMissing, ErrGone, ErrLost, ErrAcceptedGone) && r.Published == "" && r.Accepted != "":
 		// status comes first, because publish would also fill a store whose name is wrong.
-		return compare + "If that controller holds the accepted authority, run this there. The command " +
-			"refuses any other authority:" +
+		condition := "If that controller holds the accepted authority"
+		if suspect.PointsToInput() {
+			if condition = ifIntended; len(r.Consents) > 0 { // the consent fills the store
+				return compare + note
+			}
+		}
+		return compare + condition + ", run this there. The command refuses any other authority:" +
 			command("publish", slices.Concat(w.PublishFlags, []string{"--fingerprint", r.Accepted})...) + note
 	case r.isAny(ErrDiffer):
 		return "Keeping the wrong authority disconnects every node. " + compare + note
@@ -130,7 +171,7 @@ func onController(flags []string) (replaced []string, note string) {
 
 // consentText gives each consent with its condition, because the wrong consent disconnects every
 // node. Two opposite consents that are pasted together are refused.
-func (r *Refusal) consentText(w Wording) string {
+func (r *Refusal) consentText(suspect Suspect, w Wording) string {
 	consents := slices.Clone(r.Consents)
 	if r.isAny(ErrDiffer) {
 		slices.Reverse(consents) // adopting affects one host and keeps the old files
@@ -140,20 +181,23 @@ func (r *Refusal) consentText(w Wording) string {
 	for _, offered := range consents {
 		switch _, line := w.Spell(offered); {
 		case w.Piped && offered.Attribute == AllowReplacingPublished:
-			unavailable = r.condition(offered) + ", leave this host as it is. If the store is out of date " +
-				"too, run publish with the store itself in --store.\n\n"
+			unavailable = "If the piped document is out of date, leave this host as it is. If the store is out of " +
+				"date too, run publish with the store itself in --store.\n\n"
 		case line != "":
 			conditions, lines = append(conditions, r.condition(offered)+", "+w.Verb), append(lines, line)
 		}
 	}
-	switch len(lines) {
-	case 0:
+	if len(lines) == 0 {
 		return unavailable
-	case 1:
-		return unavailable + conditions[0] + ":" + paste.Block(lines...)
+	}
+	if suspect.PointsToInput() {
+		conditions[0] = ifIntended + ", and " + strings.ToLower(conditions[0][:1]) + conditions[0][1:]
+	}
+	if len(lines) == 1 {
+		return unavailable + conditions[0] + ":" + paste.Block(lines...) + w.AfterConsents
 	}
 	return conditions[0] + " the first line. " + conditions[1] + " the second line:" +
-		paste.Block(lines...)
+		paste.Block(lines...) + w.AfterConsents
 }
 
 // condition says when the consent is right.
@@ -178,7 +222,22 @@ func (r *Refusal) condition(offered Consent) string {
 	case r.isAny(ErrOlderCopy):
 		return "Only if no other host has retired the previous authority"
 	}
-	return "Only if the nodes trust " + kept + " authority"
+	// The condition is about the authority that is lost. Some nodes trust the other authority even if
+	// an input is wrong.
+	return "Only if no node in any environment needs " + r.displaced(offered)
+}
+
+// displaced names the authority that a consent gives up.
+func (r *Refusal) displaced(offered Consent) string {
+	switch {
+	case r.isAny(ErrOvertaken):
+		return "the store's last authority"
+	case !r.isAny(ErrDiffer):
+		return "the accepted authority"
+	case offered.Attribute == AllowReplacingLocal:
+		return "this host's authority"
+	}
+	return "the published authority"
 }
 
 func (r *Refusal) isAny(reasons ...error) bool { return slices.Contains(reasons, r.Err) }

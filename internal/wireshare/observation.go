@@ -57,7 +57,7 @@ type Side struct {
 	PublishedAt time.Time `json:"published_at,omitzero"`
 	// Exposed is the path of a file store that users other than its owner can access.
 	Exposed string `json:"exposed,omitempty"`
-	// Other is set if a store is Unreadable only because its authority belongs to a different deployment.
+	// Other is set if the side is Unreadable only because it belongs to a different deployment.
 	Other OtherAuthority `json:"other_deployment,omitzero"`
 
 	err error
@@ -190,10 +190,8 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 		return storeContent{side: UnreadableSide(err)}
 	}
 	doc, err := DecodeDocument(body, deployment)
-	if errors.Is(err, wirecert.ErrDeployment) {
-		err = fmt.Errorf("%w. Check the deployment ID. If the ID is right, leave that authority in "+
-			"place and use a separate store", err)
-	} else if err != nil && !errors.As(err, new(*NotADocumentError)) {
+	// Another deployment's document is not damaged. Its remedy depends on the caller's other inputs.
+	if err != nil && !errors.Is(err, wirecert.ErrDeployment) && !errors.As(err, new(*NotADocumentError)) {
 		how := HowToRestoreVersion
 		if r, ok := store.(restorer); ok {
 			how = r.HowToRestore()
@@ -225,7 +223,11 @@ func invalidSide(ctx context.Context, store Store, body []byte, err error) Side 
 
 func localSide(state wirecert.State, deployment string, err error) Side {
 	if err != nil {
-		return UnreadableSide(err)
+		side := UnreadableSide(err)
+		if other, ok := errors.AsType[*wirecert.OtherDeploymentError](err); ok {
+			side.Other = OtherAuthority{Deployment: other.Deployment, Fingerprint: other.Fingerprint}
+		}
+		return side
 	}
 	side := Side{
 		State: Absent, Marker: state.Marker, Interrupted: state.Interrupted, Staging: state.Staging,

@@ -11,7 +11,7 @@ import (
 // a valid authority of a different deployment. No consent overrides it.
 var ErrOtherDeployment = errors.New("the store holds another deployment's authority")
 
-// OtherAuthority identifies a valid authority of a different deployment.
+// OtherAuthority identifies an authority of a different deployment. A host may have an ID and no authority.
 type OtherAuthority struct {
 	Deployment  string `json:"deployment"`
 	Fingerprint string `json:"fingerprint"`
@@ -38,22 +38,34 @@ func refusePublished(o Observation, accepted string) (Decision, error) {
 	if other.Deployment == "" || accepted == "" && o.Local.State != Whole {
 		return refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: o.Published.Err()})
 	}
-	o.Published.Info.Fingerprint = other.Fingerprint
-	return refuse(o, &Refusal{Err: ErrOtherDeployment, Accepted: accepted, otherDeployment: other.Deployment,
+	return refuse(o, &Refusal{Err: ErrOtherDeployment, Accepted: accepted,
 		Detail: fmt.Sprintf("it belongs to %s, not to %s", other.Deployment, o.Deployment)})
 }
 
-// howToReclaimStore begins with the ID, because a host on which billet started too early has an ID and an
-// authority of its own. The other deployment's copy comes next, because the restore displaces that authority.
-func (r *Refusal) howToReclaimStore(w Wording) string {
-	if w.Piped {
+// otherDeploymentAdvice says what to do if the inputs are right, and the host or the store still belongs to a
+// different deployment. It returns "" if neither does.
+func (r *Refusal) otherDeploymentAdvice(suspect Suspect, w Wording) string {
+	const howToReclaim = `"If another deployment has overwritten the store" in the provider's guide "Stores and KMS keys".`
+	switch {
+	case r.hostDeployment != "":
+		return "Move nothing aside unless no node trusts this host's authority: see " +
+			`"If billet started before adopt ran" in the provider's guide "Host commands".`
+	case !r.isAny(ErrOtherDeployment, ErrPublishedUnreadable), suspect == NoSuspect, suspect == SuspectID:
+		return ""
+	case w.Piped:
 		return "Pipe in a document of this deployment."
+	case suspect == SuspectStoreOrDamage:
+		// The other deployment's copy comes first, because the restore displaces that authority.
+		return "If it does, someone has overwritten the store. Check that the other deployment has its own copy. " +
+			"On that deployment's controller, with the store that it uses, this must list the published " +
+			"fingerprint for the host:" +
+			paste.Block(paste.Command("terraform-provider-billet", "status", "--deployment", r.storeDeployment,
+				"--state-dir", DefaultStateDir, "--store", "OTHER_STORE")) +
+			"Then correct the writer, and restore the store: see " + howToReclaim
 	}
-	return "If the ID or the store is wrong, correct that, and leave the published authority in place. Otherwise " +
-		"someone has overwritten the store. First check that the other deployment has its own copy. On that " +
-		"deployment's controller, with the store that it uses, this must list the published fingerprint for the host:" +
-		paste.Block(paste.Command("terraform-provider-billet", "status", "--deployment", r.otherDeployment,
-			"--state-dir", DefaultStateDir, "--store", "OTHER_STORE")) +
-		"Then correct the writer, and restore the store: see " +
-		`"If another deployment has overwritten the store" in the provider's guide "Stores and KMS keys".`
+	const separate = "Leave the published authority in place, and give each deployment a separate store."
+	if suspect == SuspectStore { // a host's own authority does not show that the store was ever its own
+		return separate + " Only if this store has held this deployment's authority before, see " + howToReclaim
+	}
+	return separate
 }

@@ -132,8 +132,8 @@ type Refusal struct {
 	// Cause is the read error, if a side was unreadable.
 	Cause error
 
-	// otherDeployment is the deployment of the published authority, for ErrOtherDeployment.
-	otherDeployment string
+	// hostDeployment and storeDeployment are set if that side belongs to a different deployment.
+	hostDeployment, storeDeployment string
 }
 
 // Finding returns the reason with its detail.

@@ -14,6 +14,18 @@ var ErrUnexpected = errors.New("the authority does not match the expected finger
 var ErrPredecessorMissing = errors.New("the store is empty, but should hold the authority that " +
 	"this host's rotation replaced")
 
+// Unexpected returns the refusal of a published authority that does not have the expected fingerprint.
+func (o Observation) Unexpected(expected string) error {
+	_, err := refuse(o, &Refusal{Err: ErrUnexpected, Detail: expected})
+	return err
+}
+
+// NothingPublished returns the refusal of a command that needs a published authority.
+func (o Observation) NothingPublished() error {
+	_, err := refuse(o, &Refusal{Err: ErrNoAuthority})
+	return err
+}
+
 // Request is what the caller of Publish or Adopt consents to: a Command or a Plan.
 type Request interface {
 	// decide consults the decision table. direction is ActionPublish or ActionAdopt.
@@ -61,7 +73,7 @@ func (c Command) decide(direction Action, o Observation, now time.Time) (Decisio
 		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected + ", and the store is empty",
 			Consents: ownAuthority})
 	case source.State == Whole && !expected:
-		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected})
+		return Decision{}, o.Unexpected(c.Expected)
 	case adopts:
 		return Decide(o, "", Settings{AllowReplacingLocal: c.Consent}, now)
 	case fillsStore && c.Expected != "" && c.Expected != source.Info.Fingerprint:

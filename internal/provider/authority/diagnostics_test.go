@@ -92,6 +92,18 @@ func TestGolden_RefusalsAreUnchanged(t *testing.T) {
 		refuse(c.state, wireshare.Observation{Local: c.local, Published: c.published},
 			wireshare.Settings{Remembers: true})
 	}
+	for _, c := range []struct {
+		state            model
+		local, published side
+	}{{storeOnly, noHost, other}, {storeOnly, noHost, absent}, {host, other, absent}} {
+		moved := c.state
+		moved.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
+		_, err := wireshare.Decide(wireshare.Observation{Local: c.local, Published: c.published}, oldPrint,
+			wireshare.Settings{Remembers: true, NewStore: true}, exampleTime)
+		diags = append(diags, operationFailed(moved, c.state, err))
+	}
+	diags = append(diags, operationFailed(created, model{}, wireshare.Observation{Local: noHost, Published: old}.
+		CheckUnchanged(wireshare.Observation{Local: noHost, Published: absent})))
 	differ := wireshare.Observation{Local: old, Published: other}
 	refuse(host, differ,
 		wireshare.Settings{AllowReplacingLocal: oldPrint, AllowReplacingPublished: otherPrint})
@@ -242,13 +254,17 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	for i := range list {
 		list[i].Fingerprint, list[i].Time = newPrint, exampleTime
 	}
-	mint := []choice{{decision: wireshare.Decision{Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
+	mint := []choice{{decision: wireshare.Decision{Action: wireshare.ActionMint,
+		Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
 	inAccount := secret
 	inAccount.account = "123456789012"
 	parameter := storeID{kind: ssmParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
 	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Installed: newPrint,
 		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
+	staging, otherHost := storeOnly, host
+	staging.Deployment, otherHost.StateDir = types.StringValue("ffffffffffffffffffffffffffffffff"), types.StringValue("/srv/new")
+	staging.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
 	op.warnOfUnknown(target{}, []string{"store"})
 	golden.Check(t, "authority_warnings", slices.Concat(
@@ -269,6 +285,10 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		}, nil),
 		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
 		diag.Diagnostics{
+			replacementWarning("deployment", destruction{deleting, inAccount}, staging,
+				preview{choices: mint, to: destination{storeID: inAccount}}),
+			replacementWarning("state_dir", destruction{state: host}, otherHost, preview{to: destination{storeID: file},
+				choices: []choice{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
 			consentNeedsHost(), destroyWarning(storeOnly, inAccount),
 			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtStake(storeOnly),
 			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),

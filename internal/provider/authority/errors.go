@@ -88,6 +88,9 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if state.Store.IsNull() { // a tainted instance is planned as a create
 		state = op.prior().State.model
 	}
+	if state.Store.IsNull() && op.replacing { // the replaced instance had a different state_dir
+		state = op.claims.Prior(op.plan.deploymentID()).State.model
+	}
 	return report.One(operationFailed(op.assumed, state, op.private.ReadFailure.restore(err)))
 }
 
@@ -206,7 +209,7 @@ func operationFailed(planned, state model, err error) diag.Diagnostic {
 	if errors.Is(refusal, wireshare.ErrDiffer) || errors.Is(refusal, wireshare.ErrLost) {
 		refusal.Accepted = attrs.Fingerprint(state.Fingerprint)
 	}
-	detail := refusal.Explain(refusalWording(planned, refusal, written))
+	detail := refusal.Explain(refusalWording(planned, state, refusal, written))
 	if len(refusal.Consents) > 0 {
 		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
 	}

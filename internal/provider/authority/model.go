@@ -46,6 +46,9 @@ func (m *model) store() store {
 	return s
 }
 
+// storeID identifies the store by the model's own AWS scope, and sends no request.
+func (m *model) storeID() storeID { return m.store().idIn(awsScope{}) }
+
 func (m *model) id() types.String {
 	if m.Deployment.IsUnknown() || m.StateDir.IsUnknown() {
 		return types.StringUnknown()

@@ -7,10 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -26,7 +24,8 @@ func (op *operation) planCreate(ctx context.Context) error {
 	t := op.resolve(ctx, op.assumed, model{})
 	claim := claimOn(op.assumed, t.storeID, claims.Create)
 	claim.Unknown = t.unknown
-	if op.private.PlannedLocation != "" && op.plan.StateDir.IsUnknown() && !op.claims.Refreshed() {
+	op.replacing = op.private.PlannedLocation != ""
+	if op.replacing && op.plan.StateDir.IsUnknown() && !op.claims.Refreshed() {
 		return lifecycle.ErrReplacementUnread
 	}
 	if err := op.steps().PlanCreate(claim, op.config.location(), op.plan.DeletionPolicy); err != nil {
@@ -278,57 +277,22 @@ func (op *operation) identityChange() *lifecycle.ChangedError {
 	return &lifecycle.ChangedError{Argument: argument, From: from.ValueString(), To: to.ValueString()}
 }
 
-// planReplacement plans the destroy half. Terraform then plans the create with a null state.
-func (op *operation) planReplacement(ctx context.Context) error {
-	op.private.PlannedLocation = op.config.location()
-	op.normalize(ctx)
-	op.claims.RecordPrior(claims.IDs{op.plan.hostID()}, op.asPrior())
-	claim := op.stateClaim(ctx, claims.Forget)
-	claim.Replacement = true
-	err := op.steps().PlanReplacement(claim, op.identityChange(), op.plan.DeletionPolicy)
-	if err == nil {
-		err = op.planDestroy(ctx, claim)
-	}
-	if err != nil {
+// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
+func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error {
+	switch destroy, err := op.checkDestroy(ctx, claim); {
+	case err != nil:
 		return err
-	}
-	// Preview the create here: Terraform drops the warnings of the create's own plan, and that plan
-	// has no state from which to take an unknown deployment.
-	switch decision, warnings := op.previewCreate(ctx); {
-	case !op.plan.Deployment.IsUnknown():
-		op.diags.Append(warnings...)
-	case decision.Action == wireshare.ActionMint && claim.Accepted != "":
-		return lifecycle.MissingKey(claim)
+	case destroy != nil:
+		op.diags.Append(destroyWarning(destroy.state, destroy.at))
 	}
 	return nil
 }
 
-// previewCreate returns the decision and the warnings of a replacement's create. The create reports
-// its own errors.
-func (op *operation) previewCreate(ctx context.Context) (wireshare.Decision, diag.Diagnostics) {
-	t := op.resolve(ctx, op.assumed, model{})
-	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
-		return wireshare.Decision{}, nil
-	}
-	t.settings.Used = op.prior().Consents
-	store := open(ctx, op.connections, t.store, t.dir)
-	observed, err := t.observe(ctx, store, nil)
-	if err != nil {
-		return wireshare.Decision{}, nil
-	}
-	choices, undecided := t.choose(&op.plan, observed, func(wireshare.Decision) error { return nil })
-	to, _ := t.destination(ctx, store, observed, allowed(choices))
-	warnings := choiceWarnings(op.assumed, to, choices, undecided)
-	warnings.Append(createWarning(op.assumed, to, attrs.Fingerprint(op.state.Fingerprint),
-		choices, undecided)...)
-	return choices[0].decision, warnings
-}
-
-// planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
-func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error {
+// checkDestroy returns what the destroy does, or nil if the instance's successor is already applied.
+func (op *operation) checkDestroy(ctx context.Context, claim claims.Claim) (*destruction, error) {
 	switch err, applied := op.steps().PlanDestroy(claim), op.claims.Applied(claim); {
 	case err != nil:
-		return err
+		return nil, err
 	case len(applied) > 0:
 		if slices.ContainsFunc(applied, func(next claims.Claim) bool { // create_before_destroy
 			return next.Intent == claims.Create && next.StateDir == claim.StateDir &&
@@ -336,9 +300,9 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 		}) {
 			op.diags.Append(authorityStays(claim.Name, claim.Accepted))
 		}
-		return nil
+		return nil, nil
 	case op.state.deletesPublished() && op.state.publishedDiffers():
-		return &notAcceptedError{op.state}
+		return nil, &notAcceptedError{op.state}
 	}
 	var at storeID // a destroy that deletes nothing must send no request
 	if op.state.deletesPublished() {
@@ -346,10 +310,9 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 		opened := connect(ctx, op.connections, op.appliedStore(), op.state.dir())
 		if store, ok := opened.(replicatedStore); ok {
 			if err := store.CheckReplication(ctx); err != nil {
-				return &deleteError{error: err}
+				return nil, &deleteError{error: err}
 			}
 		}
 	}
-	op.diags.Append(destroyWarning(op.state, at))
-	return nil
+	return &destruction{op.state, at}, nil
 }

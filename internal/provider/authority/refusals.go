@@ -2,6 +2,7 @@ package authority
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -29,8 +30,15 @@ const (
 const (
 	howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +
 		"Otherwise restore ca/, authority-created and deployment-id from a backup or another host."
-	howToFillStore = "Check the store's name, region and account. If they are right, publish from " +
-		wireshare.ServingController + ", and from no other host."
+	howToFillStore = "If the inputs are right, publish from " + wireshare.ServingController + ", and from no other host."
+	// howToRestoreAdopted is for a create that planned to adopt. No state remembers that authority.
+	howToRestoreAdopted = "The authority that the plan found is gone, as after a rename without a moved block. " +
+		"Restore the authority before applying again, or the next apply mints a new authority: see " +
+		`"Restore the authority" in the provider's guide "Troubleshooting".`
+	// checkWorkspace follows the name of a suspect input. The provider sees neither the workspace nor the variables.
+	checkWorkspace = "Is this the right workspace, with the right variables?"
+	// Terraform replaces an ignored argument with its value in state, so the provider cannot detect this case.
+	ignoredConsents = "ignore_changes, including all, hides such a setting."
 )
 
 // remedies are the actions for the refusals that no consent overrides.
@@ -48,7 +56,7 @@ var remedies = map[error]string{
 }
 
 // refusalWording words a refusal for Terraform. written says whether anything was written.
-func refusalWording(planned model, refusal *wireshare.Refusal, written string) wireshare.Wording {
+func refusalWording(planned, state model, refusal *wireshare.Refusal, written string) wireshare.Wording {
 	found := " " + sentence(refusal.Finding()+report.Remedy(refusal)) + " "
 	if refusal.Cause != nil { // the finding would only repeat the summary
 		found = finding(refusal.Cause)
@@ -57,10 +65,14 @@ func refusalWording(planned model, refusal *wireshare.Refusal, written string) w
 	wording := wireshare.Wording{
 		Finding: planned.heading() + "." + found + written + causeOf(refusal.Cause),
 		Remedy:  remedies[refusal.Err], OtherCases: "a destroy or other cases",
-		Verb: "set", Spell: spellConsent,
+		Expected: expectation(planned, state), Names: inputNames(planned, state), MayLag: store.kind != inFile,
+		Verb: "set", Spell: spellConsent, AfterConsents: ignoredConsents,
 		Location: []string{"--deployment", planned.Deployment.ValueString(),
 			"--state-dir", cmp.Or(planned.dir(), wireshare.DefaultStateDir),
 			"--store", store.kind + "=" + store.place},
+	}
+	if errors.Is(refusal, wireshare.ErrPlanChanged) && refusal.Local == "" && refusal.Published == "" {
+		wording.Remedy = howToRestoreAdopted
 	}
 	region := cmp.Or(store.ownRegion(), store.appliedScope.Region)
 	if region != "" && store.kind != inFile {
@@ -70,6 +82,38 @@ func refusalWording(planned model, refusal *wireshare.Refusal, written string) w
 		wording.PublishFlags = []string{"--kms-key-id", store.kmsKeyID}
 	}
 	return wording
+}
+
+// expectation compares the planned host and store with the state, which is zero for a new resource.
+func expectation(planned, state model) wireshare.Expectation {
+	expected := wireshare.Expectation{Fingerprint: attrs.Fingerprint(state.Fingerprint)}
+	if expected.Fingerprint == "" {
+		return expected
+	}
+	expected.Store = wireshare.Changed
+	if planned.storeID().same(state.storeID()) {
+		expected.Store = wireshare.Unchanged
+	}
+	switch {
+	case state.storeOnly():
+	case replaces(state.StateDir, planned.StateDir):
+		expected.Host = wireshare.Changed
+	default:
+		expected.Host = wireshare.Unchanged
+	}
+	return expected
+}
+
+func inputNames(planned, state model) wireshare.InputNames {
+	names := wireshare.InputNames{
+		ID: "the deployment ID", Host: "the host and state_dir", Sources: checkWorkspace,
+		Store: "the store's name, region and account", StoreRoute: "AWS account",
+		StateStore: state.storeID().String(), NewStore: planned.storeID().String(),
+	}
+	if planned.store().kind == inFile {
+		names.Store, names.StoreRoute = "the store's path", "mount"
+	}
+	return names
 }
 
 // sentence capitalizes and ends an error string, which may already end with a paste.Block.

@@ -9,7 +9,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-const onlyCopyWarning = "Plan may delete the only copy of the authority"
+const onlyCopyWarning = "A plan that does replace the store may delete the only copy"
 
 func TestAccWireAuthority_UnknownARNResolvesToNewSecret(t *testing.T) {
 	t.Parallel()

@@ -51,7 +51,9 @@ type operation struct {
 	assumed model
 	// plannedScope is the AWS region and account of the store that resolve saw last.
 	plannedScope awsScope
-	diags        *diag.Diagnostics
+	// replacing means that this plan of a create follows the plan of the instance that it replaces.
+	replacing bool
+	diags     *diag.Diagnostics
 }
 
 func (r *authority) Metadata(

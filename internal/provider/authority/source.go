@@ -172,9 +172,13 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 }
 
 func readFailed(source source, err error) diag.Diagnostic {
+	advice := causeOf(err)
+	if errors.Is(err, wirecert.ErrDeployment) {
+		advice = " Check the deployment ID, and the place that is read. " + checkWorkspace
+	}
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
 		"Deployment %s, %s.%sNothing was written.%s",
-		source.Deployment.ValueString(), source.place(), finding(err), causeOf(err)))
+		source.Deployment.ValueString(), source.place(), finding(err), advice))
 }
 
 func noAuthority(source source) diag.Diagnostic {

@@ -21,13 +21,21 @@ type storeID struct{ kind, name, region, account, secretID string }
 
 // resolveStoreID returns the zero ID while the store's location is unknown.
 func resolveStoreID(ctx context.Context, c *connection.Connections, s store) storeID {
+	if !s.locationKnown || s.kind == inFile {
+		return s.idIn(awsScope{})
+	}
+	return s.idIn(providerScope(ctx, c, s))
+}
+
+// idIn is resolveStoreID for a provider with the given region and account.
+func (s store) idIn(provider awsScope) storeID {
 	switch {
 	case !s.locationKnown:
 		return storeID{}
 	case s.kind == inFile:
 		return storeID{kind: s.kind, name: wireshare.ResolvePath(s.place)}
 	}
-	at := s.appliedScope.orCurrent(providerScope(ctx, c, s))
+	at := s.appliedScope.orCurrent(provider)
 	region, account := at.Region, at.Account
 	if s.region != "" {
 		region = s.region

@@ -24,6 +24,12 @@ import (
 // Terraform repeats a plan's warnings after the apply. A warning therefore says what the plan found
 // and what applying does, and never what is true now.
 
+const (
+	storeUnknown = "The store is unknown until apply"
+	// Provider processes cannot see each other's claims, so a rename across provider instances is not refused.
+	ifRenamed = "If this is a rename, add a moved block instead of applying."
+)
+
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
 func (op *operation) warnOfDecision(
 	ctx context.Context, t target, store wireshare.Deleter, observed wireshare.Observation,
@@ -71,7 +77,7 @@ func (op *operation) warnOfUnknown(t target, unknown []string) {
 	case op.plan.storeOnly():
 		op.diags.Append(onlyCopyAtStake(op.state))
 	case !t.newStore:
-		op.diags.AddWarning("The store is unknown until apply", fmt.Sprintf("The plan assumes %s. If "+
+		op.diags.AddWarning(storeUnknown, fmt.Sprintf("The plan assumes %s. If "+
 			"apply finds a different store, it publishes this host's authority there. If the plan is "+
 			"refused because the old store is gone, first create the new store with -target.",
 			op.state.store()))
@@ -103,9 +109,10 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If such nodes exist, the store must hold their authority instead. "+
-			"To put it there, run terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(),
-			deployment, wireshare.ServingController, mountHint(m))
+			"trust a new authority. If you expected to find an authority, check the deployment ID and the store. %s "+
+			"If the inputs are right, restore that authority before applying: run terraform-provider-billet "+
+			"publish on %s.%s",
+			detail, at, at.inEffect(), deployment, checkWorkspace, wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -230,19 +237,29 @@ func notRefreshed(dir string, at storeID, observed wireshare.Observation) (diags
 	return diags
 }
 
-// destroyWarning says what a destroy leaves behind.
-func destroyWarning(state model, at storeID) diag.Diagnostic {
+// destruction is the planned end of an instance. at is its store, if the deletion policy applies.
+type destruction struct {
+	state model
+	at    storeID
+}
+
+func (d destruction) deletes() bool {
+	return d.state.deletesPublished() && !d.state.PublishedFingerprint.IsNull()
+}
+
+// effect says what the destroy deletes, and what it leaves behind.
+func (d destruction) effect() string {
+	state := d.state
 	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
 	var rest string
 	if !state.storeOnly() {
 		rest = " The private keys stay in " + state.dir() + "."
 	}
 	switch {
-	case state.deletesPublished() && !state.PublishedFingerprint.IsNull():
-		return diag.NewWarningDiagnostic("The published authority will be deleted", fmt.Sprintf(
-			"deletion_policy = %q deletes the published copy of deployment %s at %s if it is still %s. "+
-				"New hosts then have no authority to adopt.%s", policyDeletePublished, deployment, at, accepted,
-			cmp.Or(rest, " The published copy may be the only copy of the authority.")))
+	case d.deletes():
+		return fmt.Sprintf("deletion_policy = %q deletes the published copy of deployment %s at %s if it is still %s. "+
+			"New hosts then have no authority to adopt.%s", policyDeletePublished, deployment, d.at, accepted,
+			cmp.Or(rest, " The published copy may be the only copy of the authority."))
 	case state.deletesPublished():
 		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
 			"deletion_policy = %q deletes it.%s", accepted, policyDeletePublished, mountHint(state))
@@ -254,8 +271,15 @@ func destroyWarning(state model, at storeID) diag.Diagnostic {
 		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
 			"store, that copy is deleted.", state.store())
 	}
-	return diag.NewWarningDiagnostic("The authority is not deleted", fmt.Sprintf(
-		"The authority of deployment %s is only removed from state.%s", deployment, rest))
+	return fmt.Sprintf("The authority of deployment %s is only removed from state.%s", deployment, rest)
+}
+
+func destroyWarning(state model, at storeID) diag.Diagnostic {
+	destroy := destruction{state, at}
+	if destroy.deletes() {
+		return diag.NewWarningDiagnostic("The published authority will be deleted", destroy.effect()+" "+ifRenamed)
+	}
+	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.effect())
 }
 
 func consentNeedsHost() diag.Diagnostic {
@@ -265,13 +289,14 @@ func consentNeedsHost() diag.Diagnostic {
 			wireshare.ServingController+".")
 }
 
-// onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store.
+// onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store. A
+// module's depends_on also makes a store unknown, so the plan may replace nothing.
 func onlyCopyAtStake(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic("Plan may delete the only copy of the authority", fmt.Sprintf(
-		"The plan could not know the store, and %s may hold the only copy of authority %s. Without "+
-			"state_dir, Terraform cannot copy the authority and refuses an empty store.\n\nA plan that "+
-			"replaces the store therefore loses that copy. To replace a store safely, create the new store "+
-			"beside it, run terraform-provider-billet publish on %s, and then change the store argument.",
+	return diag.NewWarningDiagnostic(storeUnknown, fmt.Sprintf(
+		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is needed.\n\n"+
+			"A plan that does replace the store may delete the only copy of authority %s. Without state_dir, "+
+			"Terraform cannot copy the authority and refuses an empty store. To replace a store safely, create "+
+			"the new store beside it, run terraform-provider-billet publish on %s, and then change the store argument.",
 		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.ServingController))
 }
 
@@ -365,7 +390,7 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 		at = "unknown until apply"
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
-		"The new store is %s. This resource leaves the private keys in the old store, %s.", at, was))
+		"The new store is %s. This resource leaves the private keys in the old store, %s. %s", at, was, checkWorkspace))
 }
 
 // adoptsFromResource warns that a new instance will get its authority from a different new
