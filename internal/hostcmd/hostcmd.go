@@ -194,6 +194,8 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
 	switch {
+	case r.StoreCreated && o.inAWS():
+		r.Message = messageStoreCreated + messageApplySettings
 	case r.StoreCreated:
 		r.Message = messageStoreCreated
 	case err == nil && r.Changed && o.command == adopt:

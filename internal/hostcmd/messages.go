@@ -13,11 +13,12 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
-var remedyUnexpected = "Check that the fingerprint, --store and --state-dir belong to one environment. " +
+var remedyUnexpected = "Check that the fingerprint is not from another deployment, and check --store and --state-dir. " +
 	"After a rotation or its undo, accept in Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
 	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
 	"deployment's configuration:" + paste.Block("terraform plan")
@@ -31,6 +32,8 @@ const (
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
 		"holds the private keys: delete that copy."
+	messageApplySettings = " If the store is right, apply in Terraform, which sets the store's KMS key, " +
+		"description and tags."
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."
@@ -49,7 +52,7 @@ var remedies = map[error]string{
 // sharedRemedies holds the command-line wording for errors that the resource also reports.
 var sharedRemedies = map[failure.Remedy]string{
 	failure.InspectStore: "Run status to see what the store holds.",
-	failure.AwaitStore:   "Run status in a moment.",
+	failure.AwaitStore:   "To see whether the store has caught up, run status.",
 	failure.CorrectStateDir: "If billet uses that directory, set --state-dir to it. If a volume is " +
 		"mounted at the wrong path, correct the mount. Only if the directories are unrelated, write " +
 		"the deployment id to the file deployment-id in --state-dir.",
@@ -110,10 +113,10 @@ func (c *invocation) statusText(finding string, err error) string {
 func (c *invocation) wording(refusal *wireshare.Refusal, finding string) wireshare.Wording {
 	names := wireshare.InputNames{ID: "--deployment", Host: "the host and --state-dir", Store: "--store and --region",
 		Fingerprint: "--fingerprint"}
-	inAWS := c.store.Kind != "" && c.store.Kind != stores.File
+	var lag string
 	switch {
-	case inAWS:
-		names.Store = "--store, --region and the AWS account"
+	case c.inAWS():
+		names.Store, lag = "--store, --region and the AWS account", awscall.LagAdvice
 	case c.readsStdin():
 		names.Store = "the piped document"
 	case c.store.Kind == stores.File:
@@ -121,10 +124,12 @@ func (c *invocation) wording(refusal *wireshare.Refusal, finding string) wiresha
 	}
 	return wireshare.Wording{
 		Finding: finding, Expected: wireshare.Expectation{Fingerprint: c.fingerprint}, Names: names,
-		Remedy: remedies[refusal.Err], MayLag: inAWS, Location: c.location(), Piped: c.readsStdin(),
+		Remedy: remedies[refusal.Err], Lag: lag, Location: c.location(), Piped: c.readsStdin(),
 		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
 	}
 }
+
+func (o options) inAWS() bool { return o.store.Kind != "" && o.store.Kind != stores.File }
 
 // location returns the flags that select this run's deployment, directory and store.
 func (c *invocation) location() []string {

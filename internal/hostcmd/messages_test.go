@@ -112,7 +112,7 @@ func slips(own, other string) []slip {
 func TestErrorText_NamesFlagsInsteadOfTerraformArguments(t *testing.T) {
 	for want, err := range map[string]error{
 		"reset. Run status to see":  fmt.Errorf("%w: reset", wireshare.ErrPublishUnknown),
-		"Run status in a moment":    wireshare.ErrNotConfirmed,
+		"has caught up, run status": wireshare.ErrNotConfirmed,
 		"/a/b. If billet uses":      &wirecert.WrongDirectoryError{StateDir: "/a", Found: "/a/b"},
 		"set --state-dir to it":     &wireshare.Refusal{Err: wirecert.ErrWrongDirectory},
 		"path outside --state-dir,": filestore.CheckPlaces("/a", "/a/ca.json"),

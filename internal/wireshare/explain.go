@@ -30,8 +30,8 @@ type Wording struct {
 	Names    InputNames
 	// Remedy is the action for a refusal that no consent overrides.
 	Remedy string
-	// MayLag says that the store's service may answer with an outdated value.
-	MayLag bool
+	// Lag is the advice for a store whose service may answer with an outdated value, or "".
+	Lag string
 	// Location holds the flags that select the deployment, the directory and the store in a host
 	// command. PublishFlags holds the flags that only publish takes.
 	Location, PublishFlags []string
@@ -58,15 +58,16 @@ func (r *Refusal) Explain(w Wording) string {
 	if advice := r.otherDeploymentAdvice(suspect, w); advice != "" {
 		return join(opening, advice, otherCases)
 	}
-	// A step that fills an empty store replaces nothing, so that step may follow any suspect.
-	if suspect.PointsToInput() && r.Published != "" && suspect != SuspectFingerprint {
+	// The steps for an empty store and for ErrUnexpected replace nothing, so they may follow any suspect.
+	if suspect.PointsToInput() && r.Published != "" && !r.isAny(ErrUnexpected) {
 		return join(opening, "Replace neither authority, because a different environment may use either.") +
 			"\n\nIf every input is right, or for " + w.OtherCases +
 			`, see "Resolve a refusal" in the provider's guide "Repair billet's CA".`
 	}
 	var lag, remedy, command string
-	if w.MayLag && r.isAny(ErrPublishedMissing, ErrNothingToAdopt, ErrNoAuthority) {
-		lag = "If the store was just created, AWS may be lagging, so repeat the same command first."
+	if w.Lag != "" && r.isAny(ErrPublishedMissing, ErrNothingToAdopt, ErrNoAuthority, ErrUnexpected, ErrLocalAhead,
+		ErrPublishedPresents, ErrPlanChanged) {
+		lag = "If the store was just written, " + w.Lag + "."
 	}
 	// The detail of ErrLost describes an unfinished installation, and has its own remedy.
 	if !errors.Is(r.Err, ErrLost) || r.Detail == "" {

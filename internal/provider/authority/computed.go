@@ -15,8 +15,7 @@ type attribute struct {
 }
 
 // liveNote ends the description of each attribute that reports the last refresh.
-const liveNote = " Live attribute: it shows what the last refresh found, and is null if " +
-	"the authority could not be read."
+const liveNote = " One of the " + attrs.LiveAttributes + "."
 
 // computed lists the attributes about the authority. The schema, the plan and the apply use this
 // list.

@@ -73,5 +73,6 @@ func TestAccConditionalWarnings_ReplacementMayMint(t *testing.T) {
 	resource, use := unknownArgument("mint_if_absent", "true")
 	s.Configure(resource + strings.NewReplacer(f.Store, f.Store+".other", wirecerttest.Deployment,
 		strings.Repeat("f", 32)).Replace(f.Config(f.Host(), use)))
-	harness.Wants(t, s.Plan(harness.Changes), "must be replaced", "A new authority may be minted")
+	harness.Wants(t, s.Plan(harness.Changes), "must be replaced", "New authority: unknown until apply",
+		"Not known before apply: mint_if_absent. Possible outcomes: Applying mints")
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
@@ -60,9 +59,6 @@ func (e *versionChangedError) Error() string {
 // ifMetadataOnlyRole precedes the remedy of report.Cause, which has the opposite condition.
 const ifMetadataOnlyRole = " If this run must not read the private keys, grant nothing, and set " +
 	"BILLET_AWS_METADATA_ONLY=true or aws.metadata_only."
-
-// isValueDenied reports whether err is the denial that a role with the metadata-only policy gets.
-func isValueDenied(err error) bool { return awscall.IsValueDenied(err) }
 
 // metadataOnly reports whether the store's value must not be requested.
 func metadataOnly(c *connection.Connections, s store) bool {

@@ -111,12 +111,16 @@ func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
 			onHost := []string{p.onHost(p.controller, "status"), p.onHost(p.controller, "adopt"),
 				p.onHost(p.controller, "publish", "--allow-replacing-published", staging.Info().Fingerprint)}
 			wantAdvice(t, onHost, []string{"Nothing was written", "status 1"})
-			wantAdvice(t, append(onHost, refusal, errorOf(withHost.Plan(harness.Refused))),
-				[]string{stagingID, wirecerttest.Deployment, p.fingerprint, staging.Info().Fingerprint,
-					"ID or the store is wrong", "its own copy", "correct", "If another deployment has overwritten the store"}, "separate store")
+			named := []string{stagingID, wirecerttest.Deployment, p.fingerprint, staging.Info().Fingerprint}
+			const guide = "If another deployment has overwritten the store"
+			wantAdvice(t, []string{refusal}, append(named, "First check that this run uses the right", "its own copy",
+				"correct", guide), "separate store")
+			// A host's own authority does not show that this store was ever the deployment's store.
+			wantAdvice(t, append(onHost, errorOf(withHost.Plan(harness.Refused))),
+				append(named, "the store is the odd one out", "separate store", "Only if this store has held", guide))
 			// Nothing shows a new state or a new host that this store was ever the deployment's store.
 			wantAdvice(t, []string{p.onHost(t.TempDir(), "adopt"), harness.NewSession(t, p.config("")).Plan(harness.Refused)},
-				[]string{"Check the deployment ID", "separate store"}, "overwritten")
+				[]string{"Check", "deployment", "then", "store", "separate store"}, "overwritten")
 
 			harness.Wants(t, refusal, "For a destroy")
 			check := strings.NewReplacer(wireshare.DefaultStateDir, stagingHost, "OTHER_STORE", p.store).

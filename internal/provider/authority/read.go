@@ -11,6 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // read refreshes the state and registers the instance. It returns errNotFound if an import finds
@@ -118,7 +119,7 @@ func (op *operation) refresh(ctx context.Context) error {
 		observed = observed.Since(*private.Observation, false)
 	}
 	private.Observation, private.ReadFailure = &observed, readFailureOf(observed)
-	if state.comparesVersions() && isValueDenied(observed.Published.Err()) {
+	if state.comparesVersions() && awscall.IsValueDenied(observed.Published.Err()) {
 		private.ReadFailure.Advice = ifMetadataOnlyRole + private.ReadFailure.Advice
 	}
 	private.Refresh = lifecycle.Refreshed

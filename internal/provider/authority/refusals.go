@@ -13,8 +13,10 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
 // theStore is the subject of the sentences that report.Cause builds.
@@ -35,8 +37,6 @@ const (
 	howToRestoreAdopted = "The authority that the plan found is gone, as after a rename without a moved block. " +
 		"Restore the authority before applying again, or the next apply mints a new authority: see " +
 		`"Restore the authority" in the provider's guide "Troubleshooting".`
-	// checkWorkspace follows the name of a suspect input. The provider sees neither the workspace nor the variables.
-	checkWorkspace = "Is this the right workspace, with the right variables?"
 	// Terraform replaces an ignored argument with its value in state, so the provider cannot detect this case.
 	ignoredConsents = "ignore_changes, including all, hides such a setting."
 )
@@ -65,11 +65,14 @@ func refusalWording(planned, state model, refusal *wireshare.Refusal, written st
 	wording := wireshare.Wording{
 		Finding: planned.heading() + "." + found + written + causeOf(refusal.Cause),
 		Remedy:  remedies[refusal.Err], OtherCases: "a destroy or other cases",
-		Expected: expectation(planned, state), Names: inputNames(planned, state), MayLag: store.kind != inFile,
+		Expected: expectation(planned, state), Names: inputNames(planned, state),
 		Verb: "set", Spell: spellConsent, AfterConsents: ignoredConsents,
 		Location: []string{"--deployment", planned.Deployment.ValueString(),
 			"--state-dir", cmp.Or(planned.dir(), wireshare.DefaultStateDir),
 			"--store", store.kind + "=" + store.place},
+	}
+	if store.kind != inFile {
+		wording.Lag = awscall.LagAdvice
 	}
 	if errors.Is(refusal, wireshare.ErrPlanChanged) && refusal.Local == "" && refusal.Published == "" {
 		wording.Remedy = howToRestoreAdopted
@@ -106,7 +109,7 @@ func expectation(planned, state model) wireshare.Expectation {
 
 func inputNames(planned, state model) wireshare.InputNames {
 	names := wireshare.InputNames{
-		ID: "the deployment ID", Host: "the host and state_dir", Sources: checkWorkspace,
+		ID: "the deployment ID", Host: "the host and state_dir", Sources: lifecycle.AskAboutWorkspace,
 		Store: "the store's name, region and account", StoreRoute: "AWS account",
 		StateStore: state.storeID().String(), NewStore: planned.storeID().String(),
 	}

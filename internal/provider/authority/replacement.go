@@ -89,7 +89,7 @@ func replacementWarning(argument string, destroy destruction, planned model, cre
 	}
 	old := attrs.Fingerprint(destroy.state.Fingerprint)
 	return diag.NewWarningDiagnostic(summary, fmt.Sprintf("The state names %s, but this run names %s. %s%s%s\n\n%s",
-		destroy.state.subject(), planned.subject(), checkWorkspace,
+		destroy.state.subject(), planned.subject(), lifecycle.AskAboutWorkspace,
 		paste.Block("Old authority: "+old, "New authority: "+create.authority()),
 		destroy.effect(), create.effect(planned, old)))
 }

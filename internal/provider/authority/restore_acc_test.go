@@ -161,7 +161,7 @@ func TestAccReplacement_WarnsThatTheAuthorityStays(t *testing.T) {
 			harness.Wants(t, s.Apply(0), warning...)
 			harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
 			s.Configure(config(f.Host(), 2))
-			harness.Wants(t, s.Plan(harness.Changes), warning...)
+			harness.Wants(t, s.Plan(harness.Changes), append([]string{"Replacement changes state_dir"}, warning[1:]...)...)
 			s.Configure(config(dir, 2))
 			s.Run(0, "taint", harness.Authority)
 			harness.Wants(t, s.Plan(harness.Changes), warning...)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -174,7 +175,7 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 func readFailed(source source, err error) diag.Diagnostic {
 	advice := causeOf(err)
 	if errors.Is(err, wirecert.ErrDeployment) {
-		advice = " Check the deployment ID, and the place that is read. " + checkWorkspace
+		advice = " Check the deployment ID, and the place that is read. " + lifecycle.AskAboutWorkspace
 	}
 	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
 		"Deployment %s, %s.%sNothing was written.%s",

@@ -112,7 +112,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"trust a new authority. If you expected to find an authority, check the deployment ID and the store. %s "+
 			"If the inputs are right, restore that authority before applying: run terraform-provider-billet "+
 			"publish on %s.%s",
-			detail, at, at.inEffect(), deployment, checkWorkspace, wireshare.ServingController, mountHint(m))
+			detail, at, at.inEffect(), deployment, lifecycle.AskAboutWorkspace, wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -390,7 +390,7 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 		at = "unknown until apply"
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
-		"The new store is %s. This resource leaves the private keys in the old store, %s. %s", at, was, checkWorkspace))
+		"The new store is %s. This resource leaves the private keys in the old store, %s. %s", at, was, lifecycle.AskAboutWorkspace))
 }
 
 // adoptsFromResource warns that a new instance will get its authority from a different new
