@@ -127,7 +127,7 @@ var summaries = []struct {
 	{wireshare.ErrPublishedUnreadable, "The published authority cannot be read"},
 	{wireshare.ErrPlanChanged, "The authority changed since the plan"},
 	{wireshare.ErrChanged, "The published authority changed since the plan"},
-	{wireshare.ErrOverwritten, "Two writers published at the same moment"},
+	{wireshare.ErrOverwritten, "Another writer may have published at the same moment"},
 	{wireshare.ErrStoreNotFound, "The store does not exist"},
 	{wireshare.ErrNotPublished, "The authority was not published"},
 	{wireshare.ErrPublishUnknown, "The authority may not have been published"},

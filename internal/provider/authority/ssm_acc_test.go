@@ -194,7 +194,7 @@ func TestAccWireAuthority_ReportsOverwrittenConcurrentPublish(t *testing.T) {
 		c.Proxy.Inject(moto.Before("PutParameter", func() { c.PublishTo(p, other) }))
 		said := strings.Join(strings.Fields(strings.ReplaceAll(s.Apply(harness.Refused), "│", "")), " ")
 		lost := len(c.History()) - 1
-		harness.Wants(t, said, "Two writers published at the same moment",
+		harness.Wants(t, said, "Another writer may have published at the same moment",
 			fmt.Sprintf("as version %d", lost+1), fmt.Sprintf("Version %d is kept", lost), "get-parameter-history")
 		if !strings.Contains(c.History()[lost-1], c.Local(other)) {
 			t.Errorf("%s: version %d is not what went under", path.name, lost)
