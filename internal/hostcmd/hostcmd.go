@@ -133,7 +133,7 @@ func (c *invocation) attempt(ctx context.Context) (report, error) {
 		return report{}, err
 	}
 	r, err := c.useStore(ctx, store)
-	// The refusal of an unreadable value names the rotation itself.
+	// Skip the warning for an unreadable value, whose refusal already reports the automatic rotation.
 	if reporter, ok := store.(wireshare.RotationReporter); ok && reporter.RotationWarning() != "" &&
 		!errors.Is(err, wireshare.ErrPublishedUnreadable) {
 		r.Warnings = append(r.Warnings, reporter.RotationWarning())

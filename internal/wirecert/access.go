@@ -67,7 +67,8 @@ func OnlyLinkChowned(stateDir string) bool {
 	return linkErr == nil && err == nil && link > 0 && owner == 0
 }
 
-// misowned returns the value of State.Misowned.
+// misowned returns the paths that belong to a different user than the state directory, so that billet
+// cannot read them. Only root needs this check, because any other user's own read fails.
 func misowned(stateDir string) []string {
 	if os.Geteuid() != 0 {
 		return nil

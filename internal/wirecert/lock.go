@@ -76,8 +76,8 @@ func lockDirectory(
 			return nil, &WrongDirectoryError{StateDir: filepath.Clean(stateDir), Found: found}
 		}
 	}
-	// The check precedes the directory and the lock, which are never removed. A private lock shows that
-	// the file system keeps modes.
+	// Check the file system before creating the directory and the lock file, because neither is ever removed.
+	// An existing lock file that only its owner can access already shows that the file system keeps modes.
 	if lock, err := os.Lstat(LockPath(stateDir)); err != nil || safefile.IsExposed(lock) {
 		if err := safefile.CheckKeepsPrivate(filepath.Clean(stateDir)); err != nil {
 			return nil, err

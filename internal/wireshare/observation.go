@@ -208,7 +208,8 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 	return storeContent{side: side, authority: doc.Authority, version: version, body: body}
 }
 
-// invalidSide describes a value that was read and refused, with what is known of its writer.
+// invalidSide describes a value that was read but is not this deployment's authority. It names the likely
+// writer, if there is evidence: a different deployment, or the service's automatic rotation.
 func invalidSide(ctx context.Context, store Store, body []byte, err error) Side {
 	other := otherAuthorityIn(body)
 	if reporter, ok := store.(RotationReporter); ok && other.Deployment == "" {

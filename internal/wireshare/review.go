@@ -88,8 +88,8 @@ func alreadyDone(r *Reviewed, o Observation) bool {
 	return view(sourceSide(*r.Observation, Decision{Action: r.Action})) == view(o.Local)
 }
 
-// restedOnStaleRead reports whether the store now shows the rotation that led from the authority of
-// the earlier read to the authority that is being published.
+// restedOnStaleRead reports whether the previous round decided from an outdated read: that read showed the
+// old authority, and the store now shows the rotation from the old authority to the authority being published.
 func (r *Reviewed) restedOnStaleRead(o Observation) bool {
 	now := o.Published.Info
 	return r != nil && now.Fingerprint == r.Fingerprint && now.PreviousFingerprint != "" &&

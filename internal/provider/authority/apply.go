@@ -83,7 +83,8 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 		for _, other := range op.claims.Applied(claims.Claim{IDs: t.storeID.ids()}) {
 			if decision.Action == wireshare.ActionHold && !t.newStore &&
 				other.Planned != reviewed.Fingerprint {
-				op.plan.fillUnknown(op.state) // a different host has just published; the next plan says so
+				// A different host has just published, so leave the difference for the next plan.
+				op.plan.fillUnknown(op.state)
 				return op.postponeSettings(t)
 			}
 		}

@@ -11,8 +11,8 @@ import (
 
 const mountOptions = "the options file_mode=0600,dir_mode=0700 (SMB) or umask=077"
 
-// BeforeChmod introduces a chmod command. A reader cannot tell whether the command will have an
-// effect, because finding out takes a write.
+// BeforeChmod is the text before a printed chmod command. Some shares ignore chmod, and code that only
+// reads cannot detect such a share, so the text covers both cases.
 const BeforeChmod = "If the path is on a share that ignores chmod, mount the share with " + mountOptions +
 	". Otherwise run:"
 

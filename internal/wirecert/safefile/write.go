@@ -58,7 +58,7 @@ func CreateFile(path string, data []byte, mode fs.FileMode, step Step) (err erro
 			err = pathErr(path, cerr)
 		}
 	}()
-	// A share may ignore the mode of the creation, and still honour chmod.
+	// Some shares ignore the mode passed to open but honour chmod, so set the mode again.
 	if err := cmp.Or(f.Chmod(0o600), inheritOwner(f)); err != nil {
 		return pathErr(path, err)
 	}
