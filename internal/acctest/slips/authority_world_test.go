@@ -164,8 +164,9 @@ func inRegion(region string) func(*secretsmanager.Options) {
 func (w *authorityWorld) keys() string {
 	var all strings.Builder
 	for _, system := range w.stores {
+		// Without the stage, moto returns the first version even after a publish.
 		value, err := w.cloud.Secrets.GetSecretValue(w.t.Context(),
-			&secretsmanager.GetSecretValueInput{SecretId: &system.secret}, inRegion(system.region))
+			&secretsmanager.GetSecretValueInput{SecretId: &system.secret, VersionStage: new("AWSCURRENT")}, inRegion(system.region))
 		w.must(err)
 		all.WriteString(*value.VersionId + harness.Tree(w.t, filepath.Join(system.stateDir, "ca"),
 			filepath.Join(system.stateDir, "deployment-id")))
