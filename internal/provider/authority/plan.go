@@ -288,7 +288,7 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 	return nil
 }
 
-// checkDestroy returns what the destroy does, or nil if the instance's successor is already applied.
+// checkDestroy returns what the destroy does, or nil if a successor is already applied.
 func (op *operation) checkDestroy(ctx context.Context, claim claims.Claim) (*destruction, error) {
 	switch err, applied := op.steps().PlanDestroy(claim), op.claims.Applied(claim); {
 	case err != nil:

@@ -32,12 +32,15 @@ const (
 const (
 	howToRestore = "Check state_dir, mounts, and the store's name, region and account. " +
 		"Otherwise restore ca/, authority-created and deployment-id from a backup or another host."
-	howToFillStore = "If the inputs are right, publish from " + wireshare.ServingController + ", and from no other host."
+	howToFillStore = "If the inputs are right, publish from " + wireshare.ServingController +
+		", and from no other host."
 	// howToRestoreAdopted is for a create that planned to adopt. No state remembers that authority.
-	howToRestoreAdopted = "The authority that the plan found is gone, as after a rename without a moved block. " +
-		"Restore the authority before applying again, or the next apply mints a new authority: see " +
+	howToRestoreAdopted = "The authority that the plan found is gone, as after a rename without a " +
+		"moved block. Restore the authority before applying again, or the next apply mints a new " +
+		"authority: see " +
 		`"Restore the authority" in the provider's guide "Troubleshooting".`
-	// Terraform replaces an ignored argument with its value in state, so the provider cannot detect this case.
+	// Terraform replaces an ignored argument with its value in state, so the provider
+	// cannot detect this case.
 	ignoredConsents = "ignore_changes, including all, hides such a setting."
 )
 
@@ -56,7 +59,9 @@ var remedies = map[error]string{
 }
 
 // refusalWording words a refusal for Terraform. written says whether anything was written.
-func refusalWording(planned, state model, refusal *wireshare.Refusal, written string) wireshare.Wording {
+func refusalWording(
+	planned, state model, refusal *wireshare.Refusal, written string,
+) wireshare.Wording {
 	found := " " + sentence(refusal.Finding()+report.Remedy(refusal)) + " "
 	if refusal.Cause != nil { // the finding would only repeat the summary
 		found = finding(refusal.Cause)

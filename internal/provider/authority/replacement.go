@@ -34,7 +34,8 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	// has no state from which to take an unknown deployment.
 	create := op.previewCreate(ctx)
 	if op.plan.Deployment.IsUnknown() {
-		if len(create.choices) > 0 && create.choices[0].decision.Action == wireshare.ActionMint && claim.Accepted != "" {
+		if len(create.choices) > 0 && create.choices[0].decision.Action == wireshare.ActionMint &&
+			claim.Accepted != "" {
 			return lifecycle.MissingKey(claim)
 		}
 		create = preview{} // the preview has assumed the deployment in state
@@ -42,11 +43,12 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	if destroy != nil {
 		op.diags.Append(replacementWarning(change.Argument, *destroy, op.assumed, create))
 	}
-	op.diags.Append(choiceWarnings(op.assumed, create.to, withoutMint(create.choices), create.undecided)...)
+	others := withoutMint(create.choices)
+	op.diags.Append(choiceWarnings(op.assumed, create.to, others, create.undecided)...)
 	return nil
 }
 
-// preview is the plan of a replacement's create. It is zero if the create cannot be checked until apply.
+// preview is the plan of a replacement's create. It is zero if the checks must wait for apply.
 type preview struct {
 	choices   []choice
 	undecided []string
@@ -80,15 +82,19 @@ func withoutMint(choices []choice) []choice {
 	return choices
 }
 
-// replacementWarning describes both halves of a replacement in one warning. Another workspace's state or
-// variables cause such a replacement, and each half alone looks like an ordinary destroy or create.
-func replacementWarning(argument string, destroy destruction, planned model, create preview) diag.Diagnostic {
+// replacementWarning describes both halves of a replacement in one warning. Another workspace's
+// state or variables cause such a replacement, and each half alone looks like an ordinary destroy
+// or create.
+func replacementWarning(
+	argument string, destroy destruction, planned model, create preview,
+) diag.Diagnostic {
 	summary := "Replacement changes " + argument
 	if destroy.deletes() {
 		summary += ", and deletes the published authority"
 	}
 	old := attrs.Fingerprint(destroy.state.Fingerprint)
-	return diag.NewWarningDiagnostic(summary, fmt.Sprintf("The state names %s, but this run names %s. %s%s%s\n\n%s",
+	return diag.NewWarningDiagnostic(summary, fmt.Sprintf(
+		"The state names %s, but this run names %s. %s%s%s\n\n%s",
 		destroy.state.subject(), planned.subject(), lifecycle.AskAboutWorkspace,
 		paste.Block("Old authority: "+old, "New authority: "+create.authority()),
 		destroy.effect(), create.effect(planned, old)))
@@ -108,15 +114,16 @@ func (p preview) authority() string {
 	}
 }
 
-// effect says where the create's authority comes from. old is the fingerprint of the replaced instance.
+// effect says where the create's authority comes from. old is the replaced fingerprint.
 func (p preview) effect(planned model, old string) string {
 	var sentences []string
 	if len(p.undecided) > 0 {
-		sentences = append(sentences, "Not known before apply: "+strings.Join(p.undecided, ", ")+". Possible outcomes:")
+		sentences = append(sentences,
+			"Not known before apply: "+strings.Join(p.undecided, ", ")+". Possible outcomes:")
 	}
 	if mints(p.choices) {
-		sentences = append(sentences, fmt.Sprintf("Applying mints a new authority, which no existing node trusts, "+
-			"and publishes it at %s.%s%s", p.to, p.to.inEffect(), mountHint(planned)))
+		sentences = append(sentences, fmt.Sprintf("Applying mints a new authority, which no existing "+
+			"node trusts, and publishes it at %s.%s%s", p.to, p.to.inEffect(), mountHint(planned)))
 	}
 	for _, warning := range createWarning(planned, p.to, old, p.choices, nil) {
 		sentences = append(sentences, warning.Detail())

@@ -26,7 +26,8 @@ import (
 
 const (
 	storeUnknown = "The store is unknown until apply"
-	// Provider processes cannot see each other's claims, so a rename across provider instances is not refused.
+	// Provider processes cannot see each other's claims, so a rename across provider instances
+	// is not refused.
 	ifRenamed = "If this is a rename, add a moved block instead of applying."
 )
 
@@ -109,10 +110,10 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If you expected to find an authority, check the deployment ID and the store. %s "+
-			"If the inputs are right, restore that authority before applying: run terraform-provider-billet "+
-			"publish on %s.%s",
-			detail, at, at.inEffect(), deployment, lifecycle.AskAboutWorkspace, wireshare.ServingController, mountHint(m))
+			"trust a new authority. If you expected to find an authority, check the deployment ID and the "+
+			"store. %s If the inputs are right, restore that authority before applying: run "+
+			"terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
+			lifecycle.AskAboutWorkspace, wireshare.ServingController, mountHint(m))
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -257,8 +258,9 @@ func (d destruction) effect() string {
 	}
 	switch {
 	case d.deletes():
-		return fmt.Sprintf("deletion_policy = %q deletes the published copy of deployment %s at %s if it is still %s. "+
-			"New hosts then have no authority to adopt.%s", policyDeletePublished, deployment, d.at, accepted,
+		return fmt.Sprintf("deletion_policy = %q deletes the published copy of deployment %s at %s "+
+			"if it is still %s. New hosts then have no authority to adopt.%s",
+			policyDeletePublished, deployment, d.at, accepted,
 			cmp.Or(rest, " The published copy may be the only copy of the authority."))
 	case state.deletesPublished():
 		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
@@ -271,13 +273,15 @@ func (d destruction) effect() string {
 		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
 			"store, that copy is deleted.", state.store())
 	}
-	return fmt.Sprintf("The authority of deployment %s is only removed from state.%s", deployment, rest)
+	return fmt.Sprintf("The authority of deployment %s is only removed from state.%s",
+		deployment, rest)
 }
 
 func destroyWarning(state model, at storeID) diag.Diagnostic {
 	destroy := destruction{state, at}
 	if destroy.deletes() {
-		return diag.NewWarningDiagnostic("The published authority will be deleted", destroy.effect()+" "+ifRenamed)
+		return diag.NewWarningDiagnostic("The published authority will be deleted",
+			destroy.effect()+" "+ifRenamed)
 	}
 	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.effect())
 }
@@ -293,10 +297,11 @@ func consentNeedsHost() diag.Diagnostic {
 // module's depends_on also makes a store unknown, so the plan may replace nothing.
 func onlyCopyAtStake(state model) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(storeUnknown, fmt.Sprintf(
-		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is needed.\n\n"+
-			"A plan that does replace the store may delete the only copy of authority %s. Without state_dir, "+
-			"Terraform cannot copy the authority and refuses an empty store. To replace a store safely, create "+
-			"the new store beside it, run terraform-provider-billet publish on %s, and then change the store argument.",
+		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is "+
+			"needed.\n\nA plan that does replace the store may delete the only copy of authority %s. "+
+			"Without state_dir, Terraform cannot copy the authority and refuses an empty store. To "+
+			"replace a store safely, create the new store beside it, run terraform-provider-billet "+
+			"publish on %s, and then change the store argument.",
 		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.ServingController))
 }
 
@@ -390,7 +395,8 @@ func storeChanged(was, now storeID) diag.Diagnostic {
 		at = "unknown until apply"
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
-		"The new store is %s. This resource leaves the private keys in the old store, %s. %s", at, was, lifecycle.AskAboutWorkspace))
+		"The new store is %s. This resource leaves the private keys in the old store, %s. %s",
+		at, was, lifecycle.AskAboutWorkspace))
 }
 
 // adoptsFromResource warns that a new instance will get its authority from a different new
