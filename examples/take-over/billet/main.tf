@@ -12,7 +12,7 @@ resource "billet_wire_authority" "this" {
     secrets_manager = {
       secret_id = "billet/${var.deployment}/node-wire-authority"
       region    = "eu-west-1"
-      # An existing secret gets the provider's default_tags only with a setting of its own.
+      # Keep the description: without it, an existing secret does not get default_tags.
       description = "billet's certificate authority"
     }
   }
