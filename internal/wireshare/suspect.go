@@ -27,7 +27,7 @@ const (
 	SuspectNewStore
 	// SuspectFingerprint is the fingerprint that a command expects.
 	SuspectFingerprint
-	// SuspectIDOrHost and SuspectIDOrStore mean that no third input shows which of the two is wrong.
+	// SuspectIDOrHost and SuspectIDOrStore mean that no third input rules out either of the two.
 	SuspectIDOrHost
 	SuspectIDOrStore
 

@@ -36,6 +36,11 @@ func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
 	case SuspectFingerprint:
 		return "The host and the store agree, so " + names.Fingerprint + " is the odd one out."
 	case SuspectIDOrHost:
+		if r.Published != "" && r.storeDeployment == "" { // the store agrees with the ID
+			return join("This may be the wrong host or directory, or the disk may be a clone that holds another "+
+				"deployment's key. The ID and the store may also be another environment's.",
+				check(names.Host+", then "+names.ID))
+		}
 		return join("The deployment ID may be mistyped, this may be the wrong host or directory, or the disk may be "+
 			"a clone that holds another deployment's key.", check(names.ID+", then "+names.Host))
 	case SuspectIDOrStore:

@@ -66,7 +66,8 @@ func Diagnostic(err error) diag.Diagnostic {
 	if e, ok := errors.AsType[*RetainsTooLateError](err); ok {
 		return refusal("New deletion_policy is not applied yet", fmt.Sprintf("This replacement would "+
 			"delete %s, because a destroy uses the deletion_policy in state.", e.Label),
-			`First apply deletion_policy = "retain" alone, with the old `+e.Argument+".")
+			AskAboutWorkspace+" If this change is intended, first apply "+
+				`deletion_policy = "retain" alone, with the old `+e.Argument+".")
 	}
 	if e, ok := errors.AsType[*IgnoredError](err); ok {
 		return refusal("ignore_changes hides a required argument", e.Finding+".",
