@@ -98,8 +98,8 @@ func TestAccDescribeSecret_IsRetriedAfterValueWasRead(t *testing.T) {
 
 	s.Plan(harness.Changes, "-destroy")
 	c.Proxy.Inject(moto.NotFound("DescribeSecret", 0))
-	harness.Wants(t, s.ApplySaved(harness.Refused), c.Name, disagree, "try again")
-	harness.Wants(t, s.Plan(harness.Refused), c.Name, disagree, "try again")
+	harness.Wants(t, s.ApplySaved(harness.Refused), c.Name, disagree, "AWS may be lagging", "repeat the same command")
+	harness.Wants(t, s.Plan(harness.Refused), c.Name, disagree, "AWS may be lagging", "repeat the same command")
 	c.WroteNothing(c.Secret())
 
 	c.Proxy.Heal()
