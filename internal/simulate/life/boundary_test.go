@@ -11,7 +11,7 @@ const consented = `
 		b apply
 		b set authority store sm
 		b apply
-		b pastes
+		b set authority allow_replacing_published @published
 		b apply`
 
 // newKey is a script prefix that uses a consent to replace a lost key, and then restores the old
@@ -68,7 +68,7 @@ var boundaryScripts = map[string]string{
 		billet-b start
 		a set authority state_dir b
 		a apply
-		a pastes
+		a set authority allow_replacing_local @host-b
 		a net full 6
 		a apply
 		a settle`,

@@ -201,12 +201,14 @@ func (p *person) suppliedKey(name string) string {
 	return base64.StdEncoding.EncodeToString(key[:])
 }
 
-// fingerprint resolves an @ value: "local" is the host's authority, "published" is the store's
-// authority, and "second" is the Secret's second key. The default is the accepted key in the state.
+// fingerprint resolves an @ value: "local" is the host's authority, "host-b" is that of host b, "published" is
+// the store's authority, and "second" is the Secret's second key. The default is the accepted key in the state.
 func (p *person) fingerprint(s *snapshot, which string) string {
 	switch which {
 	case "local":
 		return s.hosts[p.name].Fingerprint
+	case "host-b":
+		return s.hosts["b"].Fingerprint
 	case "second":
 		if list := s.secrets[p.cluster+"/kube-system"].keys; len(list) > 1 {
 			return list[1]
