@@ -31,6 +31,7 @@ func TestAccDecisionLog_LogsFailedWriteAsFailure(t *testing.T) {
 		failOn(t, err)
 		line := regexp.MustCompile(`Decided.*step=apply.*`).FindString(string(log))
 		harness.Wants(t, line, "action=fail")
+		harness.Wants(t, line, `reason="`) // Terraform gives a value with line breaks lines of its own.
 		harness.Wants(t, line, `writes="`+outcome+`"`)
 	}
 }

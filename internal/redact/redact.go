@@ -24,6 +24,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -141,7 +142,13 @@ type Text struct {
 // are redacted too.
 func (r *Redactor) Text(text string) Text { return Text{r, text} }
 
-func (t Text) String() string { return t.redactor.CleanMessage(t.text) }
+var lineBreaks = regexp.MustCompile(`\s*\n\s*`)
+
+// String returns the redacted text on one line. Terraform splits a log entry at a value with a line
+// break, and a search for the entry would then miss some of its fields.
+func (t Text) String() string {
+	return lineBreaks.ReplaceAllString(t.redactor.CleanMessage(t.text), " ")
+}
 
 // Format prints the redacted text for every verb, and never the fields.
 func (t Text) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, t.String()) }
