@@ -54,6 +54,8 @@ var gossipSlips = []gossipSlip{
 	// In the remaining cases, the facts cannot tell the slip from damage or from an intended change.
 	{name: "staging's context", input: "the context", damage: "after a rotation or an undo", layouts: []gossipLayout{twoClusters},
 		make: func(in *gossipInputs, staging gossipInputs) { in.cluster = staging.cluster }},
+	{name: "staging's context during a rotation", input: "the context", damage: "rotation", layouts: []gossipLayout{twoClusters},
+		make: func(in *gossipInputs, staging gossipInputs) { in.cluster, in.generation = staging.cluster, in.generation+1 }},
 	{name: "context of a cluster without the Secret", input: "the context", damage: "restores the Secret",
 		layouts: []gossipLayout{twoNamespaces},
 		make:    func(in *gossipInputs, _ gossipInputs) { in.cluster = otherCluster }},
@@ -130,6 +132,7 @@ func (w *gossipWorld) try(t *testing.T, slip gossipSlip, guards gossipGuards) {
 		if in.state != "" && in.state != in.outdatedState { // the facts point to a wrong input
 			harness.WantsNot(t, message.Detail, "restore-key.sh")
 			harness.WantsNot(t, message.Detail, "--cascade")
+			harness.WantsNot(t, message.Detail, "change rotate_when_changed again")
 		}
 		w.wantBothSecretsNamed(in, found)
 		if message.Severity == "error" {

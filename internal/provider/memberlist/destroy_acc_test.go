@@ -184,6 +184,6 @@ func TestAccMemberlistSecret_RefusesPolicyChangeDuringReplacement(t *testing.T) 
 	s.Configure(w.Config(retain))
 	s.Apply(0)
 	s.Configure(moved)
-	harness.Wants(t, s.Plan(harness.Changes), "Replacement changes the Secret", "The key is not copied")
+	harness.Wants(t, s.Plan(harness.Changes), "Replacement changes the Secret", "Apply does not copy the key")
 	w.Unchanged(before)
 }

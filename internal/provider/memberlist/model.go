@@ -55,6 +55,12 @@ func deletes(state model) bool {
 		state.Origin.ValueString() == originCreated && state.UID.ValueString() != ""
 }
 
+// foundMissing reports whether the last read found no Secret. The live keys are null after a create
+// that failed before its read, and empty for a missing Secret.
+func (m *model) foundMissing() bool {
+	return !m.LiveKeyFingerprints.IsNull() && m.uid() == "" && m.livePrimary() == ""
+}
+
 // withKnownName replaces an unknown namespace or name by the value in state, and names those
 // arguments.
 func (m model) withKnownName(state model) (model, []string) {

@@ -64,10 +64,11 @@ func (a subject) wordStep(step keys.Step, r keys.Remedy, uid ktypes.UID) wording
 			advice: "To keep the live key, " + revertTrigger + ", and set:" + pinBlock(r.InUse)}
 	case keys.UndoByPromotion:
 		return wording{advice: "The pinned key is a secondary key. " + a.ifReverted() + ifIntended +
-			", keep the pin, and " + undoGuide + "\n\n"}
+			", keep the pin, and " + undoGuide + ` For an appended key, follow "Rotate in stages".` +
+			"\n\n"}
 	case keys.UndoFromBackup:
-		return wording{mismatch: a.suppliesOther(r.Pinned), advice: ifIntended + ", you need a " +
-			"backup that begins with the pinned key. Keep the pin, and " + undoGuide + "\n\n"}
+		return wording{mismatch: a.suppliesOther(r.Pinned), advice: ifIntended + ", keys_wo must " +
+			"begin with the pinned key. Keep the pin, and for an undo, " + undoGuide + "\n\n"}
 	case keys.PinPromoted:
 		return wording{finding: "promote_key requests " + a.promote.Fingerprint, guide: rotationGuide,
 			advice: "To keep the primary key, check the variables, and remove promote_key. " +

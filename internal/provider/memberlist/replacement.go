@@ -100,13 +100,16 @@ func (in instance) secretChanges(to destination, oldTarget string) diag.Diagnost
 	}
 	summary := "Replacement changes the Secret"
 	fate := "Terraform removes the old Secret from state, and deletes nothing."
-	if deletes(in.state) {
+	switch {
+	case in.state.foundMissing():
+		fate = "The old Secret did not exist when last read, so check the context too."
+	case deletes(in.state):
 		summary += ", and deletes the old Secret"
 		fate = "The last applied deletion_policy deletes the old Secret with its key, which agents may " +
 			`be using. To keep that Secret, first apply deletion_policy = "retain" alone.`
 	}
 	return warningf(summary,
-		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s The key is not copied, and "+
+		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s Apply does not copy the key, and "+
 			"agents with different keys cannot communicate.",
 		old.inCluster(), oldKey, next, to.finding(supplyOf(in.config)), checkName, fate)
 }

@@ -71,6 +71,18 @@ func TestAccMemberlistSecret_NameChangeReadsEachSecretOnce(t *testing.T) {
 	s.Plan(harness.Empty)
 }
 
+func TestAccMemberlistSecret_NameChangeSaysThatTheOldSecretIsMissing(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	s := harness.NewSession(t, w.Config(`deletion_policy = "delete"`))
+	s.Apply(0)
+	w.Remove()
+	s.Configure(w.Config("deletion_policy = \"delete\"\nname = \"other\""))
+	output := s.Plan(harness.Changes)
+	harness.Wants(t, output, "Replacement changes the Secret", "The old Secret did not exist when last read", "the context")
+	harness.WantsNot(t, output, "deletes the old Secret")
+}
+
 // Terraform plans the new instance without prior state, before or after refreshing the old
 // instance.
 func TestAccMemberlistSecret_ReplacementWarnsOfExternalRotation(t *testing.T) {

@@ -149,8 +149,6 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 		howToRefuse = "To refuse such changes, set primary_key_fingerprint. The refusal says how to " +
 			"find the writer, and how to restore the pinned key."
 		accepting = "Agents follow the Secret, so accepting is right after a rotation or an undo. "
-		ifLeaked  = "If the live key must go, as after a leak, change rotate_when_changed again after " +
-			"this apply."
 	)
 	promoted := input.Settings.Promote == live.Primary() && !uids.Recreated()
 	if uids.Recreated() {
@@ -160,7 +158,7 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 	advice := howToRefuse
 	switch {
 	case input.Settings.Rotate:
-		advice = "The requested rotation does not happen. " + ifLeaked
+		advice = "The requested rotation does not happen."
 	case input.Settings.Pinned != "":
 		advice = ""
 	}
@@ -175,8 +173,9 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 				"afterwards.\n\n%s", found, advice)
 	case input.Settings.Rotate && !uids.Recreated():
 		return warningAt(rotateAttribute, "Key was already rotated",
-			"%s %s, or this state is out of date, so the key is not rotated again.\n\n%s",
-			found, writer, ifLeaked)
+			"%s %s, or this state is out of date, so the key is not rotated again.\n\nIf the live key "+
+				"must go, as after a leak, change rotate_when_changed again after this apply.",
+			found, writer)
 	case promoted:
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
 	case !uids.Recreated():
@@ -234,9 +233,7 @@ func destroyWarning(state model, target string) diag.Diagnostic {
 				"deletion_policy = \"retain\", or after terraform state rm. If this is a rename, add a "+
 				"moved block.", a.inCluster())
 	}
-	// The list is null after a create that failed before its read, and empty for a missing Secret.
-	wasRead := !state.LiveKeyFingerprints.IsNull()
-	if wasRead && state.UID.ValueString() == "" && state.livePrimary() == "" {
+	if state.foundMissing() {
 		return alreadyDeleted(a.String())
 	}
 	why := ""
