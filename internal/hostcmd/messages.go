@@ -18,10 +18,9 @@ import (
 
 // A host does not know which authority Terraform has accepted. The first command that a message
 // offers must therefore replace neither the local nor the published authority.
-var remedyUnexpected = "Check that the fingerprint is not from another deployment, and check --store and --state-dir. " +
-	"After a rotation or its undo, accept in Terraform the authority of " + wireshare.ServingController + ", and pass the new " +
-	"output to --fingerprint. To compare the store with the accepted authority, run in the " +
-	"deployment's configuration:" + paste.Block("terraform plan")
+var remedyUnexpected = "After a rotation or its undo, accept in Terraform the authority of " +
+	wireshare.ServingController + ", and pass the new output to --fingerprint. To compare the store with the " +
+	"accepted authority, run in the deployment's configuration:" + paste.Block("terraform plan")
 
 const (
 	remedyEmptyStore = "If the inputs are right, run publish on " + wireshare.ServingController + ". " +

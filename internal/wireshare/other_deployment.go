@@ -63,7 +63,8 @@ func (r *Refusal) otherDeploymentAdvice(suspect Suspect, w Wording) string {
 				"--state-dir", DefaultStateDir, "--store", "OTHER_STORE")) +
 			"Then correct the writer, and restore the store: see " + howToReclaim
 	}
-	const separate = "Leave the published authority in place, and give each deployment a separate store."
+	const separate = "Leave the published authority in place. If the inputs are right, give each deployment a " +
+		"separate store."
 	if suspect == SuspectStore { // a host's own authority does not show that the store was ever its own
 		return separate + " Only if this store has held this deployment's authority before, see " + howToReclaim
 	}

@@ -78,6 +78,9 @@ func (r *Refusal) Suspect(e Expectation) Suspect {
 	case r.isAny(ErrOtherDeployment, ErrPublishedForeign, ErrPublishedMissing) && e.Store == Unchanged:
 		return SuspectStoreOrDamage
 	case r.isAny(ErrOtherDeployment):
+		if r.publishes(e.Fingerprint) {
+			return SuspectIDOrHost
+		}
 		return SuspectStore
 	case r.isAny(ErrPublishedUnreadable) && (r.storeDeployment != "" || errors.Is(r.Cause, wirecert.ErrDeployment)):
 		if r.publishes(e.Fingerprint) {

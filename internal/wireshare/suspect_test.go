@@ -63,6 +63,7 @@ func TestSuspect_IsTheInputThatDisagreesWithTheOthers(t *testing.T) {
 		{"A", "X", nothing, wireshare.SuspectStore},
 		{"A", "B", command, wireshare.SuspectStore},
 		{"B", "A", command, wireshare.SuspectHost},
+		{"A", "X", expects{Fingerprint: "X"}, wireshare.SuspectIDOrHost},
 		{"B", "A", newHost, wireshare.SuspectHost},
 		{"B", "A", addedHost, wireshare.SuspectHost},
 		{"A", "B", newStore, wireshare.SuspectNewStore},

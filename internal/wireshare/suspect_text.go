@@ -34,7 +34,8 @@ func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
 		return join(fmt.Sprintf("The state names the store %s, but this run names %s.", names.StateStore,
 			names.NewStore), names.Sources)
 	case SuspectFingerprint:
-		return "The host and the store agree, so " + names.Fingerprint + " is the odd one out."
+		return "The host and the store agree, so " + names.Fingerprint + " is the odd one out. Check that the " +
+			"fingerprint is not from another deployment."
 	case SuspectIDOrHost:
 		if r.Published != "" && r.storeDeployment == "" { // the store agrees with the ID
 			return join("This may be the wrong host or directory, or the disk may be a clone that holds another "+
@@ -51,6 +52,10 @@ func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
 		return "First check that this run uses the right " + names.StoreRoute + "."
 	case SuspectEitherOrDamage:
 		return "First check " + names.Host + ", then " + names.Store + "."
+	case NoSuspect:
+		if r.isAny(ErrUnexpected) {
+			return check(names.Fingerprint + ", then " + names.Host + ", then " + names.Store)
+		}
 	}
 	return ""
 }

@@ -66,6 +66,8 @@ func testAuthoritySlips(t *testing.T) {
 	t.Parallel()
 	for bits := range 8 {
 		setup := authoritySetup{sharedID: bits&1 != 0, onController: bits&2 != 0, guarded: bits&4 != 0}
+		// The guide spells out the region, and so do the setups with the guide's guards.
+		setup.inheritsRegion = !setup.guarded
 		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
 			t.Parallel()
 			w := newAuthorityWorld(t, setup)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -35,6 +36,8 @@ type authoritySetup struct {
 	sharedID bool
 	// onController gives the resource a state_dir. guarded adds the guide's guards, and --fingerprint.
 	onController, guarded bool
+	// inheritsRegion sets the region in the provider block, and not in the store.
+	inheritsRegion bool
 }
 
 // authorityWorld is a healthy production and a healthy staging. Staging's authority is also published
@@ -95,12 +98,16 @@ func (w *authorityWorld) configure(in authorityInputs, settings string) {
 	exported, err := json.Marshal(map[string]string{"authority_fingerprint": in.fingerprint})
 	w.must(err)
 	w.session.Write("authority.json", string(exported))
-	w.session.Configure(w.cloud.Provider("") + fmt.Sprintf(`
+	provider, ownRegion := w.cloud.Provider(""), strconv.Quote(in.region)
+	if w.inheritsRegion {
+		provider, ownRegion = strings.Replace(provider, harness.TestRegion, in.region, 1), "null"
+	}
+	w.session.Configure(provider + fmt.Sprintf(`
 resource "billet_wire_authority" "test" {
   deployment = %q
-  store      = { secrets_manager = { secret_id = %q, region = %q } }
+  store      = { secrets_manager = { secret_id = %q, region = %s } }
   %s
-}`, in.id, in.secret, in.region, settings))
+}`, in.id, in.secret, ownRegion, settings))
 	if w.must(os.RemoveAll(w.session.Path("terraform.tfstate"))); in.state != "" {
 		w.session.Write("terraform.tfstate", in.state)
 	}

@@ -47,7 +47,7 @@ func (m *model) store() store {
 }
 
 // storeID identifies the store by the model's own AWS scope, and sends no request.
-func (m *model) storeID() storeID { return m.store().idIn(awsScope{}) }
+func (m *model) storeID() storeID { return m.store().idIn(m.appliedScope) }
 
 func (m *model) id() types.String {
 	if m.Deployment.IsUnknown() || m.StateDir.IsUnknown() {

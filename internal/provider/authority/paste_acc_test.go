@@ -96,7 +96,8 @@ func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 			harness.Wants(t, refusal, "This host: "+local, "Published: "+want)
 			both := harness.Pasted(t, refusal, argument)
 			s.Configure(f.Config(dir, both))
-			harness.Wants(t, s.Plan(harness.Refused), "The consents contradict each other")
+			harness.Wants(t, s.Plan(harness.Refused), "The consents contradict each other",
+				"Remove allow_replacing_local, allow_replacing_published", "plan again")
 			s.Configure(f.Config(dir, strings.Split(both, "\n")[line]))
 			s.Apply(0)
 			if argument == "allow_replacing_published" {

@@ -52,8 +52,9 @@ var remedies = map[error]string{
 	wireshare.ErrPublishedMissing: howToFillStore,
 	wireshare.ErrPlanChanged:      "Plan again and review the new plan.",
 	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
-	wireshare.ErrContradiction: "If the nodes trust this host's authority, remove " +
-		"allow_replacing_local. Otherwise remove allow_replacing_published and publish_rotations.",
+	wireshare.ErrContradiction: "Remove allow_replacing_local, allow_replacing_published and " +
+		"publish_rotations, and plan again. That plan says which input to check, and when each " +
+		"setting is right.",
 	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
 		"nodes trust. Then move ca/ aside on the other host and apply there.",
 }
@@ -115,7 +116,7 @@ func expectation(planned, state model) wireshare.Expectation {
 func inputNames(planned, state model) wireshare.InputNames {
 	names := wireshare.InputNames{
 		ID: "the deployment ID", Host: "the host and state_dir", Sources: lifecycle.AskAboutWorkspace,
-		Store: "the store's name, region and account", StoreRoute: "AWS account",
+		Store: "the store's name, region and account", StoreRoute: "AWS account and region",
 		StateStore: state.storeID().String(), NewStore: planned.storeID().String(),
 	}
 	if planned.store().kind == inFile {
