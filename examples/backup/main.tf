@@ -1,10 +1,5 @@
 # Writes an encrypted backup whenever the published authority changes. The private keys never
-# enter the state or a plan.
-#
-#   terraform init
-#   terraform apply -var deployment=... -var published=/mnt/shared/billet/node-wire-authority.json
-#
-# ops.asc must hold the recipient's public key.
+# enter the state or a plan. ops.asc must hold the recipient's public key.
 terraform {
   required_version = ">= 1.10"
 

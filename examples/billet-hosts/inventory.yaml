@@ -9,7 +9,7 @@ control_plane:
     billet_ceph_enabled: false
     billet_config:
       server:
-        listen: ADDRESS:7717
+        listen: ADDRESS:7717 # 0.0.0.0 if there is a standby
         bootstrap_listen: ADDRESS:7718 # the port on which nodes enroll
         state_dir: /var/lib/billet/server
         max_vcpu: 8

@@ -1,4 +1,5 @@
 # Uses "hashicorp/aws" 6 to let the controllers read the private key and publish a rotation.
+# The policy allows neither deleting the store nor creating a secret.
 variable "controller_role_names" {
   description = "The controllers' IAM roles, such as role_name of billet's control-plane-postgres module."
   type        = set(string)

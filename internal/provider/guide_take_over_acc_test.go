@@ -112,7 +112,7 @@ func TestAccJourney_TakesOverARunningDeployment(t *testing.T) {
 	harness.Wants(t, j.inTerraform(1, "terraform apply"), "There is no authority to adopt")
 	publish := j.page.CodeWith(" publish --")
 	j.onController(1, strings.Replace(publish, "--deployment ID", "--deployment "+upgradeDeployment(j.id), 1))
-	j.onController(0, publish)
+	harness.Wants(t, j.onController(0, publish), j.page.Find("the line `(.+?)` in the output"), j.cloud.Name)
 	j.finish()
 	j.wantOnly(fingerprint)
 	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "billet" {

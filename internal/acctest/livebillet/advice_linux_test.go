@@ -20,7 +20,6 @@ func (s *site) startOverlap(nodes ...*Node) (progress string) {
 	s.useTerraform()
 	s.useAnsible(nodes...)
 	s.env = append(s.env, "TF_CLI_ARGS_apply=-auto-approve")
-	s.run(host{}, "terraform output -json ansible_vars >authority.json")
 	s.rotateByHand()
 	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Rotate", "retire --check"))
 }

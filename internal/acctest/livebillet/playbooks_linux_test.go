@@ -55,6 +55,7 @@ func (s *site) useTerraform() (apply func(flags ...string) string) {
 	}
 	run("init")
 	apply()
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "authority.json"), []byte(run("output", "-json", "ansible_vars")), 0o644))
 	return apply
 }
 

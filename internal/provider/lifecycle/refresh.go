@@ -25,8 +25,7 @@ const (
 	NoCredentials
 )
 
-// Bind stores true under the key while the Refresh has one of the values. A stored true loads as
-// the first of the values.
+// Bind maps these Refresh values to one stored boolean. A stored true loads as the first value.
 func (r *Refresh) Bind(key string, values ...Refresh) Entry {
 	var set bool
 	flag := Bind(key, &set)
