@@ -82,6 +82,17 @@ func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {
 	s.wantConnected(node)
 }
 
+// The guide moves a host's authority aside only if this command lists no node.
+func TestGuides_ListTheNodesThatTrustAnInheritedController(t *testing.T) {
+	s := newSite(t, 1)
+	list := blockOf(t, "host-commands", "If billet started before adopt ran", "nodes pending")
+	if output := s.run(s.hosts[0], list); strings.Contains(output, "SHA256:") {
+		t.Errorf("a controller without nodes lists a node:\n%s", output)
+	}
+	s.controllers[0].Issue("inherited")
+	s.find(`inherited +SHA256:`, s.run(s.hosts[0], list))
+}
+
 // billet's role writes each value to server.env as it is, and sources that file in sh.
 func TestGuides_QuotedDSNSurvivesTheShellOfTheRole(t *testing.T) {
 	t.Parallel()
