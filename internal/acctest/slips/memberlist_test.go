@@ -55,7 +55,9 @@ var gossipSlips = []gossipSlip{
 	{name: "staging's context", input: "the context", damage: "after a rotation or an undo", layouts: []gossipLayout{twoClusters},
 		make: func(in *gossipInputs, staging gossipInputs) { in.cluster = staging.cluster }},
 	{name: "staging's context during a rotation", input: "the context", damage: "rotation", layouts: []gossipLayout{twoClusters},
-		make: func(in *gossipInputs, staging gossipInputs) { in.cluster, in.generation = staging.cluster, in.generation+1 }},
+		make: func(in *gossipInputs, staging gossipInputs) {
+			in.cluster, in.generation = staging.cluster, in.generation+1
+		}},
 	{name: "context of a cluster without the Secret", input: "the context", damage: "restores the Secret",
 		layouts: []gossipLayout{twoNamespaces},
 		make:    func(in *gossipInputs, _ gossipInputs) { in.cluster = otherCluster }},
