@@ -158,7 +158,8 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 	advice := howToRefuse
 	switch {
 	case input.Settings.Rotate:
-		advice = "The requested rotation does not happen."
+		advice = `The requested rotation does not happen. See "If the key does not change" in the ` +
+			`provider's guide "Rotate the gossip key".`
 	case input.Settings.Pinned != "":
 		advice = ""
 	}
