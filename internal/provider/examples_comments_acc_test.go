@@ -18,13 +18,16 @@ import (
 func commentCommands(t *testing.T, example string) string {
 	t.Helper()
 	comment, _, _ := strings.Cut(acctest.ExampleText(t, example+"/main.tf"), "\nterraform {")
-	script := "set -e\n"
+	var script string
 	for line := range strings.Lines(comment) {
 		if command, found := strings.CutPrefix(line, "#   "); found {
 			script += command
 		}
 	}
-	return script
+	if script == "" {
+		t.Fatalf("the header comment of examples/%s/main.tf has no commands", example)
+	}
+	return "set -e\n" + script
 }
 
 // terraformOnPath returns the variables with which "terraform" in a script is the CLI under test,

@@ -66,11 +66,11 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 		"ephemeral-resources/billet_memberlist_keys": {"keys.gpg", strings.TrimSpace(harness.KeyLine("a"))},
 	} {
 		t.Run(name, func(t *testing.T) {
-			const store = "/mnt/shared/billet/node-wire-authority.json"
-			s := harness.Example(t, name, provider, nil, "kube-system", w.Namespace, store, f.Store)
+			s := harness.Example(t, name, provider, nil, "kube-system", w.Namespace)
 			apply, keyring := "terraform init && terraform apply", newKeyring(t)
 			if name == "backup" {
-				apply = strings.NewReplacer("...", wirecerttest.Deployment, store, f.Store).Replace(commentCommands(t, name))
+				apply = strings.Replace(guideRecipe(t, "backup", "Back up the authority"), "deployment=ID",
+					"deployment="+wirecerttest.Deployment+" -var published="+paste.Quote(f.Store), 1)
 			}
 			harness.Wants(t, runInSession(s, 1, apply, keyring), "local-exec provisioner error", "ops.asc")
 			if _, err := os.Stat(s.Path(want.file)); !errors.Is(err, os.ErrNotExist) {
