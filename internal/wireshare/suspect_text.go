@@ -15,6 +15,7 @@ type InputNames struct {
 
 // suspicion returns the sentences that name the suspect, or "".
 func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
+	const foreignFingerprint = "The fingerprint may be from another deployment."
 	check := func(inputs string) string { return join("Check "+inputs+".", names.Sources) }
 	switch suspect {
 	case SuspectID:
@@ -34,8 +35,7 @@ func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
 		return join(fmt.Sprintf("The state names the store %s, but this run names %s.", names.StateStore,
 			names.NewStore), names.Sources)
 	case SuspectFingerprint:
-		return "The host and the store agree, so " + names.Fingerprint + " is the odd one out. Check that the " +
-			"fingerprint is not from another deployment."
+		return join("The host and the store agree, so "+names.Fingerprint+" is the odd one out.", foreignFingerprint)
 	case SuspectIDOrHost:
 		if r.Published != "" && r.storeDeployment == "" { // the store agrees with the ID
 			return join("This may be the wrong host or directory, or the disk may be a clone that holds another "+
@@ -54,7 +54,7 @@ func (r *Refusal) suspicion(suspect Suspect, names InputNames) string {
 		return "First check " + names.Host + ", then " + names.Store + "."
 	case NoSuspect:
 		if r.isAny(ErrUnexpected) {
-			return check(names.Fingerprint + ", then " + names.Host + ", then " + names.Store)
+			return join(foreignFingerprint, check(names.Fingerprint+", then "+names.Host+", then "+names.Store))
 		}
 	}
 	return ""

@@ -15,6 +15,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -308,24 +309,57 @@ func TestAccRefusal_HistoryOfAnAWSStoreIsNoRemedy(t *testing.T) {
 	})
 }
 
-func TestAccRefusal_FirstCommandNamesThePlannedRegion(t *testing.T) {
-	t.Parallel()
-	const standbyRegion = "us-east-2"
-	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
-		pairs, serving := newAuthorities(t), c.Host()
-		c.PublishTo(p, pairs.install(t, serving, "NEW"))
-		s := harness.NewSession(t, storeOnlyIn(c, p, ""))
-		s.Apply(0)
-		place := map[string]string{harness.InSecretsManager: c.Name, harness.InParameterStore: c.Prefix}[p.Kind]
-		runPasted(t, c.Proxy.URL, paste.Command("terraform-provider-billet", "publish", "--region", standbyRegion,
-			"--deployment", wirecerttest.Deployment, "--store", p.Kind+"="+place,
-			"--state-dir", pairs.install(t, c.Host(), "OLD")))
+const standbyRegion = "us-east-2"
 
-		s.Configure(strings.Replace(storeOnlyIn(c, p, ""), harness.TestRegion, standbyRegion, 1))
-		command := firstPasted(s.Plan(harness.Refused))
-		harness.Wants(t, command, " publish ", "--region "+standbyRegion)
+// moveToStandbyRegion accepts NEW, and then changes only the region that the store inherits from the
+// provider. It returns the serving controller's state directory too.
+func moveToStandbyRegion(t *testing.T, c *harness.Cloud, p harness.Place, pairs authorities) (*harness.Session, string) {
+	t.Helper()
+	serving := c.Host()
+	c.PublishTo(p, pairs.install(t, serving, "NEW"))
+	s := harness.NewSession(t, storeOnlyIn(c, p, ""))
+	s.Apply(0)
+	s.Configure(strings.Replace(storeOnlyIn(c, p, ""), harness.TestRegion, standbyRegion, 1))
+	return s, serving
+}
+
+func TestAccRefusal_PublishCommandNamesThePlannedRegion(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		pairs := newAuthorities(t)
+		s, serving := moveToStandbyRegion(t, c, p, pairs)
+		command := harness.Pasted(t, errorOf(s.Plan(harness.Refused)), " publish ")
+		harness.Wants(t, command, "--region "+standbyRegion)
 		runPasted(t, c.Proxy.URL, strings.Replace(command, "/var/lib/billet/server", paste.Quote(serving), 1))
 		s.Apply(0)
+		if got := s.Attributes(harness.Authority)["published_fingerprint"]; got != pairs["NEW"].Fingerprint {
+			t.Errorf("the new region holds %v, not the accepted authority", got)
+		}
+	})
+}
+
+// The other region may belong to a healthy environment, so only the guide offers to overwrite its store.
+func TestAccRefusal_OtherRegionsAuthorityIsReplacedOnlyThroughTheGuide(t *testing.T) {
+	t.Parallel()
+	repair := manual.Guide(t, "ca-repair").Section("If every input is right").CodeWith("authority publish")
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		pairs := newAuthorities(t)
+		s, serving := moveToStandbyRegion(t, c, p, pairs)
+		place := map[string]string{harness.InSecretsManager: c.Name, harness.InParameterStore: c.Prefix}[p.Kind]
+		runOn := func(stateDir, script string) {
+			runPasted(t, c.Proxy.URL, `authority() { terraform-provider-billet "$@" `+paste.Command(
+				"--region", standbyRegion, "--deployment", wirecerttest.Deployment, "--store", p.Kind+"="+place,
+				"--state-dir", stateDir)+"; }\n"+script)
+		}
+		runOn(pairs.install(t, c.Host(), "OLD"), "authority publish")
+
+		wantAdvice(t, []string{errorOf(s.Plan(harness.Refused))},
+			[]string{harness.TestRegion, standbyRegion, "right workspace", `see "Resolve a refusal"`},
+			"allow-replacing-published", "allow_replacing_local")
+		runOn(serving, strings.NewReplacer("KEPT", pairs["NEW"].Fingerprint, "UNUSED", pairs["OLD"].Fingerprint).
+			Replace(repair))
+		s.Apply(0)
+		s.Plan(harness.Empty)
 		if got := s.Attributes(harness.Authority)["published_fingerprint"]; got != pairs["NEW"].Fingerprint {
 			t.Errorf("the new region holds %v, not the accepted authority", got)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // Each test here begins where the obvious step has no effect, and follows the message from there.
@@ -39,18 +40,27 @@ func TestAccIgnoredSettings_AreNamedAndWorkOnceUnignored(t *testing.T) {
 
 func TestAccOutdatedState_SaysToRequestRotationAgain(t *testing.T) {
 	t.Parallel()
-	for summary, recreates := range map[string]bool{"Key was already rotated": false, "Secret was recreated": true} {
+	const guide = "If the key does not change"
+	manual.Guide(t, "key-rotation").Section(guide).Find("right cluster, and increase `(generation)` once more")
+	for summary, test := range map[string]struct {
+		recreates bool
+		advice    []string
+	}{
+		"Key was already rotated": {advice: []string{"If the live key must go", "change rotate_when_changed again"}},
+		// A different UID may be a healthy cluster behind a wrong context, so only the guide rotates again.
+		"Secret was recreated": {recreates: true, advice: []string{"check the context", "rotation does not happen", guide}},
+	} {
 		t.Run(summary, func(t *testing.T) {
 			t.Parallel()
 			i := newIncident(t, rotateAt("1"))
 			outdated := i.State()
 			i.apply(rotateAt("2") + keysWO("b"))
-			if recreates {
+			if test.recreates {
 				i.env.Remove()
 				i.env.Put(harness.KeyLine("b"))
 			}
 			i.Write("terraform.tfstate", outdated)
-			harness.Wants(t, i.apply(rotateAt("3")), summary, "If the live key must go", "change rotate_when_changed again")
+			harness.Wants(t, i.apply(rotateAt("3")), append([]string{summary}, test.advice...)...)
 			i.endsWith("b")
 			i.apply(rotateAt("4"))
 			if strings.Contains(stored(t, i.env), harness.KeyLine("b")) {
