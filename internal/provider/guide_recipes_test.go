@@ -76,6 +76,9 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))
 	harness.Wants(t, run(0, backup), "Saved the key "+harness.Fingerprint("a")+" of the context test")
+	// The repair of an overwritten key runs the backup outside the Terraform directory.
+	harness.Wants(t, run(0, "mkdir live && cp ops.asc live && cd live\n"+backup+"\nls"),
+		"Saved the key "+harness.Fingerprint("a"), "antrea-memberlist-keys.gpg")
 	// Without a usable public key, the backup fails and the previous backup stays.
 	for _, losePublicKey := range []string{"echo >ops.asc", "rm ops.asc"} {
 		harness.WantsNot(t, run(2, losePublicKey+"\n"+backup), "Saved")

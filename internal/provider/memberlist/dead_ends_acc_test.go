@@ -41,7 +41,7 @@ func TestAccIgnoredSettings_AreNamedAndWorkOnceUnignored(t *testing.T) {
 func TestAccOutdatedState_SaysToRequestRotationAgain(t *testing.T) {
 	t.Parallel()
 	const guide = "If the key does not change"
-	manual.Guide(t, "key-rotation").Section(guide).Find("right cluster, and increase `(generation)` once more")
+	manual.Guide(t, "key-rotation").Section(guide).Find("right cluster, and increase `generation` once more")
 	for summary, test := range map[string]struct {
 		recreates bool
 		advice    []string

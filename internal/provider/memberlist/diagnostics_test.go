@@ -280,6 +280,10 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 			promotionSkippedByRestore(promotes.subject(), restores()),
 			changedOutside(returned.subject(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
 				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}}),
+			changedOutside(returned.subject(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
+				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}, Settings: keys.Settings{Rotate: true}}),
+			changedOutside(a, rotated,
+				keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}, Settings: keys.Settings{Rotate: true}}),
 		},
 		report.TimedOut(expired, time.Minute),
 	))
