@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 )
 
 // repository matches the prefix of an absolute link to a file in this project. Pages on a registry
@@ -19,11 +20,10 @@ var repository = regexp.MustCompile(
 	`^https://(?:github\.com/billetdev/terraform-provider-billet/blob|raw\.githubusercontent\.com/billetdev/terraform-provider-billet)/main/`)
 
 var (
-	linked    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
-	fenced    = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
-	heading   = regexp.MustCompile(`(?m)^#+ +(.+?) *$`)
-	anchored  = regexp.MustCompile(`<a id="([^"]+)">`)
-	unslugged = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+	linked   = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	fenced   = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
+	heading  = regexp.MustCompile(`(?m)^#+ +(.+?) *$`)
+	anchored = regexp.MustCompile(`<a id="([^"]+)">`)
 )
 
 func TestDocs_LinksAndAnchorsResolve(t *testing.T) {
@@ -45,54 +45,51 @@ func TestDocs_LinksAndAnchorsResolve(t *testing.T) {
 var (
 	// mentioned matches a page's path or URL in text that is not Markdown.
 	mentioned = regexp.MustCompile(`docs/[\w/-]+\.md(?:#[\w-]+)?`)
-	// cited matches how a message names a guide, and optionally one of its headings.
-	cited = regexp.MustCompile(`(?:"([^"]+)" in )?the provider's guide "([^"]+)"`)
+	// section matches a string that holds an advice.Section, or that continues the guides' address.
+	section = regexp.MustCompile(`["'}]([a-z][a-z-]*\.md(?:#[\w-]+)?)`)
+	// cited matches a guide that is named by its title.
+	cited = regexp.MustCompile(`provider\\?'s (?:\w+ ){0,3}guide|guide \\?"[A-Z]`)
+	// punctuated matches a link whose address a terminal would extend by the next character.
+	punctuated = regexp.MustCompile(regexp.QuoteMeta(advice.Guides) + `[a-z-]+\.md(?:#[\w-]+)?[^\s\w#-]`)
 	// joined matches where Go source splits a string across lines.
 	joined = regexp.MustCompile("[\"`] ?\\+\\s*[\"`]")
 )
 
-// Schema descriptions are checked as part of docs/. Messages and comments cannot hold Markdown links,
-// so they give a page's path, or cite a guide by its title.
-func TestSources_NameOnlyPagesAndHeadingsThatExist(t *testing.T) {
-	pages, titles := pages(t), map[string]string{}
-	for page, text := range pages {
-		if title := heading.FindStringSubmatch(text); title != nil && strings.HasPrefix(page, "docs/guides/") {
-			titles[title[1]] = text
+// Schema descriptions are checked as part of docs/.
+func TestMessages_LinkOnlyToSectionsThatExist(t *testing.T) {
+	pages, texts := pages(t), sources(t)
+	texts["the golden files"] = goldenDiagnostics(t)
+	followed := 0
+	for file, source := range texts {
+		text := joined.ReplaceAllString(source, "")
+		links := mentioned.FindAllString(text, -1)
+		for _, match := range section.FindAllStringSubmatch(text, -1) {
+			links = append(links, "docs/guides/"+match[1])
 		}
-	}
-	citations := 0
-	for file, source := range sources(t) {
-		text := strings.ReplaceAll(joined.ReplaceAllString(source, ""), `\"`, `"`)
-		for _, link := range mentioned.FindAllString(text, -1) {
+		for _, link := range links {
 			if problem := follow(pages, "README.md", link); problem != "" {
 				t.Errorf("%s: %s: %s", file, link, problem)
 			}
+			followed++
 		}
-		matches := cited.FindAllStringSubmatch(text, -1)
-		if strings.Count(text, "provider's guide") != len(matches) || uncited.MatchString(text) {
-			t.Errorf(`%s: cite a guide as "HEADING" in the provider's guide "TITLE"`, file)
-		}
-		for _, match := range matches {
-			citations++
-			if page, found := titles[match[2]]; !found || match[1] != "" && !strings.Contains(page, "# "+match[1]+"\n") {
-				t.Errorf("%s: there is no %s", file, match[0])
-			}
+		if cited.MatchString(text) {
+			t.Errorf("%s: link to the guide's section instead of naming the guide", file)
 		}
 	}
-	if citations == 0 {
-		t.Error("no citation was found")
+	if followed < 100 {
+		t.Errorf("only %d links were found", followed)
+	}
+	for _, link := range punctuated.FindAllString(goldenDiagnostics(t), -1) {
+		t.Errorf("punctuation follows the link %s", link)
 	}
 }
-
-// uncited matches a guide that is named in a form which the test could not follow.
-var uncited = regexp.MustCompile(`provider's (?:\w+ ){1,3}guide`)
 
 // sources returns the product's source and examples, without tests.
 func sources(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
 	kinds := []string{".go", ".py", ".tf", ".sh", ".yml", ".yaml"}
-	for _, directory := range []string{"internal", "examples", "ansible/plugins", "ansible/playbooks", ".github"} {
+	for _, directory := range []string{"internal", "examples", "modules", "ansible/plugins", "ansible/playbooks", ".github"} {
 		err := fs.WalkDir(os.DirFS(Root()), directory, func(file string, _ fs.DirEntry, err error) error {
 			if err != nil || !slices.Contains(kinds, path.Ext(file)) || strings.HasSuffix(file, "_test.go") {
 				return err
@@ -162,8 +159,7 @@ func anchors(text string) map[string]bool {
 	found := map[string]bool{}
 	text = fenced.ReplaceAllString(text, "")
 	for _, one := range heading.FindAllStringSubmatch(text, -1) {
-		slug := unslugged.ReplaceAllString(strings.ToLower(one[1]), "")
-		found[strings.ReplaceAll(slug, " ", "-")] = true
+		found[manual.Anchor(one[1])] = true
 	}
 	for _, one := range anchored.FindAllStringSubmatch(text, -1) {
 		found[one[1]] = true
@@ -175,7 +171,7 @@ func anchors(text string) map[string]bool {
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for _, pattern := range []string{"*.md", "ansible/*.md", "docs/*.md", "docs/*/*.md", "examples/*.md", "examples/*/*.md"} {
+	for _, pattern := range []string{"*.md", "ansible/*.md", "docs/*.md", "docs/*/*.md", "examples/*.md", "examples/*/*.md", "modules/*/*.md"} {
 		files, err := fs.Glob(os.DirFS(Root()), pattern)
 		if err != nil {
 			t.Fatal(err)

@@ -13,11 +13,37 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/mitchellh/go-wordwrap"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // screen is the most lines that a diagnostic may have. Rare remedies belong in a guide.
 const screen = 25
+
+// maxWords is the most words that a refusal may have, without its facts and its lines to paste.
+const maxWords = 90
+
+// CheckRefusals is Check, and also checks the shape of each error.
+func CheckRefusals(t *testing.T, name string, diags []diag.Diagnostic) {
+	t.Helper()
+	for _, d := range diag.Diagnostics(diags).Errors() {
+		CheckShape(t, d.Detail())
+	}
+	Check(t, name, diags)
+}
+
+// CheckShape requires a refusal to be short, to offer at most two lines to paste, and to end with a link.
+func CheckShape(t testing.TB, detail string) {
+	t.Helper()
+	switch refusal := printed.Parse(detail); {
+	case refusal.Words > maxWords:
+		t.Errorf("the refusal has %d words, want at most %d:\n%s", refusal.Words, maxWords, detail)
+	case strings.Count(strings.Join(refusal.Lines, "\n"), "\n") > 1:
+		t.Errorf("the refusal has more than two lines to paste:\n%s", detail)
+	case !strings.HasSuffix(strings.TrimSpace(detail), refusal.Link.String()):
+		t.Errorf("the refusal does not end with a link:\n%s", detail)
+	}
+}
 
 // Check compares the diagnostics, as Terraform prints them, with NAME.txt. With UPDATE_GOLDEN set,
 // Check writes the file instead.

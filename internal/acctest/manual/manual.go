@@ -56,6 +56,25 @@ func (p Page) Chapter(heading string) Page {
 	return p.cut(heading, func(own, next int) bool { return next <= own })
 }
 
+// At returns the Chapter to which a link with the anchor leads.
+func (p Page) At(anchor string) Page {
+	p.t.Helper()
+	for _, match := range element.FindAllStringSubmatch(p.Text, -1) {
+		if heading := match[4]; heading != "" && Anchor(heading) == anchor {
+			return p.Chapter(heading)
+		}
+	}
+	p.t.Fatalf("%s has no heading with the anchor %q", p.name, anchor)
+	return Page{}
+}
+
+var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+
+// Anchor returns the anchor that GitHub and the registries generate for a heading.
+func Anchor(heading string) string {
+	return strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+}
+
 // cut returns the text from the heading up to the first later heading for which ends is true. own is
 // the level of the given heading, and next is the level of the later heading.
 func (p Page) cut(heading string, ends func(own, next int) bool) Page {
