@@ -26,6 +26,7 @@ type Account struct {
 	endpoints map[string]string
 	id        string
 	forbidden []string
+	regionErr error // why the configured region is unusable, or nil
 
 	mu      sync.Mutex
 	clients map[string]*regional
@@ -102,23 +103,30 @@ func (c *Account) in(region string) *regional {
 	return clients
 }
 
-// identify calls sts:GetCallerIdentity and enforces the allowed and forbidden account lists.
-// Without either list, identify skips the call and returns "" if validation is disabled, or if the
-// custom endpoints do not include STS.
+// identifies reports whether identify calls STS. Without a list of accounts, the call is skipped if
+// validation is disabled, or if the custom endpoints do not include STS.
+func (o *opening) identifies() bool {
+	return o.guardsAccount() || !o.settings.SkipCredentialsValidation && !o.lacksSTSEndpoint()
+}
+
+func (o *opening) guardsAccount() bool {
+	return len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) > 0
+}
+
+func (o *opening) lacksSTSEndpoint() bool { return o.guard.active() && o.endpoints["sts"] == "" }
+
+// identify calls sts:GetCallerIdentity and enforces the allowed and forbidden account lists. It
+// returns "" if the call is skipped.
 func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) {
+	if !o.identifies() {
+		return "", nil
+	}
+	if o.lacksSTSEndpoint() {
+		return "", &setting.Error{Attribute: "endpoints.sts",
+			Problem: "is required to check the account ID when other custom endpoints are set",
+			Remedy:  "Set the STS endpoint, or remove allowed_account_ids and forbidden_account_ids"}
+	}
 	allowed, forbidden := o.settings.AllowedAccountIDs, o.settings.ForbiddenAccountIDs
-	guarded := len(allowed) > 0 || len(forbidden) > 0
-	if o.guard.active() && o.endpoints["sts"] == "" {
-		if guarded {
-			return "", &setting.Error{Attribute: "endpoints.sts",
-				Problem: "is required to check the account ID when other custom endpoints are set",
-				Remedy:  "Set the STS endpoint, or remove allowed_account_ids and forbidden_account_ids"}
-		}
-		return "", nil
-	}
-	if o.settings.SkipCredentialsValidation && !guarded {
-		return "", nil
-	}
 	ctx, cancel := context.WithTimeoutCause(ctx, o.waits.whole,
 		&WaitError{For: "sts:GetCallerIdentity", After: o.waits.whole})
 	defer cancel()
@@ -132,7 +140,7 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 		return "", &AccountError{Account: account, Allowed: allowed}
 	case slices.Contains(forbidden, account):
 		return "", &AccountError{Account: account}
-	case guarded && account == "":
+	case o.guardsAccount() && account == "":
 		return "", o.credentialsFailure(failure.Anonymous, "sts:GetCallerIdentity returned no account ID", nil)
 	case o.settings.SkipRequestingAccountID:
 		return "", nil

@@ -20,14 +20,23 @@ import (
 // sessionName is the default role session name.
 const sessionName = setting.Product
 
+// The SDK takes each of these settings from the first variable that is set.
+var (
+	accessKeyVariables = []string{"AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"}
+	secretKeyVariables = []string{"AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY"}
+	containerVariables = []string{
+		"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI",
+	}
+)
+
 // checkEnvironmentKeys rejects an access key without its secret key, and the reverse. The SDK would
 // silently move on to the next source, and use different credentials or the metadata service.
 func (o *opening) checkEnvironmentKeys() error {
 	if o.ownCredentials() != nil || o.settings.Profile != "" {
 		return nil
 	}
-	access := o.firstSet("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY")
-	secret := o.firstSet("AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY")
+	access := o.firstSet(accessKeyVariables...)
+	secret := o.firstSet(secretKeyVariables...)
 	switch {
 	case access != "" && secret == "":
 		return &setting.Error{Attribute: "access_key", Variable: access,
@@ -47,6 +56,12 @@ func (o *opening) firstSet(variables ...string) string {
 		}
 	}
 	return ""
+}
+
+// assumesRole reports whether the credentials come from STS.
+func (o *opening) assumesRole() bool {
+	return o.inheritedRole != "" || len(o.settings.AssumeRole) > 0 ||
+		o.settings.AssumeRoleWithWebIdentity != nil
 }
 
 // assumeRoles assumes the web identity role, if any, and then each role of the chain. Each set of

@@ -124,7 +124,7 @@ func (o *opening) identityError(ctx context.Context, err error) error {
 		text = "cannot validate the credentials because STS is not trusted: " + text + ". " + bundleRemedy
 	case failure.Unreachable, failure.Intercepted, failure.Slow, failure.Busy:
 		text = "cannot validate the credentials because STS is " + cause.String() + ": " + text
-		if len(o.settings.AllowedAccountIDs)+len(o.settings.ForbiddenAccountIDs) == 0 {
+		if !o.guardsAccount() {
 			text += ". If this network has no access to STS, set aws.skip_credentials_validation"
 		}
 	default:

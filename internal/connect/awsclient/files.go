@@ -20,13 +20,13 @@ func (o *opening) readFiles(ctx context.Context) (err error) {
 		return o.loadError(err)
 	}
 	o.configFiles, err = o.paths("shared_config_files", o.settings.SharedConfigFiles,
-		"AWS_CONFIG_FILE", cmp.Or(o.sdkEnv.SharedConfigFile, config.DefaultSharedConfigFilename()))
+		"AWS_CONFIG_FILE", o.sharedFile(o.sdkEnv.SharedConfigFile, config.DefaultSharedConfigFilename()))
 	if err != nil {
 		return err
 	}
 	o.credentialsFiles, err = o.paths("shared_credentials_files", o.settings.SharedCredentialsFiles,
 		"AWS_SHARED_CREDENTIALS_FILE",
-		cmp.Or(o.sdkEnv.SharedCredentialsFile, config.DefaultSharedCredentialsFilename()))
+		o.sharedFile(o.sdkEnv.SharedCredentialsFile, config.DefaultSharedCredentialsFilename()))
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"net/url"
 	"slices"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -65,9 +66,13 @@ func (o *opening) find(ctx context.Context) (*Account, error) {
 		return nil, &setting.Error{Attribute: "region",
 			Problem: errNoRegion.Error(), Remedy: regionRemedy, Cause: errNoRegion}
 	}
+	regionErr := o.checkRegionLine()
+	if regionErr != nil && (o.assumesRole() || o.identifies()) {
+		return nil, regionErr
+	}
 	err = o.assumeRoles(ctx, &cfg)
 	found := &Account{config: cfg, endpoints: o.endpoints, clients: map[string]*regional{},
-		forbidden: o.settings.ForbiddenAccountIDs}
+		forbidden: o.settings.ForbiddenAccountIDs, regionErr: regionErr}
 	found.config.APIOptions = append(slices.Clone(cfg.APIOptions), ClassifyErrors(o.redactor))
 	if err == nil {
 		found.id, err = o.identify(ctx, cfg)
@@ -119,10 +124,12 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 		}
 	}
 	cfg, err := o.loadWith(ctx, options...)
-	if err != nil {
+	if _, badAddress := errors.AsType[*url.Error](err); badAddress {
+		return cfg, cmp.Or(o.checkLine(containerVariables...), err)
+	} else if err != nil {
 		return cfg, err
 	}
-	if err := o.checkFallback(cfg); err != nil {
+	if err := cmp.Or(o.checkFallback(cfg), o.checkCredentialLines(cfg.Credentials)); err != nil {
 		return cfg, err
 	}
 	if comesFrom(cfg.Credentials, aws.CredentialSourceSSO, aws.CredentialSourceSSOLegacy) {

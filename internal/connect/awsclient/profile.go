@@ -59,6 +59,9 @@ func (o *opening) profileError(err error, problem, remedy string) error {
 }
 
 func (o *opening) missingProfile(err error) error {
+	if hasLineBreak(o.profile()) {
+		return o.profileError(err, "has a line break", "Remove the line break")
+	}
 	return o.withSudoRemedy(o.profileError(err,
 		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
 		"Check the profile name and the paths of those files"))
@@ -90,11 +93,11 @@ func (o *opening) loginSourceError(ctx context.Context, err error) error {
 // falls back silently, and the role may belong to another account, whose store would look empty.
 func (o *opening) checkFallback(cfg aws.Config) error {
 	switch {
-	case comesFrom(cfg.Credentials, aws.CredentialSourceIMDS) && o.shared.Profile == "" &&
-		o.profile() != config.DefaultSharedConfigProfile: // named by AWS_DEFAULT_PROFILE
-		return o.missingProfile(nil)
-	case comesFrom(cfg.Credentials, aws.CredentialSourceIMDS, aws.CredentialSourceHTTP) &&
-		o.sourceProfile().CredentialSource == "" &&
+	case !comesFrom(cfg.Credentials, aws.CredentialSourceIMDS, aws.CredentialSourceHTTP):
+		return nil
+	case o.shared.Profile == "" && o.profile() != config.DefaultSharedConfigProfile:
+		return o.missingProfile(nil) // named by AWS_DEFAULT_PROFILE
+	case o.sourceProfile().CredentialSource == "" &&
 		(o.settings.Profile != "" || len(o.settings.SharedCredentialsFiles) > 0):
 		return o.profileError(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
 			"Add credentials to the profile. To use this machine's IAM role instead, remove "+

@@ -18,7 +18,7 @@ import (
 
 // The machine's role may belong to another account.
 func TestOpen_RejectsMissingAWSDefaultProfile(t *testing.T) {
-	isolateEnvironment(t)
+	home := isolateEnvironment(t)
 	t.Setenv("AWS_DEFAULT_PROFILE", "absent")
 	_, dials, err := openAWS(t, Settings{Region: "eu-west-1"})
 	wantSettingError(t, err, "profile", "AWS_DEFAULT_PROFILE")
@@ -35,7 +35,15 @@ func TestOpen_RejectsMissingAWSDefaultProfile(t *testing.T) {
 		}))
 		defer server.Close()
 		t.Setenv("AWS_CONTAINER_CREDENTIALS_FULL_URI", server.URL)
-		mustOpenAWS(t, Settings{Region: "eu-west-1", SkipCredentialsValidation: true})
+		settings := Settings{Region: "eu-west-1", SkipCredentialsValidation: true}
+		_, _, err := openAWS(t, settings)
+		wantSettingError(t, err, "profile", "AWS_DEFAULT_PROFILE")
+
+		sharedFile(t, home, "config", "[profile plain]\nregion = eu-west-1\n")
+		for _, profile := range []string{"plain", "default", ""} {
+			t.Setenv("AWS_DEFAULT_PROFILE", profile)
+			mustOpenAWS(t, settings)
+		}
 	})
 	t.Setenv("AWS_ACCESS_KEY_ID", "AKIDENV")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "x")

@@ -22,6 +22,9 @@ func (l *Lazy) OpenFor(ctx context.Context, storeRegion string) (*Account, error
 	if errors.Is(err, errNoRegion) {
 		account, err = l.withFallback(storeRegion).Open(ctx)
 	}
+	if account != nil && account.regionErr != nil && storeRegion == "" {
+		return nil, account.regionErr
+	}
 	_, invalid := errors.AsType[*setting.Error](err)
 	_, noIdentity := errors.AsType[*CredentialsError](err)
 	if l.settings.Note != "" && (invalid || noIdentity) {

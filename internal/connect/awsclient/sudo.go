@@ -18,10 +18,13 @@ func (o *opening) sudoRemedy() string {
 	return "This process runs under sudo, which by default drops your AWS_* variables and changes " +
 		"HOME. These files were searched:" +
 		paste.Block(slices.Concat(o.configFiles, o.credentialsFiles)...) +
-		"To pass on your own AWS settings, begin the command with:" + paste.Block(
+		"To pass on your own AWS settings, begin the command with:" + paste.Block("sudo --preserve-env") +
+		"sudo-rs ignores that flag unless you name the variables. The original sudo would log their " +
+		`values, so use this form only if "sudo --version" prints sudo-rs:` + paste.Block(
 		"sudo --preserve-env="+strings.Join([]string{
 			"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE",
-			"AWS_REGION", "AWS_DEFAULT_REGION", "AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE", "HOME",
+			"AWS_DEFAULT_PROFILE", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_CONFIG_FILE",
+			"AWS_SHARED_CREDENTIALS_FILE", "HOME",
 		}, ","))
 }
 
