@@ -35,7 +35,7 @@ func TestAccWireAuthority_RootWritesFilesThatDirectoryOwnerCanRead(t *testing.T)
 	}{
 		{"minted", applied},
 		{"adopted", applied},
-		{"adopt command", func(dir string) { adoptFromFile(t, dir, f.Store) }},
+		{"adopt command", func(dir string) { harness.AdoptFromFile(t, dir, f.Store) }},
 	} {
 		dir := f.Host()
 		testRoot := filepath.Dir(filepath.Dir(dir)) // other users cannot enter the test's directory by default

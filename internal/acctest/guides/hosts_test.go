@@ -1,0 +1,88 @@
+package guides_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// localController defines stand-ins that run a controller's commands on this machine. Like the real
+// ssh, the stand-in joins its arguments and lets a shell parse them again.
+const localController = `ssh() { (shift && eval "$*"); }
+sudo() { "${1#/usr/local/bin/}" "${@:2}"; }
+install() { command install "$1" "${@:6}"; } # drops -o billet -g billet
+`
+
+// onController runs a guide's script for a controller with the given state directory, without root
+// and without billet's account.
+func onController(t *testing.T, dir string, status int, script string) string {
+	t.Helper()
+	functions := fmt.Sprintf(`terraform-provider-billet() { %s "$@"; }
+`, paste.Quote(harness.Binary(t))) + localController
+	script = strings.NewReplacer(" ID ", " "+wirecerttest.Deployment+" ", "/var/lib/billet/server", dir).Replace(script)
+	return runBash(t, t.TempDir(), status, functions+script, wirecert.HostRootVariable+"="+t.TempDir())
+}
+
+func TestBackupGuide_RestoresOnlyAcceptedAuthorityOnNewHost(t *testing.T) {
+	t.Parallel()
+	f, dir := harness.NewFleet(t), filepath.Join(t.TempDir(), "billet", "server")
+	_, accepted := f.Publisher()
+	restore := func(fingerprint string, gpgStatus, status int) string {
+		// gpg prints the content before it finds that a file was tampered with.
+		return onController(t, dir, status, fmt.Sprintf("gpg() { cat %s; return %d; }\n", paste.Quote(f.Store), gpgStatus)+
+			strings.Replace(guideRecipe(t, "backup", "Restore the authority"), "FINGERPRINT", fingerprint, 1))
+	}
+	restore(accepted, 2, 2)
+	later := f.Mint(f.Host(), wirecerttest.Options{})
+	harness.Wants(t, restore(later, 0, 1), later)
+	if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) {
+		t.Fatalf("a refused backup was installed: %v", err)
+	}
+	restore(accepted, 0, 0)
+	if got := f.Local(dir); got != accepted {
+		t.Errorf("the host holds %s, want %s", got, accepted)
+	}
+}
+
+func TestHostCommandsGuide_AlertsOnDriftAndExpiry(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "openssl")
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		left   time.Duration
+		rotate bool
+		status int
+		want   string
+	}{
+		"healthy":                    {left: 181 * day, want: "will not expire"},
+		"expires soon":               {left: 179 * day, status: 1, want: "will expire"},
+		"expired":                    {left: -day, status: 1, want: "will expire"},
+		"previous authority expires": {left: 179 * day, rotate: true, status: 1, want: "will expire"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f, dir := harness.NewFleet(t), filepath.Join(t.TempDir(), "server")
+			f.Mint(dir, wirecerttest.Options{NotBefore: time.Now().Add(-400 * day), NotAfter: time.Now().Add(c.left)})
+			if c.rotate {
+				f.Rotate(dir)
+			}
+			connecttest.WriteFile(t, dir, "deployment-id", wirecerttest.Deployment+"\n")
+			// publish would refuse an expired authority.
+			failOn(t, os.WriteFile(f.Store, []byte(f.DocumentOf(dir)), 0o600))
+			alert := fmt.Sprintf("authority() { terraform-provider-billet \"$@\" --deployment ID --state-dir %s --store file=%s; }\n",
+				dir, paste.Quote(f.Store)) + guideRecipe(t, "host-commands", "Alert on drift and expiry")
+			harness.Wants(t, onController(t, dir, c.status, alert), c.want)
+			failOn(t, os.Remove(f.Store))
+			harness.Wants(t, onController(t, dir, 2, alert), "absent")
+		})
+	}
+}

@@ -1,0 +1,205 @@
+package guides_test
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+)
+
+const (
+	restoreHeading  = "Restore the gossip key"
+	variableHeading = "Restore from CI with a variable"
+)
+
+// lostKey is a cluster whose Secret was applied, backed up as in the guide, and deleted.
+type lostKey struct {
+	*harness.Session
+
+	env     *harness.Environment
+	keyring string
+}
+
+// loseKey also saves the Secret as secret.yaml, secret.json and encoded.
+func loseKey(t *testing.T) lostKey {
+	t.Helper()
+	programs.Require(t, "kubectl", "openssl")
+	recipient, w := newRecipient(t), harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
+	l := lostKey{harness.NewSession(t, w.Config(""), harness.StartedByTerraform), w, recipient.keyring}
+	l.Apply(0)
+	l.Write("ops.asc", recipient.publicKey)
+	l.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
+	l.shell(0, guideRecipe(t, "backup", "Back up the gossip key")+`
+get() { kubectl -n kube-system get secret antrea-memberlist-keys -o "$1"; }
+get yaml >secret.yaml && get json >secret.json && get jsonpath='{.data.keys}' >encoded`)
+	w.Remove()
+	return l
+}
+
+func (l lostKey) shell(status int, script string) string {
+	l.T.Helper()
+	printed := runInSession(l.Session, status, strings.ReplaceAll(script, "kube-system", l.env.Namespace),
+		"KUBECONFIG="+l.env.Kubeconfig, l.keyring)
+	l.wantsNoKeyIn(printed)
+	return printed
+}
+
+func (l lostKey) wantsNoKeyIn(printed string) {
+	l.T.Helper()
+	// The second text begins the first key as data.keys encodes it.
+	for _, key := range []string{harness.KeyLine("a")[:16], "WVdGaFlXRmhZV0Zo"} {
+		harness.WantsNot(l.T, printed, key)
+	}
+}
+
+func (l lostKey) wantsRestored() {
+	l.T.Helper()
+	if string(l.env.Secret().Data["keys"]) != harness.KeyLine("a")+harness.KeyLine("b") {
+		l.T.Fatal("the restored keys differ from the original keys")
+	}
+}
+
+func TestAccRestoreGuide_StepsUseTheErrorsLine(t *testing.T) {
+	t.Parallel()
+	l := loseKey(t)
+	l.shell(0, "rm secret.yaml secret.json encoded") // LeaksNothing searches the directory
+	line := guideBlock(t, "backup", restoreHeading, "terraform")
+	harness.Wants(t, l.Plan(harness.Refused), strings.TrimSpace(line))
+	l.shell(0, printedBlock(t, "backup", restoreHeading, "gpg --output"))
+	if info, err := os.Stat(l.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
+		t.Fatalf("the decrypted backup is missing or not private: %v", err)
+	}
+	l.Configure(l.env.Config(line))
+	l.Apply(0)
+	l.Configure(l.env.Config(""))
+	l.shell(0, printedBlock(t, "backup", restoreHeading, "rm keys.backup"))
+	l.wantsRestored()
+	l.Plan(harness.Empty)
+	l.LeaksNothing([]byte(strings.Repeat("a", 32)))
+}
+
+func TestAccInvalidKeys_NameTheBackupsFormAndLeadToTheKeys(t *testing.T) {
+	t.Parallel()
+	l := loseKey(t)
+	line := guideBlock(t, "backup", restoreHeading, "terraform")
+	const armored = "gpg -q -d antrea-memberlist-keys.gpg | gpg --armor --recipient-file ops.asc --encrypt"
+	for _, backup := range []struct{ command, form string }{
+		{"cat secret.yaml", "a Secret's manifest"}, {"cat secret.json", "a Secret's manifest"},
+		{"cat encoded", "still encoded"}, {"fold -w 76 encoded; echo", "still encoded"},
+		{"true", "empty"}, {armored, "still encrypted"},
+		{"base64 <antrea-memberlist-keys.gpg", "still encrypted"}, // as filebase64 reads the file
+	} {
+		l.shell(0, "("+backup.command+") >keys.backup")
+		l.Configure(l.env.Config(line))
+		refusal := l.Apply(harness.Refused)
+		l.wantsNoKeyIn(refusal)
+		harness.Wants(t, refusal, "Invalid keys_wo", "The value is "+backup.form)
+		if strings.Contains(refusal, "base64decode") {
+			l.Configure(l.env.Config(harness.Pasted(t, refusal, "base64decode")))
+		} else {
+			harness.Wants(t, refusal, restoreHeading)
+			l.shell(0, "rm keys.backup\n"+guideRecipe(t, "backup", restoreHeading))
+		}
+		l.wantsNoKeyIn(l.Apply(0))
+		l.wantsRestored()
+		l.env.Remove()
+	}
+	l.Configure(l.env.Config(`keys_wo = [file("antrea-memberlist-keys.gpg")]`))
+	harness.Wants(t, l.Plan(harness.Refused), "are not valid UTF-8")
+}
+
+func TestAccRestoreScript_NamesTheBackupsFormAndLeadsToTheKeys(t *testing.T) {
+	t.Parallel()
+	l := loseKey(t)
+	l.shell(0, "gpg -q -d antrea-memberlist-keys.gpg | gpg --armor --recipient-file ops.asc --encrypt >'my keys.asc'")
+	arguments := " kube-system/antrea-memberlist-keys " + harness.Fingerprint("a")
+	for file, form := range map[string]string{
+		"secret.yaml": "a Secret's manifest", "secret.json": "a Secret's manifest", "encoded": "still encoded",
+		"antrea-memberlist-keys.gpg": "still encrypted", "'my keys.asc'": "still encrypted",
+	} {
+		refusal := l.shell(1, "bash restore-key.sh "+file+arguments)
+		harness.Wants(t, refusal, "The backup is "+form, "Nothing was written")
+		l.shell(0, harness.Pasted(t, refusal, "restore-key.sh"))
+		l.wantsRestored()
+		l.env.Remove()
+	}
+	refusal := l.shell(1, "bash restore-key.sh -"+arguments+" <encoded")
+	l.shell(0, "cat encoded | "+harness.Pasted(t, refusal, "restore-key.sh"))
+	l.wantsRestored()
+	l.Plan(harness.Empty)
+}
+
+func TestAccRestoreGuide_GivesKeyToOneInstance(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	const instances = `for_each = { prod = "antrea-memberlist-keys", %s }
+  name = each.value
+`
+	s := harness.NewSession(t, w.Config(fmt.Sprintf(instances, "")))
+	s.Apply(0)
+	w.Remove()
+	s.Write("keys.backup", harness.KeyLine("a"))
+	s.Configure(w.Config(fmt.Sprintf(instances, `added = "added"`) +
+		guideBlock(t, "backup", "If one cluster of several lost its key", "terraform")))
+	s.Apply(0)
+	if string(w.Secret().Data["keys"]) != harness.KeyLine("a") ||
+		string(w.SecretNamed("added").Data["keys"]) == harness.KeyLine("a") {
+		t.Error("the key did not go to the named instance alone")
+	}
+}
+
+func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	// The test rotates the key, which a pin would refuse.
+	block := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"), `"FINGERPRINT"`, "null", 1)
+	variable, _, _ := strings.Cut(block, "resource ")
+	root := func(arguments string) string {
+		return w.Kube() + variable + "module \"child\" {\n  source = \"./child\"\n  " + arguments + "\n}\n"
+	}
+	s := harness.NewSession(t, "", harness.StartedByTerraform)
+	if err := os.Mkdir(s.Path("child"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	writeChild := func(generation int) {
+		s.Write("child/main.tf", "terraform {\n  required_providers {\n    billet = { source = \"billetdev/billet\" }\n  }\n}\n"+
+			strings.Replace(block, "  keys_wo", fmt.Sprintf(
+				"  namespace = %q\n  rotate_when_changed = { at = %d }\n  keys_wo", w.Namespace, generation), 1))
+	}
+	set := func() { s.SetEnv(harness.StartedByTerraform, "TF_VAR_keys="+harness.KeyLine("a")) }
+	writeChild(1)
+	s.Configure(root(""))
+	s.Run(0, "init")
+	s.Apply(0)
+	w.Remove()
+
+	set()
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing")
+	s.Configure(root("keys = var.keys"))
+	s.Plan(harness.Changes)
+
+	s.SetEnv(harness.StartedByTerraform)
+	refusal := s.ApplySaved(harness.Refused)
+	t.Log(refusal)
+	if named := strings.Contains(refusal, `"keys"`); named == acctest.UnderOpenTofu() || w.Secrets() != "" {
+		t.Errorf("without the variable, the saved plan wrote, or the guide misquotes the CLI:\n%s", refusal)
+	}
+	set()
+	s.Plan(harness.Changes)
+	s.ApplySaved(0)
+
+	writeChild(2)
+	t.Log(s.Apply(harness.Refused))
+	s.SetEnv(harness.StartedByTerraform)
+	s.Apply(0)
+	if string(w.Secret().Data["keys"]) == harness.KeyLine("a") {
+		t.Error("the key was not rotated after the variable was unset")
+	}
+}

@@ -1,0 +1,163 @@
+package guides_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+)
+
+func TestAccJourney_TakesOverARunningCluster(t *testing.T) {
+	t.Parallel()
+	j := newAntreaJourney(t)
+	before := j.env.Put(harness.KeyLine("a") + harness.KeyLine("b"))
+	fingerprint := strings.TrimSpace(j.paste(0, "take-over", "Antrea", "openssl"))
+	configuration := printedBlock(t, "take-over", "Antrea", "FINGERPRINT")
+	j.shell(0, "rm -r .terraform .terraform.lock.hcl")
+	j.Write("main.tf", strings.Replace(configuration, "FINGERPRINT", harness.Fingerprint("c"), 1))
+	harness.Wants(t, j.shell(1, printedBlock(t, "take-over", "Antrea", "terraform apply")), pinRefusal)
+	j.Write("main.tf", strings.Replace(configuration, "FINGERPRINT", fingerprint, 1))
+	j.wantShown(j.paste(0, "take-over", "Antrea", "terraform apply"), "take-over", "Antrea", fingerprint)
+	harness.WantsNot(t, j.paste(harness.Empty, "take-over", "Antrea", "terraform plan"), "Warning")
+
+	const backUp = "Back up the gossip key"
+	j.wantShown(j.paste(0, "backup", backUp, "--encrypt"), "backup", backUp, fingerprint)
+	j.env.Unchanged(before)
+
+	// The committed pin and the backup suffice after everything else is lost.
+	j.loseState()
+	j.env.Remove()
+	harness.Wants(t, j.checkDrift(harness.Refused), "is pinned to "+fingerprint)
+	j.restore(j.pin(fingerprint))
+	j.wantKeys(harness.Fingerprint("a"), harness.Fingerprint("b"))
+}
+
+// takeOver follows the billet section of the take-over guide, and reads no other page.
+type takeOver struct {
+	journey
+
+	page manual.Page
+	// home is the user's directory on the controller.
+	home string
+}
+
+// newTakeOver starts with a controller whose billet has minted an authority, and takes the steps
+// that save main.tf, deployment-id.tf and controllers.tf.
+func newTakeOver(t *testing.T) takeOver {
+	t.Helper()
+	j := takeOver{journey: newJourney(t), page: manual.Guide(t, "take-over").Section("billet"), home: t.TempDir()}
+	running := harness.DeploymentFor(j.cloud.Name)
+	authority, err := wirecert.Mint(running, time.Now())
+	failOn(t, errors.Join(err, os.Mkdir(j.stateDir, 0o700)))
+	failOn(t, wirecert.NewWriter(j.stateDir, running).Install(authority))
+	t.Cleanup(harness.Untouched(t, filepath.Join(j.stateDir, "ca")))
+
+	j.id = strings.TrimSpace(j.onController(0, j.page.CodeWith("sudo cat")))
+	j.cloud.Name = "billet/" + j.id + "/node-wire-authority"
+	j.Write("deployment-id.tf", strings.Replace(j.page.CodeWith(`variable "deployment"`), "ID", j.id, 1))
+	j.Write("main.tf", j.page.CodeWith("required_providers"))
+	j.Write("controllers.tf", j.page.CodeWith(`output "ansible_vars"`))
+	return j
+}
+
+// onController runs a block in the controller's home directory, and without root.
+func (j takeOver) onController(status int, block string) string {
+	j.T.Helper()
+	const sudo = `sudo() { [ "$1" != --preserve-env ] || shift; "$@"; }` + "\n"
+	return j.run(status, "HOME="+paste.Quote(j.home)+" && cd\n"+sudo+
+		strings.ReplaceAll(block, "/usr/local/bin/terraform-provider-billet", paste.Quote(j.binary)))
+}
+
+// inTerraform runs the block that contains text, with only the ID that deployment-id.tf holds.
+func (j takeOver) inTerraform(status int, text string) string {
+	j.T.Helper()
+	return runInSession(j.Session, status, j.page.CodeWith(text, "shell"), motoEnvironment(j.cloud)...)
+}
+
+func (j takeOver) installBinary() {
+	j.T.Helper()
+	scp := `scp() { cp "$1" ` + paste.Quote(j.home) + `/"${2#HOST:}"; }` + "\n"
+	j.run(0, scp+inCheckout(j.T, j.page.CodeWith("scp ")))
+	j.onController(0, j.page.CodeWith("sudo install"))
+}
+
+// finish takes the steps from the apply to the last plan.
+func (j takeOver) finish() {
+	j.T.Helper()
+	j.wantShown(j.inTerraform(0, "terraform apply"), j.page.CodeWith("Warning"), "FINGERPRINT", j.fingerprint())
+	j.onController(0, j.page.CodeWith(" status "))
+	j.inTerraform(0, "terraform output")
+	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"),
+		"  mint_if_absent = false\n", j.page.CodeWith("postcondition"), 1))
+	j.inTerraform(harness.Empty, "terraform plan")
+}
+
+func TestAccJourney_TakesOverARunningDeployment(t *testing.T) {
+	t.Parallel()
+	j := newTakeOver(t)
+	fingerprint := j.fingerprint()
+	j.installBinary()
+
+	// Neither a skipped publish nor a mistyped ID leads to a mint.
+	harness.Wants(t, j.inTerraform(1, "terraform apply"), "There is no authority to adopt")
+	publish := j.page.CodeWith(" publish --")
+	j.onController(1, strings.Replace(publish, "--deployment ID", "--deployment "+harness.DeploymentFor(j.id), 1))
+	harness.Wants(t, j.onController(0, publish), j.page.Find("the line `(.+?)` in the output"), j.cloud.Name)
+	j.finish()
+	j.wantOnly(fingerprint)
+	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "billet" {
+		t.Errorf("the default tags did not reach the adopted secret, which has %v", tags)
+	}
+
+	j.inBackups(printedBlock(t, "backup", "Back up the authority", "terraform init &&"))
+	j.restore("node-wire-authority.gpg", j.committedFingerprint())
+	j.loseAndRecoverState(fingerprint)
+
+	// After an undo, authority.json names an authority that is no longer in use.
+	committed := j.run(0, "cat authority.json")
+	j.Write("authority.json", strings.Replace(committed, fingerprint, harness.Fingerprint("a"), 1))
+	harness.Wants(t, j.Apply(harness.Refused), `see "`+postconditionHeading+`"`)
+	if status := j.askController(2); strings.Count(status, fingerprint) < 2 {
+		t.Errorf("the status does not show %s for both the host and the store:\n%s", fingerprint, status)
+	}
+	j.Write("authority.json", committed)
+	j.Plan(harness.Empty)
+}
+
+// With aws-ssm, billet has published the authority itself.
+func TestAccJourney_TakesOverBilletsOwnParameter(t *testing.T) {
+	t.Parallel()
+	j := newTakeOver(t)
+	j.installBinary()
+	variant := manual.Guide(t, "take-over").Section("With aws-ssm")
+	values := strings.NewReplacer("PREFIX", j.cloud.Prefix, "REGION", harness.TestRegion)
+	setExampleStore(j.Session, "store = { "+values.Replace(variant.Find("`(ssm_parameter = .*?)`"))+" }")
+	j.page.Text = regexp.MustCompile(`--store \S+`).
+		ReplaceAllLiteralString(j.page.Text, values.Replace(variant.Find("`(--store .*?)`")))
+
+	j.onController(0, j.page.CodeWith(" publish --"))
+	j.finish()
+}
+
+func TestAccCompatJourney_TakeOverGrantsTheControllersAccess(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerAWS)
+	programs.Require(t, "aws")
+	j := newTakeOver(t)
+	j.run(0, "aws --region eu-west-1 iam create-role --role-name controller-ID --assume-role-policy-document '{}'")
+	j.Write("access.tf", strings.Replace(j.page.CodeWith("aws_iam_role_policy"), "ROLE", "controller-"+j.id, 1))
+	j.installBinary()
+	j.onController(0, j.page.CodeWith(" publish --"))
+	j.finish()
+	policy := j.run(0, "aws --region eu-west-1 iam get-role-policy --role-name controller-ID --policy-name billet-authority-ID")
+	harness.Wants(t, policy, "secretsmanager:GetSecretValue", j.cloud.Name)
+}
