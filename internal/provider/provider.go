@@ -5,6 +5,7 @@ package provider
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/hashicorp/terraform-plugin-framework/datasource"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
@@ -47,6 +48,8 @@ type billetProvider struct {
 	configured []func()
 	// process holds the environment, redactor and transport that the connections use.
 	process setting.Process
+	// validated means that Terraform has validated the provider block with this instance.
+	validated atomic.Bool
 }
 
 type providerModel struct {
@@ -96,6 +99,7 @@ func settingsOf(
 func (p *billetProvider) ValidateConfig(
 	ctx context.Context, req provider.ValidateConfigRequest, resp *provider.ValidateConfigResponse,
 ) {
+	p.validated.Store(true)
 	kubernetes, aws, diags := settingsOf(ctx, req.Config)
 	resp.Diagnostics.Append(diags...)
 	resp.Diagnostics.Append(connection.SettingDiagnostics("kubernetes", kubernetes.Validate())...)
@@ -135,8 +139,16 @@ func (p *billetProvider) Configure(
 		Kubernetes: kubernetes, Clusters: kube.NewPool(process),
 		AWS: awsclient.NewLazy(aws, process), AWSOptions: options,
 	}
-	data := resourceData{connections,
-		claims.NewRegistry[memberlist.PriorState](), claims.NewRegistry[authority.PriorState]()}
+	data := resourceData{
+		connections: connections,
+		secrets:     claims.NewRegistry[memberlist.PriorState](),
+		authorities: claims.NewRegistry[authority.PriorState](),
+	}
+	// A plan or an apply validates the provider that it configures for itself. terraform test does
+	// not validate a provider that it configures for several runs.
+	if p.validated.Load() {
+		data.deployments = claims.NewDeployments()
+	}
 	resp.ResourceData, resp.ListResourceData = data, data
 	resp.DataSourceData, resp.EphemeralResourceData = connections, connections
 }
@@ -146,6 +158,7 @@ type resourceData struct {
 	connections *connection.Connections
 	secrets     *claims.Registry[memberlist.PriorState]
 	authorities *claims.Registry[authority.PriorState]
+	deployments *claims.Deployments
 }
 
 func (d resourceData) Connections() *connection.Connections { return d.connections }
@@ -155,6 +168,8 @@ func (d resourceData) SecretClaims() *claims.Registry[memberlist.PriorState] { r
 func (d resourceData) AuthorityClaims() *claims.Registry[authority.PriorState] {
 	return d.authorities
 }
+
+func (d resourceData) Deployments() *claims.Deployments { return d.deployments }
 
 func (p *billetProvider) Resources(context.Context) []func() resource.Resource {
 	return []func() resource.Resource{memberlist.NewResource, authority.NewResource}

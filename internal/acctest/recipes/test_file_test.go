@@ -48,6 +48,7 @@ resource "billet_wire_authority" "this" {
 		output := w.run(0, "test")
 		harness.Wants(t, output, fmt.Sprint(len(runs), " passed"))
 		harness.WantsNot(t, output, "Deletion skipped")
+		harness.WantsNot(t, output, "Two resources will share one authority")
 		if e.Secrets() != "" || c.PublishedDocument(store) != "" {
 			t.Fatalf("the runs %q left the Secret or the authority behind", runs)
 		}

@@ -4,6 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
+
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
@@ -92,6 +96,32 @@ func (op *operation) decisionClaim(
 		claim.Succeeds = []string{d.Fingerprint, wireshare.Predecessor(observed.Published.Info)}
 	}
 	return claim
+}
+
+// warnOfSharing warns if a new instance has the deployment of a second instance, as when a module's
+// default gives two environments one ID. Instances with state_dir are the hosts of one deployment,
+// and share its authority on purpose.
+func (op *operation) warnOfSharing(state tfsdk.State) {
+	deployment, intent := op.assumed.Deployment.ValueString(), claims.Keep
+	// The first plan of a replacement has already counted the instance.
+	if deployment == "" || !op.plan.storeOnly() || op.replacing {
+		return
+	}
+	if state.Raw.IsNull() {
+		intent = claims.Create
+	}
+	if op.deployments.Add(deployment, intent) {
+		op.diags.Append(sharedAuthority(deployment))
+	}
+}
+
+func sharedAuthority(deployment string) diag.Diagnostic {
+	return diag.NewWarningDiagnostic("Two resources will share one authority", advice.Message{
+		Finding: fmt.Sprintf("A new resource and a second resource both have the deployment ID %s, so "+
+			"they share one CA and its private key. If they are separate environments, give the new "+
+			"environment its own ID.", deployment),
+		Section: "controllers.md#add-a-second-deployment",
+	}.String())
 }
 
 // generation distinguishes an authority from the same key before a reissue or a retirement.

@@ -289,6 +289,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 				preview{choices: mint, to: destination{storeID: inAccount}}),
 			replacementWarning("state_dir", destruction{state: host}, otherHost, preview{to: destination{storeID: file},
 				choices: []choice{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
+			sharedAuthority(storeOnly.Deployment.ValueString()),
 			consentNeedsHost(), destroyWarning(storeOnly, inAccount),
 			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtStake(storeOnly),
 			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),

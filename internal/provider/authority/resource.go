@@ -32,11 +32,13 @@ func NewResource() resource.Resource { return &authority{} }
 type ProviderData interface {
 	Connections() *connection.Connections
 	AuthorityClaims() *claims.Registry[PriorState]
+	Deployments() *claims.Deployments
 }
 
 type authority struct {
 	connections *connection.Connections
 	claims      *claims.Registry[PriorState]
+	deployments *claims.Deployments
 }
 
 // operation is one framework call on one resource instance. Its methods return errors, which
@@ -74,6 +76,7 @@ func (r *authority) Configure(
 ) {
 	if data, ok := req.ProviderData.(ProviderData); ok {
 		r.connections, r.claims = data.Connections(), data.AuthorityClaims()
+		r.deployments = data.Deployments()
 	} else {
 		r.claims = claims.NewRegistry[PriorState]()
 	}
@@ -119,6 +122,9 @@ func (r *authority) ModifyPlan(
 		err = op.planReplacement(ctx)
 	default:
 		err = op.planUpdate(ctx)
+	}
+	if err == nil && !req.Plan.Raw.IsNull() {
+		op.warnOfSharing(req.State)
 	}
 	op.finish(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)

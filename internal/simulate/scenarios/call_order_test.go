@@ -22,6 +22,13 @@ type configuredOnce struct {
 	configured bool
 }
 
+// ValidateProviderConfig does not reach the provider, as in terraform test.
+func (*configuredOnce) ValidateProviderConfig(
+	context.Context, *tfprotov6.ValidateProviderConfigRequest,
+) (*tfprotov6.ValidateProviderConfigResponse, error) {
+	return &tfprotov6.ValidateProviderConfigResponse{}, nil
+}
+
 func (s *configuredOnce) ConfigureProvider(
 	ctx context.Context, req *tfprotov6.ConfigureProviderRequest,
 ) (*tfprotov6.ConfigureProviderResponse, error) {
