@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/mitchellh/go-wordwrap"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 )
 
@@ -54,18 +56,15 @@ func (s *stage) write(name, text string) error {
 	return os.WriteFile(filepath.Join(s.directory, name), []byte(text), 0o600)
 }
 
-// quote prints Terraform's output, wrapped and marked as a quotation.
+// quote prints a diagnostic as a quotation.
 func (s *stage) quote(text string) {
 	const width = 88
-	for paragraph := range strings.SplitSeq(text, "\n") {
-		line := ""
-		for _, word := range strings.Fields(paragraph) {
-			if line != "" && len(line)+1+len(word) > width {
-				s.say("| %s", line)
-				line = ""
-			}
-			line = strings.TrimSpace(line + " " + word)
+	for line := range strings.SplitSeq(text, "\n") {
+		if !strings.HasPrefix(line, " ") { // Terraform does not wrap an indented line either
+			line = wordwrap.WrapString(line, width)
 		}
-		s.say("| %s", line)
+		for row := range strings.SplitSeq(line, "\n") {
+			s.say("| %s", row)
+		}
 	}
 }
