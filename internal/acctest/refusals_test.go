@@ -112,7 +112,7 @@ func summaries(node ast.Node) []string {
 	switch n := node.(type) {
 	case *ast.CallExpr:
 		called, ok := n.Fun.(*ast.SelectorExpr)
-		at := map[string]int{"NewErrorDiagnostic": 0, "AddError": 0,
+		at := map[string]int{"NewErrorDiagnostic": 0, "AddError": 0, "Refusal": 0,
 			"NewAttributeErrorDiagnostic": 1, "AddAttributeError": 1}
 		if !ok {
 			return nil

@@ -20,7 +20,6 @@ func TestGolden_LifecycleDiagnosticsAreUnchanged(t *testing.T) {
 		&ChangedError{"namespace", "kube-system", "antrea"}, ErrReplacementUnread,
 		&RetainsTooLateError{secret.Label, "namespace"}, &IgnoredError{"The plan received 2 stores"},
 		&SuccessorError{secret, "SHA256:NEW"}, MissingKey(secret),
-		&claims.ConflictError{Reason: claims.Regenerates, First: secret, Second: claims.Claim{Kind: claims.GossipKey}},
 		&claims.ConflictError{Reason: claims.DeletesKept, First: secret, Second: claims.Claim{Intent: claims.Keep}},
 	}
 	for reason := claims.DeletesKept; reason <= claims.TwoAuthorities; reason++ {
@@ -28,6 +27,7 @@ func TestGolden_LifecycleDiagnosticsAreUnchanged(t *testing.T) {
 	}
 	var diags []diag.Diagnostic
 	for _, err := range errs {
+		golden.CheckShape(t, Diagnostic(err).Detail())
 		diags = append(diags, Diagnostic(err))
 	}
 	golden.Check(t, "lifecycle", append(diags, corruptPrivateState("consents"),

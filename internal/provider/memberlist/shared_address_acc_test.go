@@ -11,6 +11,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
@@ -60,7 +61,9 @@ func TestAccMemberlistSecret_TwoClustersAtOneAddressNameTheGuard(t *testing.T) {
 			}
 			s := harness.NewSession(t, config("null"))
 			harness.Wants(t, s.Apply(harness.Refused), "Secret changed since the plan", "two clusters", "allowed_cluster_uids")
-			harness.Wants(t, s.Plan(harness.Refused), "Key in state would be regenerated", "two clusters", "allowed_cluster_uids")
+			refusal := s.Plan(harness.Refused)
+			harness.Wants(t, refusal, "Key in state would be regenerated")
+			harness.Wants(t, printed.Parse(refusal).Section(t).Text, "allowed_cluster_uids")
 
 			s.Configure(config("[each.value]"))
 			harness.Wants(t, s.Apply(0), "1 added, 1 changed, 0 destroyed")

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -11,8 +12,10 @@ import (
 
 // SameApplyGrant is the remedy for a denial that depends_on does not prevent, because a plan reads
 // before anything is applied.
-const SameApplyGrant = "If the same apply grants this access, apply the grant first " +
-	`with -target, or see the provider's guide "Recipes".`
+const SameApplyGrant = "If the same apply grants this access, apply the grant first with -target."
+
+// GrantSection ends a message that has SameApplyGrant.
+const GrantSection advice.Section = "recipes.md#grant-access-in-the-same-apply"
 
 // grantIfKeyReader is the remedy for a denied read of a secret's value. The remedy has a condition,
 // because a role for drift checks lacks that permission on purpose.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
+
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 )
 
 // A diagnostic's summary is constant. Its detail says what was found, whether anything was written,
@@ -21,6 +23,11 @@ func TimedOut(ctx context.Context, timeout time.Duration) diag.Diagnostics {
 	}
 	return One(diag.NewAttributeWarningDiagnostic(path.Root("timeouts"), "Operation timed out",
 		fmt.Sprintf("The limit for this operation is %s. To allow longer, set timeouts.", timeout)))
+}
+
+// Refusal returns the error that prints the message.
+func Refusal(summary string, message advice.Message) diag.Diagnostic {
+	return diag.NewErrorDiagnostic(summary, message.String())
 }
 
 // One wraps a single diagnostic in a list.

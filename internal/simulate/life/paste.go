@@ -70,8 +70,12 @@ func (p *person) mayForget() bool {
 	return slices.ContainsFunc(p.last, offersToForget)
 }
 
+// forgetInSection lists the refusals that leave `terraform state rm` to their section of the manual.
+var forgetInSection = []string{"Plan deletes an object that is still in use",
+	"New resource would use a different authority", "Key in state may be regenerated"}
+
 func offersToForget(one terraform.Diagnostic) bool {
-	return strings.Contains(one.Detail, "terraform state rm") &&
+	return slices.Contains(forgetInSection, one.Summary) || strings.Contains(one.Detail, "terraform state rm") &&
 		!strings.Contains(one.Detail, "gone for good") // no simulated cluster is gone for good
 }
 
