@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Puts a gossip key back where keys_wo cannot. The provider's error prints the arguments, and
-# docs/guides/backup.md has the procedure. Needs kubectl and openssl.
+# docs/guides/key-repair.md has the procedure. Needs kubectl and openssl.
 #
 #   bash restore-key.sh BACKUP NAMESPACE/NAME FINGERPRINT [UID]
 #
@@ -9,6 +9,8 @@
 # - The backup must begin with FINGERPRINT, because an older backup would bring back a retired key.
 # - Only the Secret with UID loses its keys, because kubectl may point at a different cluster, and
 #   a restarted antrea-controller may have written a new key since the error was printed.
+#
+# The script first saves the value that it overwrites, and prints the file's name.
 set +x -euo pipefail
 export LC_ALL=C
 
@@ -39,26 +41,50 @@ valid_keys() {
 
 holds_keys() { [[ $(valid_keys 2>/dev/null) ]]; }
 
+# Prints the fingerprint of the first of the keys.
+fingerprint_of() {
+    local sum
+    sum=$(printf '%s\n' "${1%%$'\n'*}" | openssl base64 -d | openssl dgst -sha256 -binary | openssl base64 -A)
+    echo "SHA256:${sum%=}"
+}
+
 # Prints the keys of standard input, which must be valid and begin with the fingerprint.
 checked_keys() {
-    local keys sum
+    local keys
     keys=$(valid_keys) || exit
-    sum=$(printf '%s\n' "${keys%%$'\n'*}" | openssl base64 -d | openssl dgst -sha256 -binary | openssl base64 -A)
-    [[ SHA256:${sum%=} == "$fingerprint" ]] || fail "The backup does not begin with key $fingerprint."
+    [[ $(fingerprint_of "$keys") == "$fingerprint" ]] || fail "The backup does not begin with key $fingerprint."
     printf %s "$keys"
 }
 
 # read would drop a NUL, which makes the keys invalid for Antrea.
 decoded() { tr -d '[:space:]' | openssl base64 -d -A | tr '\0' '?'; }
 
+# /dev/stdin can be a regular file in this run, and is the terminal in the next run.
+backup_is_file() { [[ -f $backup && $backup != - && $backup != /dev/stdin && $backup != /dev/fd/* ]]; }
+
+# Prints a text, and a pipeline from a command into this script.
+advise() {
+    local script
+    script=$(printf ' %q' "$0" - "$secret" "$fingerprint" ${uid:+"$uid"})
+    printf '%s\n\n    %s | bash%s\n\n' "$1" "$2" "$script"
+}
+
 # Prints a finding, and this script's command with a filter that turns the backup into plain keys.
 advise_filter() {
-    local command
-    command="$2 | bash $(printf '%q ' "$0" - "$secret" "$fingerprint" ${uid:+"$uid"})"
-    if [[ -f $backup && $backup != - ]]; then
-        printf '%s Run:\n\n    cat -- %q | %s\n\n' "$1" "$backup" "${command% }"
+    if backup_is_file; then
+        advise "$1 Run:" "$(printf 'cat -- %q' "$backup") | $2"
     else
-        printf '%s Pipe the backup into:\n\n    %s\n\n' "$1" "${command% }"
+        advise "$1 Pipe the backup into:" "$2"
+    fi
+}
+
+# gpg must open the file itself. Without GPG_TTY, gpg finds the terminal for its passphrase prompt
+# through its standard input.
+advise_gpg() {
+    if backup_is_file; then
+        advise "$1 Run:" "$(printf 'gpg --decrypt -- %q' "$backup")"
+    else
+        advise "$1 Run this, with the encrypted file as FILE:" 'gpg --decrypt FILE'
     fi
 }
 
@@ -75,7 +101,7 @@ explain_form() {
     elif [[ $text == Salted__* || $text == U2FsdGVkX1* ]]; then
         echo 'The backup is still encrypted. Decrypt it with openssl enc -d and the options that encrypted it.'
     elif [[ $text == *'-----BEGIN PGP MESSAGE-----'* || $text == [$'\x84\x85\x8c\xc1\xc3']* ]]; then
-        advise_filter 'The backup is still encrypted.' 'gpg --decrypt'
+        advise_gpg 'The backup is still encrypted.'
     elif printf %s "$text" | decoded 2>/dev/null | holds_keys; then
         advise_filter "The backup is still encoded, as data.keys is in kubectl's output." 'base64 -d'
     fi
@@ -151,10 +177,44 @@ manifest=$(printf '{"apiVersion":"v1","kind":"Secret","metadata":{"name":"%s"},"
     "metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":null}}}' -o json)
 manifest=${manifest/@/$(printf '%s\n' "${live:-$keys}" | openssl base64 -A)}
 
+# Some shares ignore the mode. Windows has ACLs instead, which keep a home directory private.
+is_private() { [[ $(ls -ld -- "$1") == d???--[-S]---* || $OSTYPE == msys || $OSTYPE == cygwin ]]; }
+
+# Saves the Secret's value, byte for byte, in a new directory that git ignores, and prints the
+# directory. The working directory comes last, because a remote Terraform run uploads it.
+save_value() (
+    umask 077
+    for parent in "${HOME-}" "${TMPDIR-}" /tmp /dev/shm "$PWD"; do
+        [[ $parent ]] || continue
+        directory=$(mktemp -d -- "${parent%/}/gossip-keys.superseded-$(date -u +%Y%m%dT%H%M%SZ)-XXXXXX") || continue
+        if is_private "$directory" && echo '*' >"$directory/.gitignore" &&
+            printf %s "$encoded" | openssl base64 -d -A >"$directory/keys" &&
+            [[ $(openssl base64 -A <"$directory/keys") == "$encoded" ]]; then
+            printf %s "$directory"
+            exit
+        fi
+        rm -rf -- "$directory"
+    done 2>/dev/null
+    exit 1
+)
+
+[[ $immutable != true ]] || kubectl --namespace="$namespace" auth can-i create secrets --quiet ||
+    fail "An immutable Secret must be created again, and you may not create Secrets. Nothing was written."
+
+# If the Secret already has the key, the script writes the same keys back and overwrites nothing.
+if [[ $encoded && ! $live ]]; then
+    saved=$(save_value) ||
+        fail "The value of Secret $secret could not be saved. Nothing was written." \
+            'Set TMPDIR to a writable directory that can keep a file private.'
+    old=$(printf %s "$encoded" | decoded | valid_keys 2>/dev/null) || old=''
+    content='invalid keys'
+    [[ ! $old ]] || content="key $(fingerprint_of "$old")"
+    echo "Saved the old value ($content) to $saved/keys"
+    echo 'That file is not encrypted. Delete its directory once you need no undo.'
+fi
+
 verb=create
 if [[ $immutable == true ]]; then
-    kubectl --namespace="$namespace" auth can-i create secrets --quiet ||
-        fail "An immutable Secret must be created again, and you may not create Secrets. Nothing was written."
     kubectl --namespace="$namespace" delete secret --wait=false -- "$name" ||
         fail "Secret $secret is immutable and could not be deleted. Keep the backup, and $again."
 elif [[ $object ]]; then

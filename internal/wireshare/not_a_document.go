@@ -33,11 +33,11 @@ var wrappings = []struct {
 		NotADocumentError{
 			"the value is the whole output of aws secretsmanager get-secret-value",
 			"Fetch only the secret's value:" + paste.Block(
-				"aws secretsmanager get-secret-value --secret-id NAME --query SecretString --output text")}},
+				"aws secretsmanager get-secret-value --secret-id NAME --region REGION --query SecretString --output text")}},
 	{regexp.MustCompile(`^\s*(\{\s*"Parameter"\s*:|PARAMETER\t|Parameter:)`), NotADocumentError{
 		"the value is the whole output of aws ssm get-parameter",
 		"Fetch only the parameter's value:" + paste.Block(
-			"aws ssm get-parameter --name NAME --with-decryption --query Parameter.Value --output text")}},
+			"aws ssm get-parameter --name NAME --region REGION --with-decryption --query Parameter.Value --output text")}},
 	{regexp.MustCompile(`^\s*\{\s*"request_id"\s*:|^=+ (Secret Path|Data) =`), NotADocumentError{
 		"the value is the whole output of vault kv get",
 		"Fetch only the field that holds the document:" + paste.Block("vault kv get -field=FIELD PATH")}},

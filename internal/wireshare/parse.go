@@ -46,6 +46,9 @@ func parseDocument(body []byte) (wireDocument, error) {
 	if len(body) > MaxDocument {
 		return wireDocument{}, malformed("it is larger than 1 MiB")
 	}
+	if len(bytes.TrimSpace(body)) == 0 {
+		return wireDocument{}, malformed("it is empty")
+	}
 	doc, err := parseFields(body)
 	if err != nil {
 		if mistake := recognizeMistake(body); mistake != nil {

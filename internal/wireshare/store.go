@@ -49,11 +49,15 @@ type Store interface {
 // Publication is the description of a SwapAuthority write in a failure.Write.
 const Publication = "publication of the authority"
 
-// swap is the only caller of SwapAuthority. If the store's error does not say whether the document
-// was published, swap adds ErrPublishUnknown if a write may have taken effect, and ErrNotPublished
-// otherwise.
+// swap is the only caller of SwapAuthority.
 func swap(ctx context.Context, store Store, body []byte, read Version) error {
-	switch err := store.SwapAuthority(ctx, body, read); {
+	return withPublishOutcome(store.SwapAuthority(ctx, body, read))
+}
+
+// withPublishOutcome completes a store's error that does not say whether the document was published.
+// It adds ErrPublishUnknown if a write may have taken effect, and ErrNotPublished otherwise.
+func withPublishOutcome(err error) error {
+	switch {
 	case err == nil, errors.Is(err, ErrChanged), errors.Is(err, ErrNotPublished), mayBePublished(err):
 		return err
 	case failure.WritesOf(err).MayHaveWritten():

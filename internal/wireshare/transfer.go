@@ -24,9 +24,10 @@ type transfer struct {
 	lockWait             time.Duration
 	now                  func() time.Time
 
-	// writes and movedAside record what the transfer has done so far.
+	// writes, movedAside and replaced record what the transfer has done so far.
 	writes     failure.Writes
 	movedAside []string
+	replaced   Replaced
 }
 
 func newTransfer(direction Action, store Store, stateDir, deployment string, r Request) *transfer {
@@ -64,7 +65,7 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 	if err != nil { // the unlock can fail after a success
 		result.Outcome, result.Fingerprint = "", ""
 	}
-	result.Writes, result.MovedAside = t.writes, t.movedAside
+	result.Writes, result.MovedAside, result.Replaced = t.writes, t.movedAside, t.replaced
 	return result, failure.SetWrites(err, t.writes)
 }
 

@@ -74,7 +74,12 @@ func (t *transfer) writeStore(ctx context.Context, found *snapshot, a *wirecert.
 	if err := safefile.StepOf(ctx).Before("put"); err != nil {
 		return err
 	}
-	if err := swap(ctx, t.store, body, found.stored.version); err != nil {
+	if displaces(a.Info(), found.stored.side) {
+		t.replaced, err = swapKeeping(ctx, t.store, body, found.stored, publishedAt)
+	} else {
+		err = swap(ctx, t.store, body, found.stored.version)
+	}
+	if err != nil {
 		t.writes = append(t.writes, failure.WritesOf(err)...)
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -14,7 +15,7 @@ import (
 func statesOutcome(kind wireshare.WarningKind) bool {
 	return slices.Contains([]wireshare.WarningKind{
 		wireshare.WarnMint, wireshare.WarnCopyGone, wireshare.WarnReplaces, wireshare.WarnDirectoryGone,
-		wireshare.WarnFirstRun, wireshare.WarnAcceptedChanged, wireshare.WarnRotated,
+		wireshare.WarnAcceptedChanged, wireshare.WarnRotated,
 		wireshare.WarnPreviousRetired, wireshare.WarnPreviousBack,
 	}, kind)
 }
@@ -26,8 +27,13 @@ func choiceWarnings(
 ) (diags diag.Diagnostics) {
 	for i, candidate := range choices {
 		for _, warning := range candidate.decision.Warnings {
-			text := diag.NewWarningDiagnostic(warningText(m, at, warning))
+			summary, detail := warningText(m, at, warning)
+			if warning.Kind == wireshare.WarnMint {
+				detail = firstRunNote(m, candidate.decision) + detail
+			}
+			text := diag.NewWarningDiagnostic(summary, detail)
 			switch outcome := statesOutcome(warning.Kind); {
+			case warning.Kind == wireshare.WarnFirstRun: // see firstRunNote
 			case outcome && candidate.err == nil:
 				diags.Append(lifecycle.Conditional(text, unknown...)) // Append drops duplicates
 			case !outcome && i == 0:
@@ -36,6 +42,20 @@ func choiceWarnings(
 		}
 	}
 	return diags
+}
+
+// isFirstRun reports whether the decision installs an authority where billet has not run yet.
+func isFirstRun(d wireshare.Decision) bool {
+	return slices.ContainsFunc(d.Warnings,
+		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnFirstRun })
+}
+
+// firstRunNote begins the warning of a mint or an adoption, so that a first create warns only once.
+func firstRunNote(m model, d wireshare.Decision) string {
+	if !isFirstRun(d) {
+		return ""
+	}
+	return "The plan found no deployment-id in " + m.dir() + ", so applying writes that file. "
 }
 
 // createWarning says which existing authority a new instance will use. accepted is the fingerprint
@@ -54,8 +74,9 @@ func createWarning(
 			warning = hostPublishes(m, at, decision.Fingerprint)
 		default:
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
-				"Nothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
-					"that manages this store shares that authority.", decision.Fingerprint, at))
+				"%sNothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
+					"that manages this store shares that authority.",
+				firstRunNote(m, decision), decision.Fingerprint, at))
 		}
 		diags.Append(lifecycle.Conditional(warning, unknown...))
 	}
@@ -74,8 +95,8 @@ func hostPublishes(m model, to destination, fingerprint string) diag.Diagnostic 
 func authorityStays(deployment, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Replacing the resource does not change the authority",
 		fmt.Sprintf("Deployment %s keeps authority %s and its private key. To rotate, run the playbook "+
-			"billetdev.authority.rotate. If the key has leaked, follow \"Rotate quickly after a leak\" in "+
-			`the provider's guide "Rotate billet's CA".`, deployment, fingerprint))
+			"billetdev.authority.rotate. If the key has leaked: %s", deployment, fingerprint,
+			advice.Guides+"ca-rotation.md#rotate-quickly-after-a-leak"))
 }
 
 // assumedArguments names the unknown arguments for which the plan assumes the value in state.

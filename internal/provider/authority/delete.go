@@ -43,7 +43,8 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	if op.claims.Prior(copyID).Accepted == claim.Accepted {
 		return nil
 	}
-	deleted, err := wireshare.DeletePublished(ctx, op.openApplied(ctx), claim.Name, claim.Accepted)
+	store := op.openApplied(ctx)
+	deleted, err := wireshare.DeletePublished(ctx, store, claim.Name, claim.Accepted)
 	switch {
 	case err != nil:
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
@@ -53,6 +54,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	default:
 		op.claims.RecordPrior(claims.IDs{copyID}, prior)
 	}
+	op.diags.Append(copiesLeft(ctx, store)...)
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -17,7 +18,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-const keyProcedure = `"Change the KMS key" in the provider's guide "Stores and KMS keys"`
+const keyProcedure = advice.Guides + "stores.md#change-the-kms-key"
 
 // destination is a store that a plan may write to.
 type destination struct {
@@ -98,7 +99,7 @@ func keyStays(t target, old string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		titleOf(t.store.kind)+" keeps its KMS key", fmt.Sprintf(
 			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
-				"default key, set kms_key_id = %q and follow %s.", t.storeID, old, fallback, keyProcedure))
+				"default key, set kms_key_id = %q. Steps: %s", t.storeID, old, fallback, keyProcedure))
 }
 
 // keyChanges warns of a change away from a key that can be deleted.
@@ -111,7 +112,7 @@ func keyChanges(t target, old string) diag.Diagnostic {
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
 		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
 			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
-			"not protect that key. Keep the old key until the check in %s has passed.",
+			"not protect that key. Keep the old key until you have checked the change: %s",
 		t.storeID, old, key, accountHint(t.storeID), keyProcedure))
 	return lifecycle.Conditional(warning, unknown...)
 }
@@ -134,7 +135,7 @@ func keyChangePostponed(t target) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		"Replacement did not change the KMS key", fmt.Sprintf(
 			"A replacement never moves a store to a different KMS key, so keep the old key of %s enabled. "+
-				"The next plan shows the change of kms_key_id. Apply that plan, and follow %s.",
+				"The next plan shows the change of kms_key_id. Apply that plan, and check the change: %s",
 			t.storeID, keyProcedure))
 }
 
@@ -182,9 +183,9 @@ func settingsFailed(s store, err error) diag.Diagnostic {
 			"old key (%s) enabled: the authority in %s may be unreadable without it. The next apply can "+
 			"destroy the old key before it updates this resource. To see whether it would, run:%sIf that "+
 			"plan destroys the key, put the key back in the configuration, or apply only this resource "+
-			"with -target. Then fix the cause and follow %s, or revert kms_key_id.\n\nCause: %s",
+			"with -target. Then fix the cause, or revert kms_key_id.\n\nCause: %s\n\nSteps: %s",
 			cmp.Or(change.oldKey, "not set in kms_key_id"), s, paste.Block("terraform plan"),
-			keyProcedure, err))
+			err, keyProcedure))
 	}
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+
 		"key, description or tags of %s failed, possibly in part. The rest of this resource was "+

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -47,6 +48,9 @@ func (op *operation) warnOfDecision(
 	case t.newStore && publishing >= 0:
 		warning := hostPublishes(op.assumed, to, decisions[publishing].Fingerprint)
 		op.diags.Append(lifecycle.Conditional(warning, unknown...))
+	case slices.ContainsFunc(decisions, isFirstRun): // a moved block has brought the state here
+		summary, detail := warningText(op.assumed, to, wireshare.Warning{Kind: wireshare.WarnFirstRun})
+		op.diags.Append(lifecycle.Conditional(diag.NewWarningDiagnostic(summary, detail), unknown...))
 	}
 	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
 		op.diags.Append(consentNeedsHost())
@@ -110,10 +114,9 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If you expected to find an authority, check the deployment ID and the "+
-			"store. %s If the inputs are right, restore that authority before applying: run "+
-			"terraform-provider-billet publish on %s.%s", detail, at, at.inEffect(), deployment,
-			lifecycle.AskAboutWorkspace, wireshare.ServingController, mountHint(m))
+			"trust a new authority. If you expected an authority, check the workspace, the deployment ID "+
+			"and the store.%s If it was lost: %s", detail, at, at.inEffect(), deployment, mountHint(m),
+			advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -198,6 +201,8 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	where, copies := at.String(), "Hosts keep their copies."+at.inEffect()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
+	} else if !w.Drops && !w.Carried && w.Other != w.Fingerprint {
+		copies = keptInStore(at.storeID) + " " + copies
 	}
 	if w.Drops {
 		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
@@ -221,6 +226,14 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 		text += " No node is cut off."
 	}
 	return text
+}
+
+// keptInStore says where a replaced document stays. The apply names the exact place.
+func keptInStore(at storeID) string {
+	if at.kind == inFile {
+		return "The old file is kept beside the store, with the suffix .superseded-TIME."
+	}
+	return "The store keeps the old authority as an earlier version."
 }
 
 // notRefreshed warns of a failed refresh. The warning omits the cause, because a plan that needs
@@ -332,14 +345,14 @@ func decisionDeferred(m model, undecided []string, choices []choice) diag.Diagno
 		"Decision is deferred until apply", detail)
 }
 
-// applyWarnings reports what an apply did to the host, even if the apply then failed.
+// applyWarnings reports what an apply installed and replaced, even if the apply then failed.
 func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diagnostics) {
 	for _, warning := range result.Decision.Warnings {
 		if warning.Kind == wireshare.WarnStateDirCreated || warning.Kind == wireshare.WarnStateDirOfRoot {
 			diags.AddWarning(warningText(m, destination{}, warning))
 		}
 	}
-	if result.Installed != "" {
+	if result.Installed != "" && !isFirstRun(result.Decision) {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
 			"running server keeps its old authority until you run:", result.Installed, m.dir())+
 			paste.Block("sudo systemctl restart billet-server"))
@@ -352,7 +365,42 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 		diags.AddWarning("Old authority files were moved aside", "The old files are now at:"+
 			paste.Block(result.MovedAside...)+"An old authority is kept with its private keys. "+remedy)
 	}
+	if result.Replaced.Fingerprint != "" {
+		diags.Append(replacedKept(m, result.Replaced, err))
+	}
 	return diags
+}
+
+// replacedKept says where the store keeps the authority that an apply has replaced.
+func replacedKept(m model, old wireshare.Replaced, failed error) diag.Diagnostic {
+	finding := "The apply replaced the authority at %s."
+	if failed != nil {
+		finding = "The failed apply may have replaced the authority at %s."
+	}
+	return diag.NewWarningDiagnostic("Replaced authority was kept", advice.Message{
+		Finding: fmt.Sprintf(finding, m.store()) + " The old authority is kept with its private keys.",
+		Facts: []advice.Fact{
+			{Label: "Replaced", Value: old.Fingerprint}, {Label: "Kept as", Value: old.Place()},
+		},
+		More: "To undo the replacement", Section: wireshare.GetReplacedBack,
+	}.String())
+}
+
+// copiesLeft names the copies of replaced authorities, which a deletion leaves in place.
+func copiesLeft(ctx context.Context, store wireshare.Store) diag.Diagnostics {
+	keeper, ok := store.(wireshare.CopyKeeper)
+	if !ok {
+		return nil
+	}
+	paths, err := keeper.Copies(ctx)
+	detail := "These copies hold private keys:" + paste.Block(paths...)
+	if err != nil {
+		detail = fmt.Sprintf("The copies, which hold private keys, could not be listed: %v. ", err)
+	} else if len(paths) == 0 {
+		return nil
+	}
+	return report.One(diag.NewWarningDiagnostic("Copies of replaced authorities are not deleted",
+		detail+"When to delete them: "+advice.Guides+"ca-repair.md#delete-old-keys"))
 }
 
 func storeLeftovers(names []string) diag.Diagnostic {

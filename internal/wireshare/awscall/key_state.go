@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -85,8 +86,8 @@ func (e *Error) keyRemedy() string {
 		return checkName
 	case KeyDenied:
 		if reads {
-			return "\n\nThe call needs " + e.Needs + ". KMS gives the same response for a deleted key: see " +
-				`"If the key is pending deletion" in the provider's guide "Stores and KMS keys"`
+			return "\n\nThe call needs " + e.Needs + ". KMS gives the same response for a deleted key: " +
+				advice.Guides + "stores.md#if-the-key-is-pending-deletion"
 		}
 		actions := cmp.Or(strings.Join(kmsAction.FindAllString(e.Needs, -1), ", "), "the call")
 		return checkName + ". If they are right, allow " + actions + " on that key, in the key's " +

@@ -14,8 +14,8 @@ import (
 )
 
 // Delete removes the file if it is still at the version read, and otherwise returns ErrChanged. A
-// missing file is a success. The lock file stays. An error after the removal lists the removal as
-// written.
+// missing file is a success. The lock file and the copies stay. An error after the removal lists
+// the removal as written.
 func (s *Store) Delete(ctx context.Context, read wireshare.Version) (wireshare.Deleted, error) {
 	deleted, err := await(ctx, s.path, func() (wireshare.Deleted, error) { return s.remove(ctx, read) })
 	if errors.Is(err, ErrNotResponding) {
@@ -34,7 +34,7 @@ func (s *Store) remove(
 		if _, err := os.Lstat(s.path); errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
-		if err := s.checkUnchanged(read); err != nil {
+		if _, err := s.readUnchanged(read); err != nil {
 			return err
 		}
 		if err := errors.Join(safefile.StepOf(ctx).Before("remove"), ctx.Err()); err != nil {
@@ -52,5 +52,5 @@ func (s *Store) remove(
 		}
 		return safefile.SyncDir(filepath.Dir(s.path))
 	})
-	return deleted, failure.AppendWrites(err, deleted.Sent)
+	return deleted, failure.AppendWrites(s.explainMount(err), deleted.Sent)
 }

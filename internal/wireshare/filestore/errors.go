@@ -5,6 +5,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 var (
@@ -19,6 +20,8 @@ var (
 	// ErrWindowsName says that a new file would be named after a whole Windows path.
 	ErrWindowsName = errors.New("the file's name is a Windows path; give the path at which this " +
 		"host mounts the store")
+	// ErrMountPoint says that the file is mounted alone, as is common in containers.
+	ErrMountPoint = errors.New("it is a mount point and cannot be replaced; mount its directory instead")
 	// ErrReadBackDiffers says that the file does not hold what was just written.
 	ErrReadBackDiffers = errors.New("the file's content differs from what was written")
 )
@@ -35,3 +38,23 @@ func (e *linkError) Error() string {
 func (e *linkError) Unwrap() error {
 	return &safefile.PathError{Path: e.path, Err: safefile.ErrSymlink}
 }
+
+// EmptyError says that the file has no content, as after touch or a failed redirection. The file may
+// have held an authority, so the store does not count as empty.
+type EmptyError struct {
+	Path string
+	// Mounted says that the file is a mount point. Docker mounts only a file that exists, so people
+	// create an empty file first.
+	Mounted bool
+}
+
+func (e *EmptyError) Error() string {
+	text := e.Path + ": the file is empty. Only if it has never held an authority, delete it"
+	if e.Mounted {
+		text += ". The file is also a mount point; mount its directory instead"
+	}
+	return text
+}
+
+// Unwrap returns wireshare.ErrDocument.
+func (e *EmptyError) Unwrap() error { return wireshare.ErrDocument }

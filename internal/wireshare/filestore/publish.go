@@ -13,11 +13,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// publish replaces the file under the lock if the precondition holds. An error says whether the
-// file was replaced, which is the case exactly if the rename took effect.
-func (s *Store) publish(
-	ctx context.Context, body []byte, rename func(temp, path string) error, precondition func() error,
-) error {
+// publish calls write under the lock, and write sets the outcome of its rename. An error says whether
+// the file was replaced, which is the case exactly if the rename took effect.
+func (s *Store) publish(ctx context.Context, write func(*failure.Outcome) error) error {
 	outcome, err := await(ctx, s.path, func() (outcome failure.Outcome, _ error) {
 		if err := s.checkNewName(); err != nil {
 			return outcome, err
@@ -25,13 +23,8 @@ func (s *Store) publish(
 		if err := s.checkFirstWrite(); err != nil {
 			return outcome, err
 		}
-		err := s.locked(ctx, func() error {
-			if err := precondition(); err != nil {
-				return err
-			}
-			return s.replace(ctx, body, rename, &outcome)
-		})
-		return outcome, err
+		err := s.locked(ctx, func() error { return write(&outcome) })
+		return outcome, s.explainMount(err)
 	})
 	if errors.Is(err, ErrNotResponding) {
 		outcome = failure.Unknown
@@ -55,7 +48,12 @@ func (s *Store) SwapAuthority(
 	if read == "" {
 		rename = safefile.RenameNew
 	}
-	return s.publish(ctx, body, rename, func() error { return s.checkUnchanged(read) })
+	return s.publish(ctx, func(outcome *failure.Outcome) error {
+		if _, err := s.readUnchanged(read); err != nil {
+			return err
+		}
+		return s.replace(ctx, body, rename, outcome)
+	})
 }
 
 // checkFirstWrite refuses to create the store where other users could read it. The check runs
@@ -68,16 +66,16 @@ func (s *Store) checkFirstWrite() error {
 	return nil
 }
 
-// checkUnchanged returns ErrChanged unless the file is still at the version read.
-func (s *Store) checkUnchanged(read wireshare.Version) error {
-	_, now, err := s.read()
+// readUnchanged returns the file's content, or ErrChanged unless the file is still at the version read.
+func (s *Store) readUnchanged(read wireshare.Version) ([]byte, error) {
+	body, now, err := s.read()
 	if err != nil && !errors.Is(err, wireshare.ErrNoAuthority) {
-		return err
+		return nil, err
 	}
 	if now != read {
-		return fmt.Errorf("%s: %w", s.path, wireshare.ErrChanged)
+		return nil, fmt.Errorf("%s: %w", s.path, wireshare.ErrChanged)
 	}
-	return nil
+	return body, nil
 }
 
 // locked runs do under the lock beside the file.
@@ -120,19 +118,11 @@ func (s *Store) replace(
 	if err := s.checkDestination(); err != nil {
 		return err
 	}
-	if err := s.clearStale(); err != nil {
+	temp, err := s.writeTemporary(ctx, body)
+	if err != nil {
 		return err
 	}
-	temp := s.temporary()
-	if err := safefile.CreateFile(temp, body, 0o600, step); err != nil {
-		if errors.Is(err, fs.ErrExist) {
-			return err // the file belongs to another writer, so it must stay
-		}
-		return errors.Join(err, removeOwn(temp))
-	}
-	// Check the new file's owner: a share with root squashing gives root's files to the user nobody,
-	// and every reader would refuse such a file.
-	if err := errors.Join(checkWriters(temp), step.Before("rename"), ctx.Err()); err != nil {
+	if err := errors.Join(step.Before("rename"), ctx.Err()); err != nil {
 		return errors.Join(err, removeOwn(temp))
 	}
 	*outcome = failure.Written
@@ -145,6 +135,11 @@ func (s *Store) replace(
 			return errors.Join(err, removeOwn(temp))
 		}
 	}
+	return s.syncAndVerify(step, body)
+}
+
+// syncAndVerify makes the file's name durable, and reads the file back.
+func (s *Store) syncAndVerify(step safefile.Step, body []byte) error {
 	if err := step.Before("sync directory"); err != nil {
 		return err
 	}

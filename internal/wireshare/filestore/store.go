@@ -11,9 +11,13 @@
 // The temporary file is NAME.billet-<16 random hexadecimal digits>.tmp, and is created exclusively.
 // The next publish removes, under the lock, the temporary files of killed runs: regular files with
 // such a name that belong to this user or to the directory's owner. No other file is ever removed.
+//
+// A file has no history, so SwapKeepingCopy keeps the old document as NAME.superseded-<UTC time>. No
+// later publish or deletion removes such a copy.
 package filestore
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -40,6 +44,7 @@ type Store struct {
 }
 
 var (
+	_ wireshare.CopyKeeper       = (*Store)(nil)
 	_ wireshare.Deleter          = (*Store)(nil)
 	_ wireshare.LeftoverReporter = (*Store)(nil)
 )
@@ -65,7 +70,7 @@ func (s *Store) Exposed() string {
 }
 
 // ReadAuthority returns the file's content, at most 1 MiB, with its hash as the Version. It returns
-// ErrNoAuthority if the directory exists and the file does not.
+// ErrNoAuthority if the directory exists and the file does not, and an *EmptyError for a blank file.
 func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, "", err
@@ -76,6 +81,9 @@ func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, e
 	}
 	found, err := await(ctx, s.path, func() (one content, err error) {
 		one.body, one.version, err = s.read()
+		if err == nil && len(bytes.TrimSpace(bytes.TrimPrefix(one.body, []byte("\uFEFF")))) == 0 {
+			err = &EmptyError{Path: s.path, Mounted: safefile.IsMountPoint(s.path)}
+		}
 		return one, err
 	})
 	return found.body, found.version, err

@@ -28,6 +28,26 @@ func (s *Store) temporary() string {
 	return s.path + tempInfix + hex.EncodeToString(random) + tempSuffix
 }
 
+// writeTemporary writes a new temporary file, and returns its path. The caller holds the lock.
+func (s *Store) writeTemporary(ctx context.Context, body []byte) (string, error) {
+	if err := s.clearStale(); err != nil {
+		return "", err
+	}
+	temp := s.temporary()
+	if err := safefile.CreateFile(temp, body, 0o600, safefile.StepOf(ctx)); err != nil {
+		if errors.Is(err, fs.ErrExist) {
+			return "", err // the file belongs to another writer, so it must stay
+		}
+		return "", errors.Join(err, removeOwn(temp))
+	}
+	// Check the new file's owner: a share with root squashing gives root's files to the user nobody,
+	// and every reader would refuse such a file.
+	if err := checkWriters(temp); err != nil {
+		return "", errors.Join(err, removeOwn(temp))
+	}
+	return temp, nil
+}
+
 // isTemporary reports whether a file name has the form that temporary returns.
 func (s *Store) isTemporary(name string) bool {
 	random, prefixed := strings.CutPrefix(name, filepath.Base(s.path)+tempInfix)
@@ -44,16 +64,18 @@ func (s *Store) Leftovers(ctx context.Context) []string {
 	return paths
 }
 
-// temporaries returns the sorted paths of the regular files that have a temporary name.
-func (s *Store) temporaries() ([]string, error) {
+func (s *Store) temporaries() ([]string, error) { return s.siblings(s.isTemporary) }
+
+// siblings returns the sorted paths of the regular files in the store's directory whose names match.
+func (s *Store) siblings(matches func(name string) bool) ([]string, error) {
 	dir := filepath.Dir(s.path)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, fmt.Errorf("list temporary files of interrupted runs: %w", err)
+		return nil, fmt.Errorf("list the store's directory: %w", err)
 	}
 	var paths []string
 	for _, entry := range entries {
-		if s.isTemporary(entry.Name()) && entry.Type().IsRegular() {
+		if matches(entry.Name()) && entry.Type().IsRegular() {
 			paths = append(paths, filepath.Join(dir, entry.Name()))
 		}
 	}
@@ -79,7 +101,7 @@ func (s *Store) clearStale() error {
 	return nil
 }
 
-// removeOwn removes a temporary file that this store created.
+// removeOwn removes a file that this store created and no longer needs.
 func removeOwn(path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("remove a temporary file: %w", err)

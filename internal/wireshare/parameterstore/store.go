@@ -67,7 +67,10 @@ type Store struct {
 	created atomic.Bool
 }
 
-var _ awssettings.Store = (*Store)(nil)
+var (
+	_ awssettings.Store       = (*Store)(nil)
+	_ wireshare.VersionKeeper = (*Store)(nil)
+)
 
 // New returns the store without contacting AWS. If config is invalid, every operation returns that
 // error.
@@ -105,6 +108,12 @@ func (p *parameter) version() wireshare.Version {
 		return ""
 	}
 	return wireshare.Version(fmt.Sprintf("%d@%d", p.number, p.modified))
+}
+
+// VersionID implements wireshare.VersionKeeper, and returns the version's number.
+func (s *Store) VersionID(read wireshare.Version) string {
+	number, _, _ := strings.Cut(string(read), "@")
+	return number
 }
 
 // get reads the version with that number, or the current version if number is 0. It returns nil

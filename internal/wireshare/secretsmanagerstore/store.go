@@ -94,6 +94,7 @@ func (s *Store) Account() string {
 }
 
 var (
+	_ wireshare.VersionKeeper    = (*Store)(nil)
 	_ awssettings.Store          = (*Store)(nil)
 	_ wireshare.RotationReporter = (*Store)(nil)
 	_ wireshare.LeftoverReporter = (*Store)(nil)

@@ -22,6 +22,9 @@ func (s *Store) LastRead() SecretVersion {
 	return SecretVersion{}
 }
 
+// VersionID implements wireshare.VersionKeeper.
+func (s *Store) VersionID(read wireshare.Version) string { return string(read) }
+
 // CurrentVersion returns the version at AWSCURRENT with one DescribeSecret, and never asks for the
 // value. A missing, empty or scheduled secret gives the same errors as in ReadAuthority.
 func (s *Store) CurrentVersion(ctx context.Context) (SecretVersion, error) {
