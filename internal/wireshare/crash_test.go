@@ -109,11 +109,30 @@ func failAtStep(t *testing.T, c crash, at int) bool {
 		must(t, lock.Release())
 		published := checkSides(t, c, h, where)
 		keysKept(t, dir, keys, where)
+		publishedKept(t, c, h, where)
 		// Observe waits when a write may be in progress, so only some steps are followed by a plan.
 		finish(t, c, h, settings, published, how == killed && at%5 == 1, where)
 		keysKept(t, dir, keys, where)
+		publishedKept(t, c, h, where)
 	}
 	return true
+}
+
+// publishedKept requires that the store or a copy holds what was published, and that no copy is torn.
+func publishedKept(t *testing.T, c crash, h crashSite, where string) {
+	t.Helper()
+	if c.published == nil {
+		return
+	}
+	copies, err := filestore.New(h.path).Copies(t.Context())
+	must(t, err)
+	kept := false
+	for _, path := range append(copies, h.path) {
+		kept = onlyPublished(t, path, where).Files().Equal(c.published.Files()) || kept
+	}
+	if !kept {
+		t.Errorf("%s: the published authority is lost", where)
+	}
 }
 
 // checkVerdict requires that billet would use the old authority, use the new authority, or refuse

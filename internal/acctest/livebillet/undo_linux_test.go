@@ -104,6 +104,7 @@ func TestUndo_RestoresAnAWSStoreFromItsHistoryAfterRetiring(t *testing.T) {
 				"AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test-secret-key",
 				"AWS_REGION=eu-west-1", "AWS_DEFAULT_REGION=eu-west-1")
 			o.provision(h)
+			o.values["REGION"] = "eu-west-1"
 			const restoreHeading = "Restore a damaged store"
 			block := blockOf(t, "stores", restoreHeading, "aws ssm")
 			o.values["NAME"], o.values["VERSION"], o.values["KEY"] = place+"/node-wire-authority", "1", "alias/aws/ssm"

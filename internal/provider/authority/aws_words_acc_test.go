@@ -100,7 +100,7 @@ func TestAccAWSWords_KeyDeniedAtAReadMayBeDeleted(t *testing.T) {
 			c.Proxy.Heal()
 			c.Proxy.Inject(fault)
 			wantAdvice(t, []string{errorOf(s.Plan(harness.Refused)), k.host("status"), k.host("adopt"), k.host("publish")},
-				[]string{"kms:Decrypt", "same response for a deleted key", "If the key is pending deletion"})
+				[]string{"kms:Decrypt", "same response for a deleted key", "#if-the-key-is-pending-deletion"})
 		}
 		c.Proxy.Heal()
 		c.Proxy.Inject(moto.Deny(p.Read))

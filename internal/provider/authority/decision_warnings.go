@@ -29,7 +29,7 @@ func choiceWarnings(
 		for _, warning := range candidate.decision.Warnings {
 			summary, detail := warningText(m, at, warning)
 			if warning.Kind == wireshare.WarnMint {
-				detail = firstRunNote(m, candidate.decision) + detail
+				detail = firstRunNote(candidate.decision) + detail
 			}
 			text := diag.NewWarningDiagnostic(summary, detail)
 			switch outcome := statesOutcome(warning.Kind); {
@@ -51,11 +51,11 @@ func isFirstRun(d wireshare.Decision) bool {
 }
 
 // firstRunNote begins the warning of a mint or an adoption, so that a first create warns only once.
-func firstRunNote(m model, d wireshare.Decision) string {
+func firstRunNote(d wireshare.Decision) string {
 	if !isFirstRun(d) {
 		return ""
 	}
-	return "The plan found no deployment-id in " + m.dir() + ", so applying writes that file. "
+	return "billet has not run on this host yet, so applying writes deployment-id. "
 }
 
 // createWarning says which existing authority a new instance will use. accepted is the fingerprint
@@ -76,7 +76,7 @@ func createWarning(
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
 				"%sNothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
 					"that manages this store shares that authority.",
-				firstRunNote(m, decision), decision.Fingerprint, at))
+				firstRunNote(decision), decision.Fingerprint, at))
 		}
 		diags.Append(lifecycle.Conditional(warning, unknown...))
 	}

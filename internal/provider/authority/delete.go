@@ -54,7 +54,9 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	default:
 		op.claims.RecordPrior(claims.IDs{copyID}, prior)
 	}
-	op.diags.Append(copiesLeft(ctx, store)...)
+	if keeper, ok := store.(wireshare.CopyKeeper); ok {
+		op.diags.Append(copiesLeft(keeper.Copies(ctx))...)
+	}
 	return nil
 }
 

@@ -259,7 +259,7 @@ func TestAccCompatKMS_GuideKeepsTheAuthorityReadable(t *testing.T) {
 		t.Log("2. Change")
 		k.kms.Grant(moto.NoAccess)
 		failed := apply(1, "new", oldBlock, newBlock)
-		harness.Wants(t, failed, keyNotChanged, "put the key back in the configuration", "Change the KMS key")
+		harness.Wants(t, failed, keyNotChanged, "put the key back in the configuration", "#change-the-kms-key")
 		s.Configure(config("new", newBlock)) // the first command shows if the old key was not kept
 		harness.Wants(t, s.Run(0, strings.Fields(firstPasted(failed))[1:]...), "aws_kms_key.old will be destroyed")
 		k.wantReadableUnder(oldKey)

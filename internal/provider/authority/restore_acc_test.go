@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -72,10 +74,13 @@ func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 	}
 }
 
-// storesGuide returns the only block of the stores guide that contains text.
+// inOtherRegion begins a script whose commands must name the store's region themselves.
+const inOtherRegion = "export AWS_REGION=us-east-2 AWS_DEFAULT_REGION=us-east-2\n"
+
+// storesGuide returns the only block of the stores guide that contains text, with the region filled in.
 func storesGuide(t *testing.T, text string) string {
 	t.Helper()
-	return manual.Guide(t, "stores").CodeWith(text)
+	return strings.ReplaceAll(manual.Guide(t, "stores").CodeWith(text), "REGION", harness.TestRegion)
 }
 
 // The history holds the overlap, with its retired key, and the authority in use.
@@ -108,7 +113,7 @@ func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) 
 		for i, version := range versions {
 			fill := strings.NewReplacer("NAME", name, "CURRENT_VERSION", current, "VERSION", version,
 				"KEY", "alias/aws/ssm", "/var/lib/billet/server", paste.Quote(controller))
-			printed := runPasted(t, c.Proxy.URL, fill.Replace(storesGuide(t, "check() {")+restore))
+			printed := runPasted(t, c.Proxy.URL, inOtherRegion+fill.Replace(storesGuide(t, "check() {")+restore))
 			harness.WantsNot(t, printed, "LS0tLS1")
 			if restored := c.PublishedDocument(p) != damaged; restored != (i == len(versions)-1) {
 				t.Fatalf("version %d: restored is %t:\n%s", i+1, restored, printed)
@@ -138,6 +143,26 @@ func TestAccCreate_SaysWhetherItMintsOrAdopts(t *testing.T) {
 	}
 	s.ApplySaved(0)
 	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+}
+
+func TestAccFirstCreate_WarnsOnce(t *testing.T) {
+	t.Parallel()
+	withHosts := harness.NewFleet(t)
+	configs := []string{omitStateDir(harness.NewFleet(t).Config("", ""))}
+	for range 2 { // the first host mints, and the second host adopts
+		dir := t.TempDir()
+		if os.Geteuid() == 0 { // a state directory of root has its own warning
+			prepare(t, os.Chown(dir, 65534, 65534))
+		}
+		configs = append(configs, withHosts.Config(dir, ""))
+	}
+	for _, config := range configs {
+		s := harness.NewSession(t, config)
+		output := s.Plan(harness.Changes) + s.ApplySaved(0)
+		if summaries := slices.Compact(regexp.MustCompile("Warning: .*").FindAllString(output, -1)); len(summaries) != 1 {
+			t.Errorf("%q, want one warning for%s", summaries, config)
+		}
+	}
 }
 
 // With -replace, the first plan does not know of the replacement, and Terraform drops the warnings

@@ -278,7 +278,7 @@ func TestAccWireAuthority_AsksForRestartOnlyAfterChangingHost(t *testing.T) {
 	f := harness.NewFleet(t)
 	dir := f.Host()
 	s := harness.NewSession(t, f.Config(dir, ""))
-	harness.Wants(t, s.Apply(0), restartWarning) // mints
+	harness.WantsNot(t, s.Apply(0), restartWarning) // mints where billet has not run
 	removeTree(t, f.Store)
 	harness.WantsNot(t, s.Apply(0), restartWarning) // publishes
 	removeTree(t, dir)

@@ -115,8 +115,8 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
 			"trust a new authority. If you expected an authority, check the workspace, the deployment ID "+
-			"and the store.%s If it was lost: %s", detail, at, at.inEffect(), deployment, mountHint(m),
-			advice.Guides+"ca-repair.md#a-lost-store")
+			"and the store.%s If the authority was lost: %s", detail, at, at.inEffect(), deployment,
+			mountHint(m), advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
@@ -387,12 +387,7 @@ func replacedKept(m model, old wireshare.Replaced, failed error) diag.Diagnostic
 }
 
 // copiesLeft names the copies of replaced authorities, which a deletion leaves in place.
-func copiesLeft(ctx context.Context, store wireshare.Store) diag.Diagnostics {
-	keeper, ok := store.(wireshare.CopyKeeper)
-	if !ok {
-		return nil
-	}
-	paths, err := keeper.Copies(ctx)
+func copiesLeft(paths []string, err error) diag.Diagnostics {
 	detail := "These copies hold private keys:" + paste.Block(paths...)
 	if err != nil {
 		detail = fmt.Sprintf("The copies, which hold private keys, could not be listed: %v. ", err)

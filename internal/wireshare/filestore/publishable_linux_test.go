@@ -1,6 +1,7 @@
 package filestore_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -8,23 +9,43 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
 // A file that is itself a mount point, as is common in containers, cannot be replaced.
-func TestCheckPublish_RefusesMountedFile(t *testing.T) {
+func TestMountedFile_IsNamedByEveryWrite(t *testing.T) {
 	path, source := filepath.Join(t.TempDir(), "published.json"), filepath.Join(t.TempDir(), "source")
 	must(t, os.WriteFile(path, nil, 0o600))
 	must(t, os.WriteFile(source, nil, 0o600))
-	store := filestore.New(path)
+	store, dir := filestore.New(path), filepath.Dir(path)
 	must(t, store.CheckPublish(t.Context(), 1))
-	if err := syscall.Mount(source, path, "", syscall.MS_BIND, ""); err != nil {
+	if err := syscall.Mount(dir, dir, "", syscall.MS_BIND, ""); err != nil {
 		programs.Missing(t, "permission to mount: %v", err)
 	}
-	err := store.CheckPublish(t.Context(), 1)
-	must(t, syscall.Unmount(path, 0))
-	if err == nil || !strings.Contains(err.Error(), "mount its directory instead") {
-		t.Error(err)
+	t.Cleanup(func() { must(t, syscall.Unmount(dir, syscall.MNT_DETACH)) })
+	must(t, syscall.Mount(source, path, "", syscall.MS_BIND, ""))
+	_, _, err := store.ReadAuthority(t.Context())
+	if empty, ok := errors.AsType[*filestore.EmptyError](err); !ok || !empty.Mounted {
+		t.Errorf("read of the empty file: %v", err)
+	}
+
+	must(t, os.WriteFile(source, []byte("old"), 0o600))
+	_, version, err := store.ReadAuthority(t.Context())
+	must(t, err)
+	for _, flag := range []uintptr{syscall.MS_RDONLY, 0} { // a container's root is often read-only
+		must(t, syscall.Mount("", dir, "", syscall.MS_REMOUNT|syscall.MS_BIND|flag, ""))
+		_, copyErr := supersede(t.Context(), store, "new")
+		_, deleteErr := store.Delete(t.Context(), version)
+		for call, err := range map[string]error{"plan": store.CheckPublish(t.Context(), 1), "copy": copyErr,
+			"delete": deleteErr, "swap": store.SwapAuthority(t.Context(), []byte("new"), version)} {
+			if !errors.Is(err, filestore.ErrMountPoint) || failure.WritesOf(err).MayHaveWritten() {
+				t.Errorf("%s with mount flag %d: %v", call, flag, err)
+			}
+		}
+	}
+	if left := names(t, dir); left != "published.json published.json.lock" || read(t, path) != "old" {
+		t.Errorf("the file changed, or files were left: %s", left)
 	}
 }
 

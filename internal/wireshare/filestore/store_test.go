@@ -354,3 +354,14 @@ func TestPublish_LeavesCompleteFileAfterFailureAtAnyStep(t *testing.T) {
 
 // errorOf is the error of a deletion.
 func errorOf(_ wireshare.Deleted, err error) error { return err }
+
+func TestReadAuthority_BlankFileIsNamedAndIsNotAnEmptyStore(t *testing.T) {
+	store, path := newStore(t)
+	for _, content := range []string{"", "\n", " \r\n", "\uFEFF\r\n"} {
+		must(t, os.WriteFile(path, []byte(content), 0o600))
+		_, _, err := store.ReadAuthority(t.Context())
+		if empty, ok := errors.AsType[*filestore.EmptyError](err); !ok || empty.Mounted || errors.Is(err, wireshare.ErrNoAuthority) {
+			t.Errorf("%q: %v", content, err)
+		}
+	}
+}
