@@ -34,7 +34,8 @@ func (b *blame) reset(secret *corev1.Secret) {
 	b.known, b.latest = managedFields(secret), ""
 }
 
-// observe takes the newest unknown entry from a version of the Secret, which may be nil.
+// observe blames the manager of the newest managedFields entry that has changed since reset. The
+// Secret may be nil.
 func (b *blame) observe(secret *corev1.Secret) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -8,9 +8,16 @@ import (
 // that are available to write, the primary key first, and may be empty.
 //
 // Only AllowReplacing, Rotate and Promote can change an accepted primary key. Decide also refuses
-// what the API server would refuse, so that the plan fails and not the apply. RemedyOf returns a
-// refusal's remedy.
+// what the API server would refuse, so that the plan fails and not the apply.
 func Decide(observed Observation, supplied []string, in Input) (Action, error) {
+	action, err := chooseAction(observed, supplied, in)
+	if err != nil {
+		return Keep, &ObservedError{Err: err, Found: observed, Input: new(in)}
+	}
+	return action, nil
+}
+
+func chooseAction(observed Observation, supplied []string, in Input) (Action, error) {
 	decide := decideExisting
 	if observed.Primary() == "" {
 		decide = decideMissing
@@ -18,29 +25,24 @@ func Decide(observed Observation, supplied []string, in Input) (Action, error) {
 	action, err := decide(observed, supplied, in)
 	switch {
 	case err != nil:
-		return Keep, withRemedy(err, observed, supplied, in)
+		return Keep, err
 	case observed.Terminating() && (action != Keep || in.Settings.Relabel):
 		return Keep, deletingError(observed)
 	case observed.Immutable && action.Writes():
-		return Keep, &ImmutableError{
-			Namespace: observed.Namespace, Name: observed.Name, UID: observed.UID, Live: observed.Primary(),
-		}
+		return Keep, &ImmutableError{Namespace: observed.Namespace, Name: observed.Name, Live: observed.Primary()}
 	}
-	if err := checkReviewed(observed, action, Arrange(action, observed.Fingerprints, supplied, in), in); err != nil {
-		return Keep, err
-	}
-	return action, nil
+	return action, checkReviewed(observed, action, Arrange(action, observed.Fingerprints, supplied, in), in)
 }
 
 // checkReviewed fails if the action, which leaves the keys in after, is not what the plan showed.
 func checkReviewed(observed Observation, action Action, after []string, in Input) error {
 	reviewed := in.Reviewed
 	if reviewed.Primary != "" && reviewed.Primary != Primary(after) || reviewed.NewKey && action == Accept {
-		return &ChangedError{Identity: identify(observed, in.Prior), Planned: reviewed.Primary, Live: observed.Primary()}
+		return &ChangedError{Planned: reviewed.Primary, Live: observed.Primary()}
 	}
 	removed := Without(observed.Fingerprints, after)
 	if unreviewed := Without(removed, reviewed.Found); len(reviewed.Found) > 0 && len(unreviewed) > 0 {
-		return &ChangedError{Identity: identify(observed, in.Prior), Live: observed.Primary(), Added: unreviewed}
+		return &ChangedError{Live: observed.Primary(), Added: unreviewed}
 	}
 	return nil
 }
@@ -59,7 +61,7 @@ func decideExisting(observed Observation, supplied []string, in Input) (Action, 
 	case (accepted == found || undoes) && settings.Promote != "" && settings.Promote != found:
 		return decidePromotion(observed, in)
 	case !settings.allowsPrimary(found):
-		return Keep, &PinnedError{Identity: identify(observed, in.Prior), Pinned: settings.Pinned, Live: found}
+		return Keep, &PinnedError{Pinned: settings.Pinned, Live: found}
 	case accepted == "" && settings.Promote != "" && !holdsPromoted:
 		return Keep, &PromoteError{Promote: settings.Promote, Live: observed.Fingerprints}
 	case accepted == "":
@@ -94,9 +96,7 @@ func decideRotation(observed Observation, supplied []string, in Input) (Action, 
 	case slices.Equal(observed.Fingerprints, after) || bringsNoKey:
 		return Keep, &SameKeysError{Live: found}
 	case !settings.allowsPrimary(Primary(after)):
-		return Keep, &PinnedError{
-			Identity: identify(observed, in.Prior), Pinned: settings.Pinned, Live: found, Rotation: true,
-		}
+		return Keep, &PinnedError{Pinned: settings.Pinned, Live: found, Rotation: true}
 	}
 	return action, nil
 }
@@ -107,10 +107,7 @@ func decidePromotion(observed Observation, in Input) (Action, error) {
 	case !slices.Contains(observed.Fingerprints, settings.Promote):
 		return Keep, &PromoteError{Promote: settings.Promote, Live: observed.Fingerprints}
 	case !settings.allowsPrimary(settings.Promote):
-		return Keep, &PinnedError{
-			Identity: identify(observed, in.Prior), Pinned: settings.Pinned, Live: observed.Primary(),
-			Promote: settings.Promote,
-		}
+		return Keep, &PinnedError{Pinned: settings.Pinned, Live: observed.Primary(), Promote: settings.Promote}
 	}
 	return Promote, nil
 }
@@ -133,15 +130,13 @@ func decideMissing(observed Observation, supplied []string, in Input) (Action, e
 	case lost == settings.AllowReplacing:
 		action = Replace
 	default:
-		return Keep, &GoneError{
-			Identity: identify(observed, in.Prior), Accepted: lost, Pinned: !settings.allowsPrimary(offered),
-		}
+		return Keep, &GoneError{Accepted: lost}
 	}
 	// Promote may name the key that is written, or be left over from before the key was lost.
 	promotesOther := settings.Promote != "" && settings.Promote != offered && settings.Promote != lost
 	switch {
 	case !settings.allowsPrimary(offered):
-		return Keep, &PinnedError{Identity: identify(observed, in.Prior), Pinned: settings.Pinned}
+		return Keep, &PinnedError{Pinned: settings.Pinned}
 	case action != Restore && promotesOther:
 		return Keep, &PromoteError{Promote: settings.Promote}
 	}

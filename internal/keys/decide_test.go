@@ -27,7 +27,7 @@ func TestDecide_MatchesTheDecisionTable(t *testing.T) {
 		"a pin without a key to put":            {"", "", Input{Settings: Settings{Pinned: f}}, 0, &PinnedError{Pinned: f, Live: ""}},
 		"a pin with that key at hand":           {"", f, Input{Settings: Settings{Pinned: f}}, Provide, nil},
 		"gone is refused":                       {"", "", Input{Prior: Prior{Accepted: f}}, 0, &GoneError{Accepted: f}},
-		"gone, and pinned":                      {"", "", Input{Prior: Prior{Accepted: f}, Settings: Settings{Pinned: f}}, 0, &GoneError{Accepted: f, Pinned: true}},
+		"gone, and pinned":                      {"", "", Input{Prior: Prior{Accepted: f}, Settings: Settings{Pinned: f}}, 0, &GoneError{Accepted: f}},
 		"gone, and another at hand is pinned":   {"", s, Input{Prior: Prior{Accepted: f}, Settings: Settings{Pinned: s}}, 0, &GoneError{Accepted: f}},
 		"gone with other keys at hand":          {"", s, Input{Prior: Prior{Accepted: f}}, 0, &GoneError{Accepted: f}},
 		"gone with that key at hand":            {"", f, Input{Prior: Prior{Accepted: f}}, Restore, nil},
@@ -239,11 +239,12 @@ func sameKeys(one, other []string) bool {
 // refusalOf strips the remedy, which a refusal by the pin must carry.
 func refusalOf(t *testing.T, err error) error {
 	t.Helper()
-	if remedied, ok := errors.AsType[remediedError](err); ok {
-		return remedied.Unwrap()
+	observed, ok := errors.AsType[*ObservedError](err)
+	if !ok {
+		if err != nil {
+			t.Errorf("the refusal does not say what was found: %v", err)
+		}
+		return err
 	}
-	if errors.As(err, new(*PinnedError)) {
-		t.Errorf("no remedy for: %v", err)
-	}
-	return err
+	return observed.Err
 }

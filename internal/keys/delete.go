@@ -140,7 +140,7 @@ func (d *removal) attempt(ctx context.Context, secret *corev1.Secret) (Deleted, 
 		return pendingDeletion(secret), nil
 	}
 	if !same || found.Primary() != d.Accepted {
-		return Deleted{}, d.notAccepted(secret, found)
+		return Deleted{}, &ObservedError{Err: d.notAccepted(secret, found), Found: observe(secret, keys)}
 	}
 	d.keys = found
 	if err := d.checkMayWrite(ctx); err != nil {

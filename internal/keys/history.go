@@ -180,11 +180,8 @@ type Prior struct {
 	// AcceptedUID affects no decision. It lets a message tell a changed key from a recreated Secret
 	// or a different cluster.
 	AcceptedUID types.UID
-	// Previous is the primary key before Accepted. It affects no decision, only the remedy.
+	// Previous is the primary key before Accepted. It affects no decision, only the message.
 	Previous string
-	// OtherSecret is the namespace/name in the state, if the resource now names a different Secret. It
-	// affects no decision, only the remedy.
-	OtherSecret string
 	// LastSeen is the key in use, if that key is not Accepted.
 	LastSeen string
 	// NeverRead is History.NeverRead.

@@ -38,8 +38,6 @@ type Settings struct {
 	// PromoteChanged is true if Promote was set in this run, and is not left over from an earlier
 	// run. Promote then also undoes a rotation that was never accepted.
 	PromoteChanged bool
-	// SpentPromote is the key that a spent promote_key names. It affects no decision, only the remedy.
-	SpentPromote string
 	// Relabel is true if labels or annotations are to change.
 	Relabel bool
 }

@@ -109,12 +109,12 @@ func (r Request) decide(observed Observation) (Action, *Keyring, error) {
 // checkRestored fails if the restored primary key is not the pinned key or the planned key. The
 // keys stay in the Secret, because refusing to restore them would have lost them.
 func checkRestored(restored Observation, in Input) error {
-	identity, primary := identify(restored, in.Prior), restored.Primary()
+	primary := restored.Primary()
 	switch {
 	case !in.Settings.allowsPrimary(primary):
-		return withRemedy(&PinnedError{Identity: identity, Pinned: in.Settings.Pinned, Live: primary}, restored, nil, in)
+		return &ObservedError{&PinnedError{Pinned: in.Settings.Pinned, Live: primary}, restored, &in}
 	case in.Reviewed.Primary != "" && in.Reviewed.Primary != primary:
-		return &ChangedError{Identity: identity, Planned: in.Reviewed.Primary, Live: primary}
+		return &ObservedError{&ChangedError{Planned: in.Reviewed.Primary, Live: primary}, restored, &in}
 	}
 	return nil
 }

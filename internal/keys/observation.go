@@ -2,6 +2,9 @@ package keys
 
 import (
 	"context"
+	"maps"
+	"regexp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -39,6 +42,8 @@ type Observation struct {
 	Labels, Annotations map[string]string
 	// Controller is the owner whose controller manages the Secret, as "Kind/name", or "".
 	Controller string
+	// OtherEntries names the data entries that Antrea does not read, if the Secret holds no valid key.
+	OtherEntries []string
 }
 
 // Primary returns the fingerprint of the key that agents encrypt with, or "" if there is no key.
@@ -127,20 +132,36 @@ func keysOf(secret *corev1.Secret) ([][]byte, error) {
 	if secret == nil {
 		return nil, nil
 	}
-	data := secret.Data[dataEntry]
-	if len(data) > 0 {
+	var refusal error
+	switch data := secret.Data[dataEntry]; {
+	case len(data) > 0:
 		keys, err := ParseKeys(data)
-		if err != nil {
-			return nil, &InvalidError{
-				Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID, Controller: controllerOf(secret), Err: err,
-			}
+		if err == nil {
+			return keys, nil
 		}
-		return keys, nil
+		refusal = &InvalidError{Namespace: secret.Namespace, Name: secret.Name, Err: err}
+	case isImmutable(secret):
+		refusal = &ImmutableError{Namespace: secret.Namespace, Name: secret.Name}
+	default:
+		return nil, nil
 	}
-	if isImmutable(secret) {
-		return nil, &ImmutableError{Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID}
+	return nil, &ObservedError{Err: refusal, Found: observe(secret, nil)}
+}
+
+// keyInName matches the base64 of the shortest key, without its padding. kubectl's --from-literal and
+// --from-env-file split a bare key at its padding, and so make the key the entry's name.
+var keyInName = regexp.MustCompile(`[A-Za-z0-9]{22,}`)
+
+func otherEntries(secret *corev1.Secret) []string {
+	const limit = 5 // a different program's Secret can have hundreds of entries
+	names := Without(slices.Sorted(maps.Keys(secret.Data)), []string{dataEntry})
+	if len(names) > limit {
+		names = append(names[:limit], "...")
 	}
-	return nil, nil
+	for i, name := range names {
+		names[i] = keyInName.ReplaceAllString(name, "(redacted)")
+	}
+	return names
 }
 
 func isImmutable(secret *corev1.Secret) bool { return secret.Immutable != nil && *secret.Immutable }
@@ -166,6 +187,8 @@ func observe(secret *corev1.Secret, keys [][]byte) Observation {
 	}
 	if len(keys) > 0 {
 		observed.PrimaryBits = 8 * len(keys[0])
+	} else {
+		observed.OtherEntries = otherEntries(secret)
 	}
 	return observed
 }

@@ -8,6 +8,18 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// ObservedError adds to a refusal what the refusal was decided from.
+type ObservedError struct {
+	Err   error
+	Found Observation
+	// Input is nil if the Secret alone caused the refusal.
+	Input *Input
+}
+
+func (e *ObservedError) Error() string { return e.Err.Error() }
+
+func (e *ObservedError) Unwrap() error { return e.Err }
+
 // Identity compares the Secret that was found with the Secret whose key was accepted. If the UIDs
 // differ, the key was not rotated: the Secret was recreated, or this is a different cluster.
 type Identity struct {
@@ -15,12 +27,6 @@ type Identity struct {
 	AcceptedUID types.UID
 	// LiveUID is "" if the Secret does not exist.
 	LiveUID types.UID
-	// Controller is the owner that controls the live Secret, as "Kind/name", or "".
-	Controller string
-}
-
-func identify(observed Observation, prior Prior) Identity {
-	return Identity{AcceptedUID: prior.AcceptedUID, LiveUID: observed.UID, Controller: observed.Controller}
 }
 
 // Recreated reports whether both UIDs are known and differ.
@@ -30,7 +36,6 @@ func (i Identity) Recreated() bool {
 
 // PinnedError refuses a primary key that is not the pinned key.
 type PinnedError struct {
-	Identity
 	Pinned string
 	// Live is the Secret's primary key. It is "" if the Secret has none and the pinned key is not supplied.
 	Live string
@@ -53,22 +58,11 @@ func (e *PinnedError) Error() string {
 	return fmt.Sprintf("the primary key is pinned to %s, and the Secret holds %s", e.Pinned, e.Live)
 }
 
-// GoneError refuses to write a new key in place of a lost key, which agents still use. Identity tells
-// an emptied Secret from a recreated Secret and from a missing Secret.
-type GoneError struct {
-	Identity
-	Accepted string
-	// Pinned is true if the pin would refuse the new key even with a consent.
-	Pinned bool
-}
+// GoneError refuses to write a new key in place of a lost key, which agents still use.
+type GoneError struct{ Accepted string }
 
 func (e *GoneError) Error() string {
-	text := "the key is gone; the last accepted primary key is " + e.Accepted
-	if e.Recreated() {
-		text += fmt.Sprintf(". The Secret has UID %s instead of %s: "+
-			"it was recreated, or this is another cluster", e.LiveUID, e.AcceptedUID)
-	}
-	return text
+	return "the key is gone; the last accepted primary key is " + e.Accepted
 }
 
 // SameKeysError refuses a rotation to the keys that the Secret already holds.
@@ -107,7 +101,6 @@ func (e *PromoteError) Error() string {
 
 // ChangedError stops an apply whose reviewed plan is no longer what would happen.
 type ChangedError struct {
-	Identity
 	// Planned is the primary key that the plan showed, or "" if the plan was to write a new key.
 	Planned string
 	// Live is the primary key found now; "" when there is none.
@@ -131,7 +124,6 @@ func (e *ChangedError) Error() string {
 // ImmutableError refuses to change the keys of an immutable Secret, as the API server would.
 type ImmutableError struct {
 	Namespace, Name string
-	UID             types.UID
 	// Live is the Secret's primary key, or "" if there is none.
 	Live string
 }
@@ -151,10 +143,7 @@ func (e *ImmutableError) Unwrap() error { return ErrInvalidSecret }
 // InvalidError refuses a Secret whose data is not a list of keys.
 type InvalidError struct {
 	Namespace, Name string
-	UID             types.UID
-	// Controller is the owner that controls the Secret, as "Kind/name", or "".
-	Controller string
-	Err        error
+	Err             error
 }
 
 func (e *InvalidError) Error() string {
@@ -168,19 +157,15 @@ func (e *InvalidError) Unwrap() []error { return []error{ErrInvalidSecret, e.Err
 // it is about to be deleted.
 type DeletingError struct {
 	Namespace, Name string
-	UID             types.UID
-	// Live is the Secret's primary key, or "" if the Secret holds no valid key.
-	Live  string
-	Since time.Time
+	Since           time.Time
 	// Finalizers lists what the deletion still waits for.
 	Finalizers []string
 }
 
-func deletingError(observed Observation) *DeletingError {
-	return &DeletingError{
-		Namespace: observed.Namespace, Name: observed.Name, UID: observed.UID, Live: observed.Primary(),
-		Since: observed.Deleting, Finalizers: observed.Finalizers,
-	}
+func deletingError(observed Observation) error {
+	return &ObservedError{Found: observed, Err: &DeletingError{
+		Namespace: observed.Namespace, Name: observed.Name, Since: observed.Deleting, Finalizers: observed.Finalizers,
+	}}
 }
 
 func (e *DeletingError) Error() string {

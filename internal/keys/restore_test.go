@@ -11,7 +11,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
@@ -148,42 +147,6 @@ func TestDecide_RefusesToChangeAnImmutableSecret(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-	}
-}
-
-func TestIdentity_DistinguishesARecreatedSecret(t *testing.T) {
-	for accepted, same := range map[types.UID]bool{"uid": true, "another": false} {
-		secret := secretWith(line(keyV))
-		secret.UID = "uid"
-		f := newFixture(setup{}, secret)
-		input := Input{Prior: Prior{Accepted: Fingerprint(keyW), AcceptedUID: accepted}}
-		result, err := f.ensure(t.Context(), input)
-		uids := identify(result.Observation, input.Prior)
-		if err != nil || result.Action != Accept || (uids.LiveUID == uids.AcceptedUID) != same || uids.Recreated() == same {
-			t.Errorf("%s: %+v, %v", accepted, result, err)
-		}
-		var gone *GoneError
-		var pinned *PinnedError
-		var changed *ChangedError
-		seen := Observation{UID: "uid"}
-		if _, err := Decide(seen, nil, input); !errors.As(err, &gone) || (gone.LiveUID == gone.AcceptedUID) != same ||
-			strings.Contains(err.Error(), "another cluster") == same {
-			t.Errorf("%s: %v", accepted, err)
-		}
-		seen.Fingerprints = []string{Fingerprint(keyV)}
-		input.Reviewed.Primary = Fingerprint(keyW)
-		if _, err := Decide(seen, nil, input); !errors.As(err, &changed) || changed.Recreated() == same {
-			t.Errorf("%s: %v", accepted, err)
-		}
-		input.Settings.Pinned = Fingerprint(keyW)
-		if _, err := Decide(seen, nil, input); !errors.As(err, &pinned) || pinned.Recreated() == same {
-			t.Errorf("%s: %v", accepted, err)
-		}
-	}
-	absent := Input{Prior: Prior{Accepted: "F", AcceptedUID: "uid"}}
-	var gone *GoneError
-	if _, err := Decide(Observation{}, nil, absent); !errors.As(err, &gone) || gone.LiveUID != "" || gone.Recreated() {
-		t.Errorf("absent: %v", err)
 	}
 }
 

@@ -3,6 +3,7 @@ package memberlist
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
@@ -40,19 +41,22 @@ func (r *secret) checkAgents(
 }
 
 // awaitAgents waits for every agent after a change that needs every agent.
-func (r *secret) awaitAgents(ctx context.Context, in instance, c keys.PrimaryChange) error {
+func (op *operation) awaitAgents(ctx context.Context, in instance, c keys.PrimaryChange) error {
 	if !in.needsAgents(c) {
 		return nil
 	}
-	cluster, err := r.connections.Cluster(in.config.Kubernetes)
+	cluster, err := op.connections.Cluster(in.config.Kubernetes)
 	if err == nil {
 		err = agents.Await(ctx, cluster)
 	}
-	if err != nil {
-		return &unconfirmedError{
-			error: err, change: c, interrupted: errors.Is(ctx.Err(), context.Canceled)}
+	if err == nil {
+		return nil
 	}
-	return nil
+	ending := "timeouts.update ran out"
+	if errors.Is(ctx.Err(), context.Canceled) {
+		ending = "the apply was interrupted"
+	}
+	return &unconfirmedError{err, c, slices.Contains(op.plan.liveKeys(), c.Before), ending}
 }
 
 // agentsRefusal stops a change before its write, because an agent is silent or may be silent.
@@ -64,8 +68,10 @@ func (e *agentsRefusal) Unwrap() error { return e.error }
 // state must record the new key despite the error, or the trigger would ask for a rotation again.
 type unconfirmedError struct {
 	error
-	change      keys.PrimaryChange
-	interrupted bool
+	change     keys.PrimaryChange
+	keptOldKey bool
+	// ending says what ended the wait.
+	ending string
 }
 
 func (e *unconfirmedError) Unwrap() error { return e.error }

@@ -4,59 +4,52 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/agents"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
-// agentsDiagnostic explains an error of require_healthy_agents. It returns nil for other errors.
-func (in instance) agentsDiagnostic(err error) diag.Diagnostic {
-	if unconfirmed, ok := errors.AsType[*unconfirmedError](err); ok {
-		return in.agentsUnconfirmed(unconfirmed)
+// agentsUnchecked explains heartbeats that could not be read. It returns nil for other errors.
+func (in instance) agentsUnchecked(err error) diag.Diagnostic {
+	switch written := as[*unconfirmedError](err); {
+	case is[*agents.SilentError](err):
+	case written != nil:
+		return errorAt(agentsAttribute, "Antrea agents were not checked after the key change",
+			"%s and the state have key %s in place of %s. When %s, the agents' heartbeats could not be "+
+				"read.%s\n\nCheck that every agent has reported since the change:%sIf an agent is silent: %s",
+			in.subject().inCluster(), written.change.After, written.change.Before, written.ending,
+			whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), staleSection)
+	case is[*agentsRefusal](err):
+		return errorAt(agentsAttribute, "Antrea agents cannot be checked",
+			"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
+				"heartbeats. %s%s\n\nSteps: %s", in.subject(), outcome(err), whyUnchecked(err),
+			advice.Section("key-rotation.md#grant-access-to-the-heartbeats"))
 	}
-	if _, refused := errors.AsType[*agentsRefusal](err); !refused {
-		return nil
-	}
-	a := in.subject()
-	if silent, ok := errors.AsType[*agents.SilentError](err); ok {
-		return errorAt(agentsAttribute, "Antrea agents are silent",
-			"No heartbeat for more than %g seconds from %s. An agent that cannot reach the API server "+
-				"would keep the old key of %s, and Egress IPs could have two owners. %s The change "+
-				"stays pending.\n\n%sTo postpone the change, or to leave out an agent that is stopped, see "+
-				`"If an agent is silent" in the provider's guide "Rotate the gossip key".`,
-			agents.MaxSilence.Seconds(), silentAgents(silent), a.inCluster(), outcome(err),
-			howToInspect(silent))
-	}
-	return errorAt(agentsAttribute, "Antrea agents cannot be checked",
-		"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
-			"heartbeats. %s%s", a, outcome(err), whyUnchecked(err))
+	return nil
 }
 
-func (in instance) agentsUnconfirmed(err *unconfirmedError) diag.Diagnostic {
-	a := in.subject()
-	written := fmt.Sprintf("The primary key of %s is now %s. The state records that key, so the "+
-		"next apply neither rotates nor waits again.", a.inCluster(), err.change.After)
-	ending := "timeouts.update ran out"
-	if err.interrupted {
-		ending = "the apply was interrupted"
+// agentRows names only two nodes, because a cloud's node names take half a line each.
+func (f facts) agentRows() []advice.Fact {
+	silent := as[*agents.SilentError](f.err)
+	named := silent.Silent
+	named.Names = named.Names[:min(2, len(named.Names))]
+	rows := f.rows(
+		row("Silent", fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named)))
+	if written := as[*unconfirmedError](f.err); written != nil {
+		return append(rows, row("Waited until", written.ending), row("Old key", written.change.Before),
+			row("New key", written.change.After))
 	}
-	undo := in.howToUndo(err.change.Before)
-	if silent, ok := errors.AsType[*agents.SilentError](err); ok {
-		return errorAt(agentsAttribute, "Antrea agents did not report after the key change",
-			"%s When %s, there was no new heartbeat from %s. While an agent keeps the old key, Egress "+
-				"IPs can have two owners.\n\n%sIf the agents stay silent, undo the change, unless the old "+
-				`key was disclosed; see the provider's guide "Rotate the gossip key". %s`,
-			written, ending, silentAgents(silent), howToInspect(silent), undo)
-	}
-	return errorAt(agentsAttribute, "Antrea agents were not checked after the key change",
-		"%s\n\nWhen %s, the agents' heartbeats could not be read.%s\n\nAn agent that is cut off "+
-			"keeps the old key. Check that every agent has reported since the change:%s%s",
-		written, ending, whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), undo)
+	return rows
+}
+
+func (f facts) heartbeatsCommand() string {
+	nodes := as[*agents.SilentError](f.err).Silent.Names
+	return "kubectl get nodes,antreaagentinfos " + paste.Command(nodes...)
 }
 
 func agentsOff(a subject, nodes agents.Nodes) diag.Diagnostic {
@@ -91,20 +84,6 @@ func warnOfShortTimeout(ctx context.Context, config model) diag.Diagnostic {
 		timeout)
 }
 
-// silentAgents completes the sentence "no heartbeat from ...". The sentence names only two nodes,
-// because a cloud's node names take half a line each. The command of howToInspect names more.
-func silentAgents(silent *agents.SilentError) string {
-	named := silent.Silent
-	named.Names = named.Names[:min(2, len(named.Names))]
-	return fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named)
-}
-
-func howToInspect(silent *agents.SilentError) string {
-	kinds := []string{"kubectl", "get", "nodes,antreaagentinfos"}
-	return "Point kubectl at this cluster, and list the nodes and their last heartbeats:" +
-		paste.Block(paste.Command(append(kinds, silent.Silent.Names...)...))
-}
-
 // whyUnchecked returns the remedy and the cause for heartbeats that could not be read.
 func whyUnchecked(err error) string {
 	remedy := ""
@@ -112,17 +91,4 @@ func whyUnchecked(err error) string {
 		remedy = requestRemedy(err, request, "Grant this role to "+request.Identity+":"+agents.Role())
 	}
 	return fmt.Sprintf("%s\n\nCause: %s", remedy, err)
-}
-
-// howToUndo returns the way back to the old key, from the state that the apply leaves.
-func (in instance) howToUndo(old string) string {
-	if !slices.Contains(in.plan.liveKeys(), old) {
-		return "The old key, " + old + ", was not kept, so an undo needs a backup; " + seeRestoreGuide
-	}
-	var pin []string
-	if !in.config.PrimaryKeyFingerprint.IsNull() {
-		pin = []string{fmt.Sprintf("primary_key_fingerprint = %q", old)}
-	}
-	return "To undo the change, leave rotate_when_changed as it is, set this and apply:" +
-		paste.Block(append(pin, in.promoteKey().Assignment(old))...)
 }

@@ -38,6 +38,7 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 		return change
 	}
 	op.config = op.plannedConfig()
+	op.address = op.connections.Address(op.config.Kubernetes)
 	op.target = op.connections.Target(op.config.Kubernetes)
 	if err := op.identifyCluster(ctx); err != nil {
 		return err

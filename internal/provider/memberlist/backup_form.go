@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // backupForm is a form in which a backup commonly reaches keys_wo in place of the plain keys. A
@@ -23,7 +23,8 @@ const (
 	encryptedForm
 )
 
-// formError is a refusal of keys_wo, with the form of the first invalid text.
+// formError is a refusal of keys_wo that also says which kind of backup the first invalid
+// element is.
 type formError struct {
 	error
 
@@ -32,7 +33,8 @@ type formError struct {
 
 func (e formError) Unwrap() error { return e.error }
 
-// withForm adds the form of the first invalid text to the error of keys.ParseEach.
+// withForm turns the error of keys.ParseEach into a formError, so that the message can say how to
+// convert the backup.
 func withForm(err error, texts []string) error {
 	invalid := slices.IndexFunc(texts, func(text string) bool { return !holdsKeys([]byte(text)) })
 	if invalid < 0 {
@@ -82,25 +84,24 @@ func isEncrypted(data []byte) bool {
 		bytes.Contains(data, []byte("-----BEGIN PGP MESSAGE-----"))
 }
 
-// remedy names the form and says how to get the keys from it. The remedy for otherForm is "".
-func (f backupForm) remedy() string {
+// remedy says how to get the plain keys from such a backup.
+func (f backupForm) remedy() advice.Option {
 	const file = `file("` + backupFile + `")`
 	switch f {
 	case emptyForm:
-		return "The value is empty, as a backup is after gpg has failed to decrypt it. Check gpg's " +
-			"error, and decrypt the backup again where the private key is. For the command, " +
-			seeRestoreGuide
+		return advice.Option{Text: "The value is empty, as a backup is after gpg has failed to " +
+			"decrypt it. Check gpg's error, and decrypt the backup again where the private key is."}
 	case manifestForm:
-		return "The value is a Secret's manifest, which holds the keys encoded in data.keys. If the " +
-			"manifest is in " + backupFile + ", set:" +
-			paste.Block("keys_wo = [base64decode(yamldecode(sensitive("+file+")).data.keys)]")
+		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys encoded in " +
+			"data.keys. If the manifest is in " + backupFile + ", set:",
+			Line: "keys_wo = [base64decode(yamldecode(sensitive(" + file + ")).data.keys)]"}
 	case encodedForm:
-		return "The value is still encoded, as data.keys is in kubectl's output. If the value is in " +
-			backupFile + ", set:" + paste.Block("keys_wo = [base64decode("+file+")]")
+		return advice.Option{Text: "The value is still encoded, as data.keys is in kubectl's output. " +
+			"If the value is in " + backupFile + ", set:", Line: "keys_wo = [base64decode(" + file + ")]"}
 	case encryptedForm:
-		return "The value is still encrypted. Decrypt the backup to another file, and read that file " +
-			"with file(). For the command, " + seeRestoreGuide
+		return advice.Option{Text: "The value is still encrypted. Decrypt the backup to another " +
+			"file, and read that file with file()."}
 	case otherForm:
 	}
-	return ""
+	return advice.Option{}
 }

@@ -1,6 +1,7 @@
 package memberlist
 
 import (
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
@@ -17,11 +18,13 @@ type PriorState struct {
 	history keys.History
 	// deletedKeys are the keys of a Secret that this apply deleted. A create restores them.
 	deletedKeys *keys.Keyring
-	// controller passes from the refresh to the plan. It is not in private state, because
+	// lastRead passes from the refresh to the plan. It is not in private state, because
 	// -refresh-only would report a new entry there as drift.
-	controller string
+	lastRead keys.Observation
 	// destination passes from the first plan of a replacement to the plan of its create.
 	destination *destination
+	// heldBack passes from the plan of one new instance to the next; see announceCreate.
+	heldBack *diag.Diagnostics
 }
 
 type priorRecord = claims.Prior[PriorState]
@@ -85,7 +88,7 @@ func (in instance) asPrior() priorRecord {
 	return priorRecord{
 		Accepted: in.state.accepted(), Consents: in.private.Consents.Ledger,
 		State: PriorState{
-			model: in.state, private: in.private, history: in.history(), controller: in.controller},
+			model: in.state, private: in.private, history: in.history(), lastRead: in.lastRead},
 	}
 }
 
@@ -120,7 +123,7 @@ func (op *operation) checkSuccessors(old claims.Claim) error {
 		switch {
 		case next.Intent != claims.Create, old.Accepted == "", next.Planned != old.Accepted:
 		case triggersDiffer(op.state, next):
-			return refusal{rotationLost(op.subject())}
+			return refusal{rotationLost}
 		default:
 			op.diags.Append(keyOutlivesReplacement(op.subject(), old.Accepted))
 		}

@@ -101,16 +101,16 @@ func (d *dataSource) Read(
 	if live.Terminating() {
 		resp.Diagnostics.Append(beingDeleted(subject, live))
 	}
-	model.show(live, err)
+	model.setFrom(live, err)
 	if live.Primary() == "" && model.wait() > 0 {
 		resp.Diagnostics.Append(waitExpired(
-			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString()))
+			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString(), live))
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)
 }
 
-// show fills the model from the read, and removes what must not reach the state.
-func (m *dataModel) show(live keys.Observation, invalid error) {
+// setFrom fills the model from the read, and removes what must not reach the state.
+func (m *dataModel) setFrom(live keys.Observation, invalid error) {
 	namespace, name := m.where()
 	m.ID = types.StringValue(namespace + "/" + name)
 	m.Exists = types.BoolValue(live.Exists)

@@ -26,7 +26,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	case err != nil, !deletes(op.state), op.steps().SkipsDeletion(claim):
 		return err
 	case op.refresh() == lifecycle.NoCredentials:
-		return refusal{noCredentialsToDelete(op.state)}
+		return refusal{deleteLacksCredentials}
 	}
 
 	cluster, err := op.connections.Cluster(op.state.Kubernetes)
@@ -92,4 +92,11 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	}
 	_, err = keys.Decide(live, nil, keys.Input{Reviewed: keys.Reviewed{Primary: next.Found}})
 	return err
+}
+
+// changedBeforeDestroy predicts the refusal that the delete would meet.
+func changedBeforeDestroy(state model, found keys.Observation) error {
+	return &keys.ObservedError{Found: found, Err: &keys.NotAcceptedError{
+		Identity: keys.Identity{AcceptedUID: state.uid(), LiveUID: found.UID},
+		Accepted: state.accepted(), Live: found.Primary()}}
 }

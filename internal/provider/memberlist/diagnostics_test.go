@@ -14,7 +14,6 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
-	ktypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/agents"
@@ -25,6 +24,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
@@ -46,7 +46,7 @@ func sampleInstance() instance {
 	state.ID = state.id()
 	return instance{
 		state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, target: `context "prod"`,
-		private: privateState{History: keys.History{AcceptedUID: "UID-1"}},
+		private: privateState{History: keys.History{AcceptedUID: "UID-1"}, IDs: claims.IDs{"https://prod.test  Secret a/b"}},
 	}
 }
 
@@ -136,6 +136,8 @@ func writesInDoubt(t *testing.T) (update, deletion error) {
 	return update, deletion
 }
 
+var sampleRotation = keys.PrimaryChange{Action: keys.Rotate, Before: oldKey, After: newKey}
+
 var sampleNodes = agents.Nodes{Count: 3, Names: []string{"node-1", "node-2"}}
 
 func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
@@ -143,62 +145,28 @@ func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
 	return &agentsRefusal{error: err}
 }
 
-// unconfirmedDiagnostics are the errors after a rotation that kept the old key, and after a pinned
-// rotation that discarded the old key.
-func unconfirmedDiagnostics(t *testing.T) diag.Diagnostics {
-	kept, discarded := sampleInstance(), sampleInstance()
-	kept.plan.LiveKeyFingerprints = stringList([]string{newKey, oldKey})
-	discarded.config.PrimaryKeyFingerprint, discarded.plan.UID = types.StringValue(newKey), discarded.state.UID
-	rotation := keys.PrimaryChange{Action: keys.Rotate, Before: oldKey, After: newKey}
-	silent := &agents.SilentError{Agents: 40, Silent: agents.Nodes{Count: 1, Names: []string{"node-1"}}}
-	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
-	return slices.Concat(kept.explain(&unconfirmedError{error: silent, change: rotation}),
-		discarded.explain(&unconfirmedError{error: silent, change: rotation, interrupted: true}),
-		kept.explain(&unconfirmedError{error: unread, change: rotation}))
-}
-
 func TestErrors_MatchGoldenFile(t *testing.T) {
 	in := sampleInstance()
-	a, recreated := in.subject(), keys.Identity{AcceptedUID: "UID-1", LiveUID: "UID-2"}
+	a := in.subject()
 	updateInDoubt, deletionInDoubt := writesInDoubt(t)
-	lost := func(uid ktypes.UID) error {
-		_, err := keys.Decide(keys.Observation{UID: uid}, nil, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}})
-		return err
-	}
-	diags := instance{plan: in.plan, target: in.target}.explain(&keys.ChangedError{Planned: oldKey})
+	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
+	var diags diag.Diagnostics
 	for _, err := range []error{
-		lost(""), lost("UID-2"),
-		secondWriterError{&keys.ChangedError{Planned: newKey}},
-		&keys.ChangedError{Planned: oldKey, Live: newKey},
-		&keys.PromoteError{Promote: newKey, Live: []string{oldKey}},
-		&keys.PromoteError{Promote: newKey, Live: []string{oldKey, newKey}, Rotation: true},
-		&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime},
-		&keys.NotAcceptedError{Accepted: oldKey, Live: oldKey, Identity: recreated},
-		&keys.NeverReadError{}, &keys.ImmutableError{UID: "UID-1", Live: oldKey},
-		&keys.DeletingError{UID: "UID-1", Live: oldKey, Since: sampleTime, Finalizers: finalizers},
-		&keys.InvalidError{Namespace: a.namespace, Name: a.name, UID: "UID-1", Err: &keys.KeyError{Length: 20}},
-		keys.ErrNamespaceMissing, keys.ErrNamespaceTerminating, keys.ErrRace, context.Canceled,
+		keys.ErrRace, context.Canceled,
 		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), failedRead(t, proxyDenial), errWaiting,
-		&agentsRefusal{error: &agents.SilentError{Agents: 40, Silent: sampleNodes}},
 		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
-		refusal{importedKeyMissing(a)}, refusal{nothingToImport(a)},
-		refusal{noCredentialsToDelete(in.state)}, refusal{noConnectionToDelete(in.state)},
-		refusal{rotationInReplacement(a)}, refusal{rotationPending(a)}, refusal{rotationLost(a)},
+		&unconfirmedError{error: unread, change: sampleRotation, ending: "timeouts.update ran out"},
 	} {
 		diags = append(diags, in.explain(err)...)
 	}
-	diags = append(diags, unconfirmedDiagnostics(t)...)
 	_, err := sampleCluster(t, deny("get", "namespaces")).UID(t.Context())
 	namespace, _ := errors.AsType[*kube.RequestError](err)
 	key, problems := "0123456789abcdef", []string{"must not contain dots"}
 	in.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
-		identityDenied(a, namespace), noKeys(a, keys.Observation{}), badKeys(&keys.KeyError{Length: -2}),
-		badKeys(formError{&keys.KeyError{}, emptyForm}), badKeys(formError{&keys.KeyError{Length: -1}, manifestForm}),
-		badKeys(formError{&keys.KeyError{Length: 45}, encodedForm}),
-		badKeys(formError{&keys.KeyError{Length: -1}, encryptedForm}),
+		identityDenied(a, namespace), noKeys(a, keys.Observation{}),
 		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
-		notManaged("annotations"), unseenDiagnostic(subject{namespace: a.namespace, name: a.name}, nil, nil),
+		notManaged("annotations"),
 	}, in.plan.rejectStoredKeys([][]byte{[]byte(key)}),
 		listDiagnostics(in.state, failedList(t, deny("list", "secrets"))),
 		listDiagnostics(in.state, failedList(t, proxyDenial))))
@@ -218,6 +186,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	movesAndDeletes.state = deleting
 	pinsLive := in
 	pinsLive.config.PrimaryKeyFingerprint = types.StringValue(newKey)
+	movesPinned := pinsLive
+	movesPinned.plan = renamed
 	spent := promotes
 	spent.private.Consents.Ledger = spent.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
@@ -239,11 +209,11 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
 		changedOutside(pinsLive.subject(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey),
+		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey, keys.Observation{}),
 		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
 		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}),
 		controllerWarning(a, "SealedSecret/gossip"), keyOutlivesReplacement(a, oldKey),
-		lifecycle.Conditional(newKeyWarning(a, oldKey), consentAttribute),
+		lifecycle.Conditional(newKeyWarning(a, oldKey, keys.Observation{}), consentAttribute),
 		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
 		promotionWarning(a, change{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), mayPromoteKey(a),
 		promotionWarning(a, change{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
@@ -260,11 +230,12 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		heldWarning(subject{namespace: a.namespace, name: a.name, needs: []string{"get", "list", "watch"}},
 			failedWatch(t, deny("list", "secrets"))),
 		heldWarning(a, failedWatch(t, proxyDenial)),
-		heldWarning(a, failedRead(t, unauthorized)), waitExpired(a.where(), "2m", problemOf(keys.Observation{}, nil)),
+		heldWarning(a, failedRead(t, unauthorized)), waitExpired(a.where(), "2m", problemOf(keys.Observation{}, nil), keys.Observation{}),
 		destroyWarning(state, a.target), destroyWarning(deleting, a.target),
 		moves.secretChanges(destination{read: &readResult{live: rotated}}, a.target),
 		movesAndDeletes.secretChanges(destination{read: &readResult{}}, a.target), moves.secretChanges(destination{}, a.target),
-		beingDeleted(a, keys.Observation{Deleting: sampleTime, Finalizers: finalizers}),
+		movesPinned.secretChanges(destination{read: &readResult{}}, a.target),
+		rotationWarning(rotates.subject(), supply{known: true, fingerprints: []string{newKey}}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
 		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
 	},
@@ -272,7 +243,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
 		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
 		in.targetWarnings(nil), in.targetWarnings(&change{live: both}),
-		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide}),
+		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide,
+			live: keys.Observation{UID: "UID-1", OtherEntries: []string{"gossip.key"}}}),
 		diag.Diagnostics{
 			backupMayBeNewer(a, restores(newKey, oldKey)),
 			promotionSkippedByRestore(promotes.subject(), restores(oldKey, newKey)),

@@ -10,11 +10,12 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
-	ktypes "k8s.io/apimachinery/pkg/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
@@ -25,12 +26,6 @@ var (
 	errNotFound            = errors.New("the Secret does not exist")
 	errClusterUnidentified = errors.New("allow_new_cluster cannot identify the cluster")
 )
-
-// refusal is an error that this package decides itself, and so words where it arises. Package keys
-// decides the other refusals.
-type refusal struct{ diag.Diagnostic }
-
-func (r refusal) Error() string { return r.Summary() }
 
 // secondWriterError is the failure of a resource that expected the key which a different resource
 // wrote or accepted at the same address earlier in this apply.
@@ -43,9 +38,7 @@ func (in instance) explain(err error) diag.Diagnostics {
 	if err == nil {
 		return nil
 	}
-	own, _ := errors.AsType[refusal](err)
-	known := cmp.Or(own.Diagnostic, lifecycle.Diagnostic(err), in.agentsDiagnostic(err))
-	if known != nil {
+	if known := cmp.Or(lifecycle.Diagnostic(err), in.agentsUnchecked(err)); known != nil {
 		return report.One(known)
 	}
 	diags := diagnostics(in.subject(), err)
@@ -81,29 +74,22 @@ func diagnostics(a subject, err error) diag.Diagnostics {
 	if diags := connection.Diagnostics(a.own, err); diags != nil {
 		return diags
 	}
-	return report.One(cmp.Or(
-		ifType(a, err, unseenDiagnostic), ifType(a, err, pinnedDiagnostic),
-		ifType(a, err, goneDiagnostic), ifType(a, err, changedDiagnostic),
-		ifType(a, err, sameKeysDiagnostic), ifType(a, err, promoteDiagnostic),
-		ifType(a, err, notAcceptedDiagnostic), ifType(a, err, doubtDiagnostic),
-		ifType(a, err, deletingDiagnostic), ifType(a, err, immutableDiagnostic),
-		ifType(a, err, garbledDiagnostic), otherDiagnostic(a, err)))
+	return report.One(cmp.Or(factsOf(a, err).message(), failureDiagnostic(a, err)))
 }
 
-// ifType calls explain if err holds the type of error that explain takes, or returns nil.
-func ifType[E error](
-	a subject, err error, explain func(subject, error, E) diag.Diagnostic,
-) diag.Diagnostic {
-	if typed, ok := errors.AsType[E](err); ok {
-		return explain(a, err, typed)
-	}
-	return nil
+// as returns the error of type E that err holds, or the zero E.
+func as[E error](err error) E {
+	typed, _ := errors.AsType[E](err)
+	return typed
 }
 
-func otherDiagnostic(a subject, err error) diag.Diagnostic {
+func is[E error](err error) bool { return errors.As(err, new(E)) }
+
+// failureDiagnostic explains an error that is not a refusal.
+func failureDiagnostic(a subject, err error) diag.Diagnostic {
 	switch request, requested := errors.AsType[*kube.RequestError](err); {
-	case errors.Is(err, keys.ErrNamespaceMissing), errors.Is(err, keys.ErrNamespaceTerminating):
-		return namespaceDiagnostic(a, err)
+	case is[*keys.InDoubtError](err):
+		return doubtDiagnostic(a, err, as[*keys.InDoubtError](err))
 	case requested && failure.CauseOf(err) == failure.Unauthorised:
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
 			return identityDenied(a, request)
@@ -116,10 +102,11 @@ func otherDiagnostic(a subject, err error) diag.Diagnostic {
 	case errors.Is(err, keys.ErrRace):
 		return errorf("Secret keeps changing",
 			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
-				"again.\n\nCause: %s", a, outcome(err), err)
+				"again.\n\nCause: %s\n\nSteps: %s", a, outcome(err), err, planAgainSection)
 	}
 	return errorf("Secret operation failed",
-		"The operation on %s did not complete. %s Plan again.\n\nCause: %s", a, outcome(err), err)
+		"The operation on %s did not complete. %s Plan again.\n\nCause: %s\n\nSteps: %s",
+		a, outcome(err), err, planAgainSection)
 }
 
 func errorf(summary, format string, values ...any) diag.Diagnostic {
@@ -128,6 +115,29 @@ func errorf(summary, format string, values ...any) diag.Diagnostic {
 
 func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
 	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
+}
+
+// refuse reports the message at the argument, or at the whole resource if the argument is "".
+func refuse(summary, argument string, m advice.Message) diag.Diagnostic {
+	if argument == "" {
+		return errorf(summary, "%s", m)
+	}
+	return errorAt(argument, summary, "%s", m)
+}
+
+// outcome says whether the failed call wrote anything.
+func outcome(err error) string {
+	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
+}
+
+func howToTearDown(state model) string {
+	const removal = "If the cluster is gone for good, remove the resource from the " +
+		"configuration and run:"
+	if deletes(state) {
+		return removal + paste.Block(forget)
+	}
+	return removal + paste.Block("terraform apply -refresh=false") +
+		"If this run was a destroy, use:" + paste.Block("terraform destroy -refresh=false")
 }
 
 func withParagraph(d diag.Diagnostic, paragraph string) diag.Diagnostic {
@@ -170,57 +180,15 @@ func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagno
 		summary = "Secret may have been deleted"
 		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", a)
 	}
-	return errorf(summary, "%s\n\n%s\n\nCause: %s\n\nThe follow-up read failed: %s",
-		outcome(err), remedy, doubt.WriteErr, doubt.ReadErr)
+	return errorf(summary, "%s\n\n%s\n\nCause: %s\n\nThe follow-up read failed: %s\n\nSteps: %s",
+		outcome(err), remedy, doubt.WriteErr, doubt.ReadErr, planAgainSection)
 }
 
-func deletingDiagnostic(a subject, err error, deleting *keys.DeletingError) diag.Diagnostic {
-	return errorf("Secret is being deleted", "%s %s. %s\n\n%s", a.inCluster(),
-		pendingDeletion(deleting.Since, deleting.Finalizers), outcome(err),
-		a.howToSurviveDeletion(deleting.UID, deleting.Live))
-}
+func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
 func pendingDeletion(since time.Time, finalizers []string) string {
 	return fmt.Sprintf("was marked for deletion at %s (finalizers: %s)", timestamp(since),
 		cmp.Or(strings.Join(finalizers, ", "), "none"))
-}
-
-func immutableDiagnostic(a subject, err error, immutable *keys.ImmutableError) diag.Diagnostic {
-	if immutable.Live == "" {
-		return invalidDiagnostic(a, err, immutable.UID)
-	}
-	return errorf("Secret is immutable",
-		"%s is immutable, so its primary key stays %s. %s\n\nCheck the workspace and the "+
-			"variables, and revert the change. %s, the Secret must become mutable. To save the keys to "+
-			"%s and recreate the Secret, %s%s",
-		a.inCluster(), immutable.Live, outcome(err), ifIntended, backupFile,
-		a.restoreCommand(immutable.Live, immutable.UID), restoreDetails)
-}
-
-func garbledDiagnostic(a subject, err error, invalid *keys.InvalidError) diag.Diagnostic {
-	return invalidDiagnostic(a.ownedBy(invalid.Controller), err, invalid.UID)
-}
-
-// invalidDiagnostic also serves a mistyped name, which can select a different program's Secret.
-func invalidDiagnostic(a subject, err error, uid ktypes.UID) diag.Diagnostic {
-	suspect := keys.SuspectIn(keys.Observation{UID: uid}, a.input)
-	repair := a.howToRestore("Only if Antrea's agents read this Secret", uid)
-	if suspect == keys.SuspectName {
-		repair = ""
-	}
-	return errorf("Secret has invalid keys", "Cannot use %s: %s. %s\n\n%s%sFor the script, or for a "+
-		"destroy, %s", a.inCluster(), strings.TrimPrefix(err.Error(), keys.ErrInvalidSecret.Error()+": "),
-		outcome(err), a.beforeRepair(suspect), repair, seeRestoreGuide)
-}
-
-func namespaceDiagnostic(a subject, err error) diag.Diagnostic {
-	state, remedy := "does not exist", "Check the namespace and the context. "+ifIntended+
-		", create the namespace, and make this resource depend on it."
-	if errors.Is(err, keys.ErrNamespaceTerminating) {
-		state, remedy = "is being terminated", "Wait until the namespace is gone, then recreate it."
-	}
-	return errorAt("namespace", "Namespace "+state, "Cannot create %s: namespace %s %s. %s\n\n%s",
-		a.inCluster(), a.namespace, state, outcome(err), remedy)
 }
 
 // aboutThePlan limits a refusal's claims to the plan, because Terraform repeats warnings after an

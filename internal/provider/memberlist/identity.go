@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
@@ -87,16 +88,19 @@ func secretProblems(namespace, name string) []string {
 	return slices.Concat(validation.IsDNS1123Label(namespace), validation.IsDNS1123Subdomain(name))
 }
 
+const importIDSection advice.Section = "import.md#import-by-id-or-identity"
+
 func badImportID(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", fmt.Sprintf(
-		"The ID must be namespace/name, such as kube-system/%s, or a namespace alone: %s",
-		keys.DefaultName, strings.Join(problems, "; ")))
+		"The ID must be namespace/name, such as kube-system/%s, or a namespace alone: %s\n\nSteps: %s",
+		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
 }
 
 func badImportIdentity(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", fmt.Sprintf(
 		"The identity must be a namespace and a name, such as kube-system and %s, or a "+
-			"namespace alone: %s", keys.DefaultName, strings.Join(problems, "; ")))
+			"namespace alone: %s\n\nSteps: %s",
+		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
 }
 
 // notToImport names the cluster, which Terraform's own error for a missing import does not.

@@ -12,13 +12,15 @@ type instance struct {
 	private             privateState
 	// target says how the configured cluster is reached; "" while that is unknown.
 	target string
+	// address is the kube.Cluster.Address of that cluster.
+	address string
 	// clusterUID identifies the live cluster. It is empty without allow_new_cluster.
 	clusterUID string
-	// controller is keys.Observation.Controller as of this run's last read.
-	controller string
-	// otherSecret is the namespace/name in the state of the instance that this new instance replaces,
+	// lastRead supplies what messages show and the state does not hold, such as the Secret's owner.
+	lastRead keys.Observation
+	// stateSecret is the namespace/name in the state of the instance that this new instance replaces,
 	// if the namespace or the name has changed.
-	otherSecret string
+	stateSecret string
 }
 
 // refresh says how the state was read, as seen from the configured connection.
@@ -46,9 +48,6 @@ func (in instance) input() keys.Input {
 	if plan.KeepPreviousKey.ValueBool() || plan.KeepPreviousKey.IsUnknown() {
 		prior.Drop = nil
 	}
-	if in.otherSecret != "" {
-		prior.OtherSecret, prior.AcceptedUID = in.otherSecret, "" // that UID is the other Secret's
-	}
 	settings := keys.Settings{
 		Pinned:       in.config.accepted(),
 		Rotate:       compareTriggers(plan, state) == triggerChanged,
@@ -64,8 +63,6 @@ func (in instance) input() keys.Input {
 	if promote := in.promoteKey(); promote.Unspent() != "" && prior.Accepted != "" ||
 		settings.Rotate && in.stagesRotation(prior.Accepted) {
 		settings.Promote = promote.Fingerprint
-	} else if promote.Unspent() == "" {
-		settings.SpentPromote = promote.Fingerprint
 	}
 	for _, key := range []string{prior.Accepted, prior.InUse()} {
 		if in.allowReplacingKey().Allows(key) {

@@ -117,11 +117,13 @@ const (
 const noHold = "0s"
 
 // observation returns the last observation of the Secret, from state.
-func (m *model) observation(o obstacles) keys.Observation {
-	namespace, name := m.where()
+func (in instance) observation() keys.Observation {
+	namespace, name := in.state.where()
+	o := in.private.Obstacles
 	return keys.Observation{
-		Namespace: namespace, Name: name, UID: m.uid(), Fingerprints: m.liveKeys(),
+		Namespace: namespace, Name: name, UID: in.state.uid(), Fingerprints: in.state.liveKeys(),
 		Immutable: o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
+		Controller: in.lastRead.Controller, OtherEntries: in.lastRead.OtherEntries,
 	}
 }
 

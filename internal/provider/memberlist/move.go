@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -112,6 +113,8 @@ func secretOfValue(value json.RawMessage) movedSecret {
 func notMovable(source string, problems []string) diag.Diagnostic {
 	return errorf("Moved resource names no Secret",
 		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
-			"import the Secret. To move a terraform_data, first apply namespace/name as its input.",
-		source, strings.Join(problems, "; "), failure.NothingWritten)
+			"import the Secret. To move a terraform_data, first apply namespace/name as its input."+
+			"\n\nSteps: %s",
+		source, strings.Join(problems, "; "), failure.NothingWritten,
+		advice.Section("import.md#migrate-with-a-moved-block"))
 }

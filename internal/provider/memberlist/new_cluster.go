@@ -73,3 +73,14 @@ func (op *operation) applyNewCluster(ctx context.Context, timeout time.Duration)
 	}
 	return err
 }
+
+// whyNotRebuilt says why a configured allow_new_cluster does not cover a missing key.
+func (in instance) whyNotRebuilt() string {
+	switch {
+	case in.mayChangeCluster():
+		return "does not apply, because this is the same cluster"
+	case in.plan.AllowNewCluster.ValueBool():
+		return "has recorded no cluster identity yet"
+	}
+	return ""
+}

@@ -28,7 +28,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	// Terraform plans the replacement of an instance that is not tainted twice, and passes the
 	// private state of the first plan to this plan.
 	replaces, to := op.private.PlannedLocation != "", op.takeDestination()
-	op.otherSecret = to.from
+	op.stateSecret = to.from
 	if op.instance = op.asFirstApply(); !replaces {
 		op.instance = op.forDeleteOfTainted(priorRecord{})
 	}
@@ -37,7 +37,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	var decided *change // stays nil if the plan cannot read the Secret, or refuses
 	if to.from == "" {  // otherwise planReplacement has named the cluster
-		defer func() { op.diags.Append(op.targetWarnings(decided)...) }()
+		defer func() { op.announceCreate(decided) }()
 	}
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {
@@ -69,7 +69,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	// This apply may rebuild the cluster without changing the connection.
 	mayRebuild := replaces && op.mayChangeCluster()
 	if err == nil && replaces && !mayRebuild && skipsRotation(prior, op.plan, live.Primary()) {
-		err = refusal{rotationInReplacement(op.subject())}
+		err = refusal{rotationInReplacement}
 	}
 	if err == nil {
 		var p proposal
@@ -118,11 +118,7 @@ func (r *secret) decide(
 	ctx context.Context, in instance, live keys.Observation, input keys.Input,
 ) (change, error) {
 	offered := supplyOf(in.config)
-	supplied := offered.fingerprints
-	if !offered.known {
-		supplied = input.RequiredKeys() // apply checks that keys_wo holds these keys
-	}
-	action, err := keys.Decide(live, supplied, input)
+	action, err := offered.decide(live, input)
 	c := change{action, live, input, offered}
 	r.logDecision(ctx, connection.InPlan, in, c, err)
 	return c, err
@@ -152,7 +148,7 @@ func (op *operation) uncorrectedFailure() error {
 // saved plan applies as it was reviewed.
 func (op *operation) planUpdate(ctx context.Context) (err error) {
 	op.instance = op.beforeUpdate()
-	op.controller = op.claims.Prior(uidAlias(op.state.uid())).State.controller
+	op.lastRead = op.claims.Prior(uidAlias(op.state.uid())).State.lastRead
 	claim := op.stateClaim(claims.Keep)
 	op.claims.RecordPrior(claim.IDs, op.asPrior())
 	if err := op.claims.Register(claim); err != nil {
@@ -241,9 +237,9 @@ func (r *secret) planFromLive(
 		// The import read the provider's cluster, but the resource's own cluster was meant.
 		switch {
 		case live.Primary() == "" && accepted:
-			return proposal{}, refusal{importedKeyMissing(in.subject())}
+			return proposal{}, refusalAt(live, importedKeyLost)
 		case live.Primary() == "" && in.state.Origin.ValueString() == originImported:
-			return proposal{}, refusal{nothingToImport(in.subject())}
+			return proposal{}, refusalAt(live, importIsEmpty)
 		case live.Primary() != "" && !in.state.UID.IsNull():
 			warnings.Append(importedFromOwnCluster(in.subject(), live))
 		}
@@ -270,7 +266,7 @@ func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, er
 	if in.config.AllowReplacingKey.IsUnknown() {
 		input.Settings.AllowReplacing = input.Prior.Accepted // apply checks the consent
 	}
-	c, err := r.decide(ctx, in, in.state.observation(in.private.Obstacles), input)
+	c, err := r.decide(ctx, in, in.observation(), input)
 	ifRotated := c
 	if compareTriggers(in.plan, in.state) == triggerUnknown {
 		// With an unknown trigger, the plan refuses only what apply would refuse either way.
@@ -299,7 +295,7 @@ func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, er
 		p.warnings.Append(in.targetWarnings(&c)...)
 	}
 	if takesOn || c.action != keys.Keep || compareTriggers(in.plan, in.state) == triggerUnknown {
-		p.warnings.Append(controllerWarning(in.subject(), in.controller))
+		p.warnings.Append(controllerWarning(in.subject(), c.live.Controller))
 	}
 	p.warnings.Append(in.changeWarnings(c, ifRotated)...)
 	p.plan, p.change = in.planOf(c), c
@@ -336,12 +332,12 @@ func (op *operation) planEnd() (diag.Diagnostic, error) {
 		return nil, op.checkSuccessors(claim)
 	case !deletes(state):
 	case op.refresh() == lifecycle.NoCredentials:
-		return nil, refusal{noCredentialsToDelete(state)}
+		return nil, refusalAt(op.observation(), deleteLacksCredentials)
 	case op.refresh() == lifecycle.ConnectionFailed,
 		op.connections.HasUnusableSettings(state.Kubernetes):
-		return nil, refusal{noConnectionToDelete(state)}
+		return nil, refusalAt(op.observation(), deleteLacksConnection)
 	case state.livePrimary() != claim.Accepted:
-		return nil, refusal{changedBeforeDestroy(state, state.livePrimary(), keys.Identity{})}
+		return nil, changedBeforeDestroy(state, op.observation())
 	}
 	return destroyWarning(state, op.connections.Target(state.Kubernetes)), nil
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 // read refreshes the state and registers the instance. It returns errNotFound if the instance
@@ -73,7 +72,7 @@ func (op *operation) record(live keys.Observation) error {
 		// Terraform 1.9 to 1.11 plan a delete before the refresh. An error here would also stop a
 		// -refresh-only run.
 		if end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); end.Intent == claims.Delete {
-			op.diags.Append(report.AsWarning(changedBeforeDestroy(state, live.Primary(), uids)))
+			op.diags.Append(asWarnings(op.explain(changedBeforeDestroy(state, live)))...)
 		}
 	}
 	op.instance = op.afterRefresh(live, op.connections.HoldsSecret)

@@ -1,8 +1,9 @@
 package memberlist
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"errors"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -111,20 +112,29 @@ func (in instance) secretChanges(to destination, oldTarget string) diag.Diagnost
 	return warningf(summary,
 		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s Apply does not copy the key, and "+
 			"agents with different keys cannot communicate.",
-		old.inCluster(), oldKey, next, to.finding(supplyOf(in.config)), checkName, fate)
+		old.inCluster(), oldKey, next, in.outcomeAt(to), lifecycle.AskAboutWorkspace, fate)
 }
 
-// finding says which key the new Secret holds or gets.
-func (to destination) finding(offered supply) string {
-	first := "generates a new key"
-	if offered.primary() != generated {
-		first = "writes keys_wo"
+// outcomeAt says which key the new Secret holds or gets.
+func (in instance) outcomeAt(to destination) string {
+	read, offered := cmp.Or(to.read, &readResult{}), supplyOf(in.config)
+	_, refused := offered.decide(read.live, in.asFirstApply().input())
+	effect := "apply generates a new key"
+	switch {
+	case refused != nil:
+		effect = "the replacement is refused"
+	case read.live.Primary() != "":
+		effect = "apply adopts that key"
+	case offered.primary() != generated:
+		effect = "apply writes keys_wo"
 	}
 	switch {
-	case to.read == nil || to.read.err != nil:
-		return fmt.Sprintf("This plan could not read the new Secret. If it has no key, apply %s.", first)
-	case to.read.live.Primary() == "":
-		return fmt.Sprintf("This plan found no key in the new Secret, so apply %s.", first)
+	case errors.Is(read.err, keys.ErrInvalidSecret):
+		return "The new Secret has invalid keys, so the replacement is refused."
+	case to.read == nil || read.err != nil:
+		return "This plan could not read the new Secret. If it has no key, " + effect + "."
+	case read.live.Primary() == "":
+		return "This plan found no key in the new Secret, so " + effect + "." + ifMisnamed(read.live)
 	}
-	return fmt.Sprintf("The new Secret holds key %s, which apply adopts.", to.read.live.Primary())
+	return "The new Secret holds key " + read.live.Primary() + ", and " + effect + "."
 }

@@ -141,7 +141,7 @@ func (r *secret) Create(
 		if prior.Destroyed && !prior.State.private.Replacement.IsZero() &&
 			skipsRotation(prior, op.plan, op.plan.accepted()) {
 			op.plan.RotateWhenChanged = prior.State.model.RotateWhenChanged
-			err = cmp.Or[error](err, refusal{rotationPending(op.subject())})
+			err = cmp.Or[error](err, refusal{rotationPending})
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
@@ -219,6 +219,7 @@ func (r *secret) load(
 	}
 	r.connections.RegisterKeys(offered) // before any request whose response could quote the keys
 	diags.Append(op.plan.rejectStoredKeys(offered)...)
+	op.address = op.connections.Address(op.config.Kubernetes)
 	op.target = r.connections.Target(op.config.Kubernetes)
 	namespace, name := op.where()
 	r.connections.Show(namespace, name, op.state.accepted()) // a data entry may quote the fingerprint

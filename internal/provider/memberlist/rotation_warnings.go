@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 const (
@@ -80,8 +81,12 @@ func rotationEffect(a subject, offered supply) string {
 		effect += " To rename an entry without rotating, remove rotate_when_changed, apply, and set " +
 			"it again."
 	}
-	return fmt.Sprintf("the primary key %s of %s. Reverting the value does not undo a rotation: it "+
-		"rotates again. %s\n\n%s", primary, a.inCluster(), effect,
+	source := ""
+	if len(offered.fingerprints) > 0 {
+		source = " with key " + offered.primary() + " from keys_wo"
+	}
+	return fmt.Sprintf("the primary key %s of %s%s. Reverting the value does not undo a rotation: it "+
+		"rotates again. %s\n\n%s", primary, a.inCluster(), source, effect,
 		keyChangeRisk(a, keys.Primary(offered.fingerprints)))
 }
 
@@ -149,8 +154,8 @@ func backupMayBeNewer(a subject, c change) diag.Diagnostic {
 			"as the primary key of %s. That is right if the backup is older than an undo.\n\nIf "+
 			"someone has rotated since the last apply, agents use the first key of keys_wo, and the "+
 			"restore returns them to the retired key. In that case, set promote_key and any pin to "+
-			"%[1]s after the restore, and apply again. To restore the newer key directly, %[4]s",
-		offered, restored, a.inCluster(), seeRestoreGuide)
+			"%[1]s after the restore, and apply again. To restore the newer key directly: %[4]s",
+		offered, restored, a.inCluster(), restoreSection)
 }
 
 func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
@@ -273,7 +278,8 @@ func keysNotUsed(a subject, live []string, keysWO supply) diag.Diagnostic {
 	if offered[0] == live[0] {
 		found = "has the supplied primary key, but lacks " +
 			strings.Join(keys.Without(offered, live), ", ")
-		remedy = "To add the missing keys, change rotate_when_changed and set:" + a.howToStage(live[0])
+		remedy = "To add the missing keys, change rotate_when_changed and set:" +
+			paste.Block("keep_previous_key = true", a.promote.Assignment(live[0]))
 	}
 	return warningAt("keys_wo_version", "keys_wo does not match the Secret",
 		"%s %s. keys_wo was not used, because it replaces live keys only in a rotation.\n\n%sIf "+

@@ -1,7 +1,6 @@
 package memberlist
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -27,8 +26,6 @@ type subject struct {
 	input keys.Input
 	// live are the keys as last read. If that read found no key, the key in use stands in for them.
 	live []string
-	// inUse is the key in use, or else the pinned key.
-	inUse string
 	// allow, promote and keep are allow_replacing_key, promote_key and keep_previous_key.
 	allow, promote lifecycle.ConsentArgument
 	keep           types.Bool
@@ -36,11 +33,10 @@ type subject struct {
 	suppliesKeys, checksAgents bool
 	// supplied lists the keys of keys_wo, and is empty while they are unknown.
 	supplied []string
-	// controller is the owner that controls the Secret. The state does not record the owner, so it
-	// comes from this run's last read.
-	controller string
-	// ifRebuilt is instance.whyNotRebuilt.
-	ifRebuilt string
+	place    place
+	// lastServer and stateSecret are set if the last apply used a different server or Secret.
+	lastServer, stateSecret string
+	whyNotRebuilt           string
 	// triggerChange says that rotate_when_changed changed, and in which entries.
 	triggerChange triggerChange
 }
@@ -50,13 +46,13 @@ func (in instance) subject() subject {
 	a := subject{
 		own: in.config.Kubernetes, target: in.target, needs: []string{"get", "create", "update"},
 		history: history, input: in.input(), live: in.state.liveKeys(),
-		inUse: cmp.Or(history.InUse(), in.config.accepted()),
 		allow: in.allowReplacingKey(), promote: in.promoteKey(), keep: plan.KeepPreviousKey,
 		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,
-		checksAgents: plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
-		ifRebuilt:    in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
-		controller: in.controller,
+		checksAgents:  plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
+		whyNotRebuilt: in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
+		stateSecret: in.stateSecret,
 	}
+	a.place, a.lastServer = in.place()
 	a.namespace, a.name = in.where()
 	if len(a.live) == 0 {
 		a.live = []string{history.InUse()}

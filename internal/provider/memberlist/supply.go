@@ -1,13 +1,12 @@
 package memberlist
 
 import (
-	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
@@ -47,8 +46,9 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 				diags.AddError("Key would be stored in state", fmt.Sprintf(
 					"%s holds a key from keys_wo, and Terraform stores that argument in state and plans. %s\n\n"+
 						"Remove the key from that argument. To rotate, put a version number in "+
-						"rotate_when_changed and increase the number with each new key.",
-					name, failure.NothingWritten))
+						"rotate_when_changed and increase the number with each new key."+
+						"\n\nIf the key was exposed: %s",
+					name, failure.NothingWritten, rotateSection))
 				break
 			}
 		}
@@ -77,12 +77,21 @@ func (s supply) primary() string {
 	return s.fingerprints[0]
 }
 
+// decide assumes that unknown keys are the keys that the input requires. Apply checks that.
+func (s supply) decide(live keys.Observation, input keys.Input) (keys.Action, error) {
+	if !s.known {
+		return keys.Decide(live, input.RequiredKeys(), input)
+	}
+	return keys.Decide(live, s.fingerprints, input)
+}
+
 // badKeys has no attribute path, because Terraform would print the source line and its key.
 func badKeys(err error) diag.Diagnostic {
-	invalid, _ := errors.AsType[formError](err)
-	return diag.NewErrorDiagnostic("Invalid keys_wo", strings.TrimSpace(fmt.Sprintf(
-		"keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes: %s.\n\n%s",
-		err, invalid.form.remedy())))
+	return refuse("Invalid keys_wo", "", advice.Message{
+		Finding: "keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes.",
+		Facts:   []advice.Fact{row("Problem", err.Error())},
+		First:   as[formError](err).form.remedy(),
+		Section: "key-repair.md#if-the-keys-are-invalid"})
 }
 
 // supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.

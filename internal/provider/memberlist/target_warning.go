@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 )
 
@@ -14,8 +15,8 @@ import (
 // misspelt key of the kubernetes argument before the provider sees it, so only the effect can be
 // shown. decided is nil if the plan does not know what the Secret holds.
 //
-// Terraform prints only the first warning of each summary. Scripts list a fleet's clusters by the
-// first summary here. A write has a second summary, so that an adoption cannot hide the write.
+// Scripts list a fleet's clusters by the first warning's summary. Any second warning repeats a
+// write.
 func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	if in.target == "" {
 		return nil // another diagnostic says why the cluster is not known
@@ -30,9 +31,9 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 		verb = "adopts the existing"
 		key = " Its primary key is " + decided.live.Primary() + ", which agents may be using."
 	case decided.live.UID != "":
-		verb = "fills the empty"
+		verb, key = "adds a key to the existing", firstKey(*decided)
 	default:
-		verb = "creates"
+		verb, key = "creates", firstKey(*decided)
 	}
 	alias := ""
 	if strings.HasSuffix(in.target, connection.FromEnvironment) {
@@ -46,14 +47,46 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	return warnings
 }
 
-func keyToWrite(a subject, c change) diag.Diagnostic {
+func firstKey(c change) string {
 	if c.supply.primary() == generated {
-		return warningf("A key will be generated",
-			"This plan found no key in %s, so apply generates a new key.\n\nIf agents already use a key, "+
-				"check the context, the namespace and the name. If the Secret was deleted, as by a rename "+
-				"without a moved block, restore that key before you apply again.", a.inCluster())
+		return " Apply generates a new key. If agents already use a key, restore that key instead." +
+			ifMisnamed(c.live)
 	}
-	return warningf("A key will be written from keys_wo",
-		"This plan found no key in %s, so apply writes key %s.", a.inCluster(),
-		cmp.Or(keys.Primary(c.after()), "(not known before apply)"))
+	return " Apply writes key " + cmp.Or(keys.Primary(c.after()), "(not known before apply)") +
+		" from keys_wo." + ifMisnamed(c.live)
+}
+
+// ifMisnamed returns a sentence if a Secret without keys has other entries.
+func ifMisnamed(live keys.Observation) string {
+	if entries := otherEntries(live); entries != "" {
+		return " The Secret has other entries: " + entries + "."
+	}
+	return ""
+}
+
+func keyToWrite(a subject, c change) diag.Diagnostic {
+	summary := "A key will be written from keys_wo"
+	if c.supply.primary() == generated {
+		summary = "A key will be generated"
+	}
+	return warningf(summary, "This plan found no key in %s.%s", a.inCluster(), firstKey(c))
+}
+
+// announceCreate gives a lone new instance one warning. Terraform prints only the first warning of
+// each summary, so among several new instances an adoption could hide a write. The second instance
+// therefore releases the warning that the first instance has held back.
+func (op *operation) announceCreate(decided *change) {
+	warnings, ids := op.targetWarnings(decided), claims.IDs{"new instances"}
+	if len(warnings) == 0 {
+		return
+	}
+	defer op.claims.Lock(ids)()
+	var heldBack diag.Diagnostics
+	if earlier := op.claims.Prior(ids...).State.heldBack; earlier != nil {
+		warnings.Append(*earlier...)
+	} else {
+		warnings, heldBack = warnings[:1], warnings[1:]
+	}
+	op.claims.RecordPrior(ids, priorRecord{State: PriorState{heldBack: &heldBack}})
+	op.diags.Append(warnings...)
 }

@@ -37,7 +37,7 @@ func (in instance) afterRead(live keys.Observation, holdsSecret func(string) boo
 	}
 	state.Labels = managedValues(state.Labels, live.Labels, holdsSecret)
 	state.Annotations = managedValues(state.Annotations, live.Annotations, holdsSecret)
-	state.ID, in.controller = state.id(), live.Controller
+	state.ID, in.lastRead = state.id(), live
 	state.setLive(live)
 	return in
 }

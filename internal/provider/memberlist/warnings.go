@@ -1,13 +1,13 @@
 package memberlist
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -23,7 +23,7 @@ func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostic
 	predict := func(outcome diag.Diagnostic) { warn(lifecycle.Conditional(outcome, unknown...)) }
 	switch c.action {
 	case keys.Replace:
-		predict(newKeyWarning(a, accepted))
+		predict(newKeyWarning(a, accepted, c.live))
 	case keys.Rotate:
 		if c.input.Settings.KeepPrevious && c.supply.primary() != accepted {
 			predict(rotationNotStaged(a, accepted))
@@ -142,8 +142,8 @@ func importedFromOwnCluster(a subject, live keys.Observation) diag.Diagnostic {
 func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Diagnostic {
 	uids := keys.Identity{AcceptedUID: input.Prior.AcceptedUID, LiveUID: live.UID}
 	found := fmt.Sprintf(
-		"%s has primary key %s in place of %s.%s Apply accepts the live key and writes no key.",
-		a.inCluster(), live.Primary(), input.Prior.Accepted, uidChange(uids))
+		"%s has primary key %s in place of %s. Apply accepts the live key and writes no key.",
+		a.inCluster(), live.Primary(), input.Prior.Accepted)
 	const (
 		writer      = "An interrupted apply or another writer changed the key"
 		howToRefuse = "To refuse such changes, set primary_key_fingerprint. The refusal says how to " +
@@ -152,16 +152,19 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 	)
 	promoted := input.Settings.Promote == live.Primary() && !uids.Recreated()
 	if uids.Recreated() {
-		input.Settings.Pinned = a.input.Settings.Pinned // a create's input has only the prior key
-		found += "\n\n" + a.checkInput(keys.SuspectIn(live, input))
+		found += fmt.Sprintf("\n\nThis is another cluster, or the Secret was recreated "+
+			"(UID %s, not %s). First check the context, the workspace and the variables.",
+			live.UID, uids.AcceptedUID)
 	}
-	advice := howToRefuse
+	if a.lastServer != "" {
+		found += " The last apply reached " + a.lastServer + " instead."
+	}
+	next := howToRefuse
 	switch {
 	case input.Settings.Rotate:
-		advice = `The requested rotation does not happen. See "If the key does not change" in the ` +
-			`provider's guide "Rotate the gossip key".`
-	case input.Settings.Pinned != "":
-		advice = ""
+		next = "The requested rotation does not happen: " + noRotationSection.String()
+	case a.input.Settings.Pinned != "":
+		next = ""
 	}
 	switch {
 	case live.Primary() == a.history.Previous && !promoted:
@@ -171,7 +174,7 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 				"change, or restored the cluster from a backup, as with etcd or Velero.\n\nAfter a "+
 				"restore, restart the agents, which may still use the newer key. If the live key had "+
 				"leaked, rotate again: this apply does not rotate, so change rotate_when_changed "+
-				"afterwards.\n\n%s", found, advice)
+				"afterwards.\n\n%s", found, next)
 	case input.Settings.Rotate && !uids.Recreated():
 		return warningAt(rotateAttribute, "Key was already rotated",
 			"%s %s, or this state is out of date, so the key is not rotated again.\n\nIf the live key "+
@@ -181,10 +184,10 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
 	case !uids.Recreated():
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
-			"%s\n\n%s. %s", found, writer, accepting+advice)
+			"%s\n\n%s. %s", found, writer, accepting+next)
 	}
 	return warningAt("primary_key_fingerprint", "Secret was recreated with a different key",
-		"%s\n\n%s", found, accepting+advice)
+		"%s\n\n%s", found, accepting+next)
 }
 
 // controllerWarning names the owner whose controller also writes the Secret. It returns nil for "".
@@ -195,7 +198,8 @@ func controllerWarning(a subject, owner string) diag.Diagnostic {
 	return warningf("Secret is controlled by another object",
 		"%s has the controller owner %q. That owner may overwrite the key, which undoes a rotation, "+
 			"and deleting the owner deletes the Secret.\n\nChange the key through the owner. Terraform can "+
-			"change the key only once that control has ended: %s", a, owner, seeOwnerGuide)
+			"change the key only once that control has ended: %s", a, owner,
+		advice.Section("key-repair.md#if-a-controller-owns-the-secret"))
 }
 
 func standingConsent(a subject, accepted string) diag.Diagnostic {
@@ -211,15 +215,15 @@ func mayReplaceKey(a subject, key string) diag.Diagnostic {
 		a.inCluster(), key, partitionRisk)
 }
 
-func newKeyWarning(a subject, lost string) diag.Diagnostic {
+func newKeyWarning(a subject, lost string, live keys.Observation) diag.Diagnostic {
 	effect := "The old key is not kept."
 	if slices.Contains(a.supplied, lost) {
 		effect = "Apply writes keys_wo, in which the old key is a secondary key."
 	}
 	return warningAt(consentAttribute, "A new key will be written",
 		"%s has lost key %s, and allow_replacing_key permits a new key. %s "+
-			"This apply spends the consent.\n\n%s",
-		a.inCluster(), lost, effect, partitionRisk)
+			"This apply spends the consent.%s\n\n%s",
+		a.inCluster(), lost, effect, ifMisnamed(live), partitionRisk)
 }
 
 // destroyWarning says what becomes of the Secret in state. target describes its cluster.
@@ -254,8 +258,8 @@ func clusterUnknown(unknown []string) diag.Diagnostic {
 
 // rebuildWarning says what apply does if an unknown connection leads to a rebuilt cluster.
 func (in instance) rebuildWarning() diag.Diagnostic {
-	effect := "a new key needs allow_replacing_key." +
-		cmp.Or(in.whyNotRebuilt(), " Before future rebuilds, set allow_new_cluster and apply.")
+	effect := "a new key needs allow_replacing_key. Before future rebuilds, set allow_new_cluster " +
+		"and apply."
 	if in.mayChangeCluster() {
 		effect = "allow_new_cluster creates or adopts the Secret there."
 	}
@@ -311,9 +315,7 @@ func metadataOverridden(a subject) diag.Diagnostic {
 }
 
 func beingDeleted(a subject, live keys.Observation) diag.Diagnostic {
-	return warningf("Secret is being deleted", "%s %s.\n\n%s", a.inCluster(),
-		pendingDeletion(live.Deleting, live.Finalizers),
-		a.howToSurviveDeletion(live.UID, live.Primary()))
+	return asWarnings(diagnostics(a, &keys.ObservedError{Err: &keys.DeletingError{}, Found: live}))[0]
 }
 
 func ignoredCredentials() diag.Diagnostic {
