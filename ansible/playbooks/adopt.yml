@@ -64,13 +64,13 @@
       ansible.builtin.debug:
         msg:
           - >-
-            {{ inventory_hostname }} has adopted the authority. Continue with
-            "4. Start billet" in the provider's guide "Provision billet controllers"{{
-            ', as "With a ledger volume" changes that step' if billet_ledger_volume_id | default('', true) else '' }}.
-          - >-
+            {{ inventory_hostname }} has adopted the authority.
             If billet's role manages this host, start billet once before the next converge, or the role refuses the
             host. A standby and billet v0.3.24 do not need that start.
           - >-
-            If the role has not installed billet here yet, see
-            "Retirement holds this host" in the provider's guide "Troubleshooting".
+            If the role has not installed billet here yet:
+            {{ _guides }}ca-repair.md#retirement-holds-this-host
+          - >-
+            Otherwise start billet: {{ _guides }}{{ 'controllers.md#with-a-ledger-volume'
+            if billet_ledger_volume_id | default('', true) else 'controllers.md#4-start-billet' }}
       when: not ansible_check_mode and not _host.found.identity

@@ -1,6 +1,6 @@
 ---
 - name: Predict the adoption from the status command
-  when: _host.found.directory and _host.found.binary
+  when: _host.found.directory and _binary_runs | default(_host.found.binary)
   vars:
     _status: "{{ _comparison.report }}"
   block:
@@ -26,6 +26,6 @@
   ansible.builtin.debug:
     msg: >-
       Would adopt {{ _fingerprint }} into {{ _state_dir }}.{{ '' if _comparison is not skipped else
-      ' The store was not checked, because the binary or the directory does not exist yet.' }}
+      ' The store was not checked, because the host has no working binary or no directory yet.' }}
   changed_when: true
   when: _comparison is skipped or _comparison.report.outcome != 'agree'

@@ -1,9 +1,6 @@
 ---
-- name: Copy the binary
-  ansible.builtin.copy:
-    src: "{{ _binary_source }}"
-    dest: "{{ _binary }}"
-    mode: "0755"
+- name: Install the binary
+  ansible.builtin.import_tasks: install_binary.yml
   when: authority_binary_dir is defined
 
 # These are the settings of billet's role, which refuses an account with a different home.

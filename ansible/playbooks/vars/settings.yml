@@ -44,6 +44,8 @@ _steps: >-
   {{ _plan.steps[inventory_hostname] if _checks_passed and _controllers is subset(ansible_play_hosts) else
      undef('A check did not run, or a controller has left the play. Run the whole playbook again.') }}
 
+_guides: https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/
+
 _failover_advice: >-
   {{ [] if _controllers | length == 1 else
      ['A restart can promote the standby: check that the address reaches the controller that serves.'] }}

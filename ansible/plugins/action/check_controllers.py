@@ -3,6 +3,7 @@
 from ansible.utils.display import Display
 
 from ..module_utils.errors import Refusal, Result
+from ..module_utils.manual import GUIDES
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller, require_a_server, require_distinct
 from ..plugin_utils.listeners import require_signer
@@ -49,8 +50,8 @@ class ActionModule(Check):
         pools = [host for host in controllers if self.has_pool(host)]
         warning = (
             f"server.pool is set on {', '.join(pools)}. The pool cannot add or replace a host until the retirement, "
-            'because "billet join" fails during the overlap. Keep the overlap short: see "Adding nodes during the '
-            'overlap" in the provider\'s guide "Rotate billet\'s CA".'
+            'because "billet join" fails during the overlap. Keep the overlap short: '
+            f"{GUIDES}ca-rotation.md#adding-nodes-during-the-overlap"
         )
         return [warning] if pools else []
 

@@ -70,7 +70,7 @@ def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] =
         status, stdout, stderr = module.run_command(words, expand_user_and_vars=False, handle_exceptions=False)
     except OSError as error:
         raise Refusal(
-            f"{failed} {error.strerror}. If the binary is missing, run billetdev.authority.adopt with "
+            f"{failed} {error.strerror}. If the binary is missing or damaged, run billetdev.authority.adopt with "
             "authority_binary_dir."
         ) from error
     try:

@@ -17,6 +17,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Refusal, Result, run_module
 from ..module_utils.host_command import TARGET_ARGUMENT
+from ..module_utils.manual import GUIDES
 from ..module_utils.state_directory import require_owner
 
 GO_ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -45,7 +46,7 @@ def inspect(module: AnsibleModule) -> Result:
         if found["identity"]:
             require_owner(state_dir, user)
     except Refusal as refusal:
-        raise Refusal(f"{refusal} Nothing was changed.") from refusal
+        raise Refusal(f"Nothing was changed. {refusal}") from refusal
     return {"found": found, "architecture": GO_ARCHITECTURES.get(platform.machine(), platform.machine())}
 
 
@@ -77,8 +78,8 @@ def require_mount(module: AnsibleModule, host: str, state_dir: str) -> None:
             "refuses to mount it over files. Mount the volume without starting billet: "
             f"billet fleet converge -inventory INVENTORY -limit {shlex.quote(host)} -holder first-install "
             """-extra-vars '{"billet_server_prepare_only": true}' and then run this playbook again. """
-            "Before the next converge, billet must run once to bind a new ledger: see "
-            '"With a ledger volume" in the provider\'s guide "Provision billet controllers".'
+            "Before the next converge, billet must run once to bind a new ledger: "
+            f"{GUIDES}controllers.md#with-a-ledger-volume"
         )
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ..module_utils.errors import Result
+from ..module_utils.manual import GUIDES
 from .action import describe_failure
 from .renewal import abbreviate, shorten
 
@@ -42,8 +43,8 @@ class Installation:
         pending = self.command("nodes", "pending", "--all")
         return (
             f'Run "{pending}" on {self.host}, and compare the list with the inventory. With PostgreSQL, that command '
-            "needs the DSN in /etc/billet/server.env, which retire does not load: see "
-            '"Load the PostgreSQL DSN" in the provider\'s guide "Provision billet controllers".'
+            "needs the DSN in /etc/billet/server.env, which retire does not load: "
+            f"{GUIDES}controllers.md#load-the-postgresql-dsn"
         )
 
 

@@ -11,6 +11,7 @@ from cryptography import x509
 from cryptography.x509.oid import NameOID
 
 from ..module_utils.errors import Result
+from ..module_utils.manual import GUIDES
 from .certificates import is_issued_by, parse, parse_all, subject_values, validity
 
 
@@ -78,8 +79,8 @@ ISSUING = {
     State.CONFLICT,
 }
 HOW_TO_ISSUE = (
-    'To issue a certificate, follow "Issue a node certificate" in the provider\'s guide "Repair billet\'s CA". With '
-    'billet v0.3.24, a plain "billet ca issue" leaves the node unable to connect until the retirement.'
+    'With billet v0.3.24, a plain "billet ca issue" leaves the node unable to connect until the retirement. '
+    f"To issue a certificate: {GUIDES}ca-repair.md#issue-a-node-certificate"
 )
 
 SHOWN_NAMES = 5

@@ -25,5 +25,5 @@ def test_a_host_that_must_not_adopt_is_refused(tmp_path, monkeypatch, file, para
         params={"target": target, "user": getpass.getuser(), "ledger_volume": ""} | params,
         run_command=lambda *_, **__: (findmnt, "", ""),
     )
-    with pytest.raises(Refusal, match=f"{reason}.*Nothing was changed"):
+    with pytest.raises(Refusal, match=f"Nothing was changed.*{reason}"):
         inspect(module)

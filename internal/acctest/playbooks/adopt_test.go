@@ -1,6 +1,7 @@
 package playbooks_test
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
@@ -44,6 +46,68 @@ func TestAdopt_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	harness.WantsNot(t, f.changesNothing("adopt", "--check"), "changed=1")
 }
 
+const lfsPointer = "version https://git-lfs.github.com/spec/v1\noid sha256:4d7a2146\nsize 52428800\n"
+
+func TestAdopt_KeepsTheBinaryIfItsSourceDoesNotRun(t *testing.T) {
+	t.Parallel()
+	working, err := harness.BuiltProvider()
+	must(t, err)
+	working = acctest.ProviderBinary(working)
+	binary, err := os.ReadFile(working)
+	must(t, err)
+	sources := map[string]string{
+		"pointer": lfsPointer, "empty": "", "truncated": string(binary[:1<<16]),
+		"unrelated": "#!/bin/sh\necho billet v0.3.24\n",
+	}
+	f := newFleet(t, newBillet(t, augustStandIn), slices.Sorted(maps.Keys(sources))...)
+	installed, downloads := t.TempDir(), t.TempDir()
+	f.variables.Binary = filepath.Join(installed, "{{ inventory_hostname }}")
+	f.variables.BinaryDir = filepath.Join(downloads, "{{ inventory_hostname }}")
+	var named []string
+	for host, content := range sources {
+		source := filepath.Join(host, "terraform-provider-billet_linux_"+runtime.GOARCH)
+		must(t, os.Mkdir(filepath.Join(downloads, host), 0o755))
+		must(t, os.WriteFile(filepath.Join(downloads, source), []byte(content), 0o644))
+		must(t, os.Symlink(working, filepath.Join(installed, host)))
+		named = append(named, source+" does not run on "+host)
+	}
+	wantsAll(t, f.refuses("adopt", downloads), named...)
+	left, err := filepath.Glob(filepath.Join(installed, "*"))
+	if err != nil || len(left) != len(sources) {
+		t.Fatalf("the directory holds %v: %v", left, err)
+	}
+	for _, path := range left {
+		if target, err := os.Readlink(path); target != working {
+			t.Errorf("%s was replaced: %v", path, err)
+		}
+	}
+}
+
+func TestAdopt_RepairsTheBinaryWithANoexecTemporaryDirectory(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	if output, err := exec.Command("unshare", "--mount", "true").CombinedOutput(); err != nil {
+		programs.Missing(t, "root, to mount a directory noexec: %v: %s", err, output)
+	}
+	temporary := t.TempDir()
+	f.ansible.Wrapper = []string{"unshare", "--mount", "sh", "-ec",
+		`mount -t tmpfs -o noexec tmpfs "$0"; exec "$@"`, temporary}
+	f.ansible.Environment = []string{"ANSIBLE_REMOTE_TEMP=" + temporary}
+	f.installFromDirectory()
+	pointer := filepath.Join(f.ansible.Home, "terraform-provider-billet_linux_"+runtime.GOARCH)
+	for _, path := range []string{pointer, f.variables.Binary} {
+		must(t, os.WriteFile(path, []byte(lfsPointer), 0o755))
+	}
+
+	untouched := harness.Untouched(t, filepath.Dir(f.variables.Binary))
+	f.refuses("adopt", pointer, "-e", "authority_binary_dir=.")
+	f.changesNothing("adopt", "--check")
+	untouched()
+
+	harness.Wants(t, f.play("adopt"), "changed=1")
+	f.wantAuthority(f.variables.Fingerprint, "")
+}
+
 func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
@@ -58,10 +122,10 @@ func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
 func TestAdopt_NamesTheNextStepOnlyAfterAFirstAdoption(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, newBillet(t, augustStandIn), "a")
-	const guide = "Provision billet controllers"
+	const guide = "controllers.md#4-start-billet"
 	output := f.play("adopt")
-	harness.Wants(t, output, guide, "start billet once before the next converge")
-	harness.WantsNot(t, output, "With a ledger volume")
+	harness.Wants(t, output, guide)
+	harness.WantsNot(t, output, "#with-a-ledger-volume")
 	harness.WantsNot(t, f.changesNothing("adopt"), guide)
 }
 
@@ -70,7 +134,7 @@ func TestAdopt_Refusals(t *testing.T) {
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	f.refuses("adopt", "billet_ledger_volume_id cannot be computed", "-e", `{"billet_ledger_volume_id":"{{ outputs.volume }}"}`)
 	harness.Wants(t, f.refuses("adopt", "is not mounted", "-e", "billet_ledger_volume_id=vol-12345678"),
-		"billet must run once", "With a ledger volume")
+		`controllers.md#with-a-ledger-volume"`)
 	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
 	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
 
