@@ -52,7 +52,8 @@ locals {
   # The plugin must be on PATH and must not prompt, because it gets no terminal. The server ID
   # is the same for all AKS clusters.
   login = {
-    eks = ["aws", "eks", "get-token", "--cluster-name", var.cluster, "--region", var.region]
+    eks = ["aws", "eks", "get-token", "--cluster-name", var.cluster, "--region", var.region,
+    "--output", "json"]
     gke = ["gke-gcloud-auth-plugin"]
     aks = ["kubelogin", "get-token", "--login", "workloadidentity",
     "--server-id", "6dae42f8-4368-4678-94ff-3960e28e3630"]

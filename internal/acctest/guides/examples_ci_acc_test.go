@@ -25,7 +25,7 @@ import (
 // prints an ExecCredential in the requested API version.
 const login = `#!/bin/sh
 case "${0##*/} $*" in
-"aws eks get-token --cluster-name c --region r") ;;
+"aws eks get-token --cluster-name c --region r --output json") ;;
 "gke-gcloud-auth-plugin ") ;;
 "kubelogin get-token --login workloadidentity --server-id "????????-????-????-????-????????????) ;;
 *) echo "not as it is called: ${0##*/} $*" >&2; exit 2 ;;

@@ -9,7 +9,13 @@ import (
 )
 
 // sendAsRecorded sends the request to moto, and corrects the responses that public recordings of AWS
-// contradict. The install guide credits the recordings.
+// contradict. The stores' requests, version stages, deletion and error codes were compared with the
+// recordings of these projects, and no test repeats that comparison:
+//
+//   - https://github.com/localstack/localstack
+//   - https://github.com/cloud-custodian/cloud-custodian
+//   - https://github.com/getmoto/moto
+//   - https://github.com/sustinbebustin/understudy
 func (p *Proxy) sendAsRecorded(x *Exchange) Response {
 	var reply Response
 	switch x.Operation {

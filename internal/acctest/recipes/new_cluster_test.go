@@ -45,7 +45,7 @@ func TestAccNewCluster_SecondApplySucceeds(t *testing.T) {
 				return true
 			})
 			s := harness.NewSession(t, newCluster(e, "host = terraform_data.cluster.output"))
-			harness.Wants(t, s.Apply(harness.Refused), "A new cluster may need a second apply", `"Recipes"`)
+			harness.Wants(t, s.Apply(harness.Refused), "recipes.md#")
 			e.RecordingProxy.Intercept(nil)
 			harness.Wants(t, s.Apply(0), "1 added, 0 changed, 0 destroyed")
 			s.Plan(harness.Empty)

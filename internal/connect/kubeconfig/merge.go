@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -114,26 +113,10 @@ func (f *files) load(env setting.Environment) (*clientcmdapi.Config, *setting.Er
 	return merged, nil
 }
 
-// invalidKubeconfig replaces the errors of the YAML and JSON parsers, which quote their input.
-type invalidKubeconfig struct{ line string }
-
-func (e *invalidKubeconfig) Error() string {
-	text := "is not a kubeconfig: it cannot be parsed, or has duplicate entry names"
-	if e.line != "" {
-		text += " (" + e.line + ")"
-	}
-	return text
-}
-
-var yamlLine = regexp.MustCompile(`\bline [0-9]+\b`)
-
 func parseKubeconfig(path string, data []byte) (*clientcmdapi.Config, error) {
 	one, err := clientcmd.Load(data)
 	if err != nil {
-		if invalid := findInvalidBase64(data); invalid != nil {
-			return nil, invalid
-		}
-		return nil, &invalidKubeconfig{line: yamlLine.FindString(err.Error())}
+		return nil, whyUnparsable(data)
 	}
 	for _, cluster := range one.Clusters {
 		cluster.LocationOfOrigin = path

@@ -110,6 +110,16 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 	add("missing endpoint", &awsclient.EndpointError{Host: "sts.eu-west-1.amazonaws.com",
 		Allowed: []string{"ssm.example.test:443"}})
 	add("timeout", &awsclient.WaitError{For: "credentials", After: time.Minute})
+	for _, variable := range []string{"AWS_REGION", "AWS_PROFILE"} {
+		t.Run(variable, func(t *testing.T) {
+			t.Setenv(variable, "prod\n")
+			add("line break", open(prod+profileKeys, settings{}))
+		})
+	}
+	t.Run("sudo", func(t *testing.T) {
+		t.Setenv("SUDO_USER", "alice")
+		add("under sudo", open("", settings{}))
+	})
 	golden.Check(t, "aws", diags)
 
 	t.Run("credential_process", func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
@@ -24,8 +25,7 @@ const notConfigured = "No cluster is configured"
 
 // NewClusterRemedy is for a cluster whose endpoint or access arrives after the cloud has reported
 // the cluster as created.
-const NewClusterRemedy = "A new cluster may need a second apply; " +
-	`the guide "Recipes" shows how to wait.`
+const NewClusterRemedy = "A new cluster may need a second apply."
 
 // Diagnostics explains why there is no client for the cluster; nil for any other error.
 func Diagnostics(own types.Object, err error) diag.Diagnostics {
@@ -106,16 +106,18 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 			capitalize(request.Identity)+" "+finding+remedy)
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
-		capitalize(request.Identity)+" "+finding+"Grant these permissions. If the same apply grants "+
-			`this access, see the provider's guide "Permissions". `+NewClusterRemedy+role)
+		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+
+			NewClusterRemedy+" If the same apply grants this access: "+
+			advice.Guides+"recipes.md#grant-access-in-the-same-apply")
 }
 
-// IfNewCluster returns NewClusterRemedy after a space, if a cluster that is not ready yet could
+// IfNewCluster returns the last paragraph of a message, if a cluster that is not ready yet could
 // have caused the failed request.
 func IfNewCluster(err error) string {
 	notReady := []failure.Cause{failure.Unreachable, failure.Slow, failure.Unauthenticated}
 	if slices.Contains(notReady, failure.CauseOf(err)) {
-		return " " + NewClusterRemedy
+		return "\n\n" + NewClusterRemedy + " To wait instead: " +
+			advice.Guides + "recipes.md#wait-for-a-new-cluster"
 	}
 	return ""
 }

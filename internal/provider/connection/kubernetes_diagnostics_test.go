@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -51,6 +52,9 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		text := strings.Replace(connecttest.Kubeconfig("prod", host, "", "t"), `""`, data, 1)
 		return settings{ConfigPath: connecttest.WriteFile(t, dir, "ca-"+data, text)}
 	}
+	saved := func(text string) settings {
+		return settings{ConfigPath: connecttest.WriteFile(t, dir, "saved-"+strconv.Itoa(len(text)), text)}
+	}
 	plugin := func(command string, args ...string) settings {
 		return settings{Host: host,
 			Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion, Command: command, Args: args}}
@@ -66,6 +70,8 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 		{Host: host, AllowedClusterUIDs: []string{}}, {Host: host, AllowedClusterUIDs: []string{"UID\n"}},
 		{Host: host, Exec: &kubeconfig.Exec{APIVersion: harness.ExecVersion + "alpha1"}},
 		plugin("missing-plugin"), withCA("DATA+OMITTED"), withCA("truncated"),
+		saved("<<EOT\nkind: Config\nEOT\n"), saved("YXBpVmVyc2lvbjogdjEK"), saved("kind: Secret"),
+		saved("users: [{name: a}, {name: a}]"), saved("Warning: No outputs found\n\nThe state file"),
 	} {
 		for _, d := range connection.Diagnostics(types.ObjectNull(nil), get(k, nil)) {
 			diags.AddError(d.Summary(), strings.ReplaceAll(d.Detail(), dir, "/home/ci/.kube"))

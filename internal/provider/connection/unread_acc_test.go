@@ -162,7 +162,7 @@ func TestAccUnreadSecret_RecoversAndKeepsItsOrigin(t *testing.T) {
 	}
 }
 
-// These are the exit statuses in the troubleshooting guide.
+// These are the exit statuses in the connections guide.
 func TestAccUnreadSecret_ExitStatuses(t *testing.T) {
 	t.Parallel()
 	c := newStoredConnection(t, "")
