@@ -1,5 +1,6 @@
 # Writes an encrypted backup whenever the published authority changes. The private keys never
 # enter the state or a plan. ops.asc must hold the recipient's public key.
+# To write a backup although nothing has changed, apply with -replace=terraform_data.backup.
 terraform {
   required_version = ">= 1.10"
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -69,8 +68,7 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 			s := harness.Example(t, name, provider, nil, "kube-system", w.Namespace)
 			apply, keyring := "terraform init && terraform apply", newKeyring(t)
 			if name == "backup" {
-				apply = strings.Replace(guideRecipe(t, "backup", "Back up the authority"), "deployment=ID",
-					"deployment="+wirecerttest.Deployment+" -var published="+paste.Quote(f.Store), 1)
+				apply += " -var deployment=" + wirecerttest.Deployment + " -var published=" + paste.Quote(f.Store)
 			}
 			harness.Wants(t, runInSession(s, 1, apply, keyring), "local-exec provisioner error", "ops.asc")
 			if _, err := os.Stat(s.Path(want.file)); !errors.Is(err, os.ErrNotExist) {
@@ -82,11 +80,10 @@ func TestAccEncryptingExamples_EncryptOnlyToRecipientFile(t *testing.T) {
 			if want.content != fingerprint {
 				return
 			}
-			restored := filepath.Join(t.TempDir(), "server")
-			onController(t, restored, 0, "export "+recipient.keyring+"\n"+
-				strings.NewReplacer("node-wire-authority.gpg", paste.Quote(s.Path(want.file)), "FINGERPRINT", fingerprint).
-					Replace(guideRecipe(t, "backup", "Restore the authority")))
-			if got := f.Local(restored); got != fingerprint {
+			m := newBackupMachine(t, harness.NewCloud(t), recipient, s.Path(""))
+			m.fingerprint = fingerprint
+			m.paste(0, restoreStep(t, "gpg --decrypt"))
+			if got := f.Local(m.stateDir("HOST")); got != fingerprint {
 				t.Errorf("the restored host holds %s, want %s", got, fingerprint)
 			}
 		})

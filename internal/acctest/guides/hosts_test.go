@@ -33,27 +33,6 @@ func onController(t *testing.T, dir string, status int, script string) string {
 	return runBash(t, t.TempDir(), status, functions+script, wirecert.HostRootVariable+"="+t.TempDir())
 }
 
-func TestBackupGuide_RestoresOnlyAcceptedAuthorityOnNewHost(t *testing.T) {
-	t.Parallel()
-	f, dir := harness.NewFleet(t), filepath.Join(t.TempDir(), "billet", "server")
-	_, accepted := f.Publisher()
-	restore := func(fingerprint string, gpgStatus, status int) string {
-		// gpg prints the content before it finds that a file was tampered with.
-		return onController(t, dir, status, fmt.Sprintf("gpg() { cat %s; return %d; }\n", paste.Quote(f.Store), gpgStatus)+
-			strings.Replace(guideRecipe(t, "backup", "Restore the authority"), "FINGERPRINT", fingerprint, 1))
-	}
-	restore(accepted, 2, 2)
-	later := f.Mint(f.Host(), wirecerttest.Options{})
-	harness.Wants(t, restore(later, 0, 1), later)
-	if _, err := os.Stat(filepath.Join(dir, "ca")); !os.IsNotExist(err) {
-		t.Fatalf("a refused backup was installed: %v", err)
-	}
-	restore(accepted, 0, 0)
-	if got := f.Local(dir); got != accepted {
-		t.Errorf("the host holds %s, want %s", got, accepted)
-	}
-}
-
 func TestHostCommandsGuide_AlertsOnDriftAndExpiry(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "openssl")
