@@ -1,0 +1,7 @@
+terraform {
+  required_version = ">= 1.8"
+
+  required_providers {
+    aws = { source = "hashicorp/aws", version = ">= 5.0" }
+  }
+}
