@@ -13,18 +13,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-var errEmptyStoreNeedsDeployment = errors.New("the store is empty, and publish fills an empty " +
-	"store only with --deployment. If billet started on this host before adopt ran, billet " +
-	"generated its own deployment ID and authority, which no node trusts. Check --store and " +
-	"--region. Then pass --deployment with the ID from the Terraform configuration, or from the " +
-	"controller that the nodes are connected to")
-
-// noteDefaultDeployment follows an error about a deployment ID that the user did not give.
-const noteDefaultDeployment = "\n\n--deployment was not given, so the ID comes from the file " +
-	"deployment-id in --state-dir. If billet started on this host without that file, billet " +
-	"generated its own ID. Before you change anything, run the command again with --deployment " +
-	"and the ID from the Terraform configuration."
-
 // readDeploymentID returns the default of --deployment. Its errors never quote the file's content.
 func readDeploymentID(stateDir string) (string, error) {
 	path := filepath.Join(stateDir, "deployment-id")
@@ -54,7 +42,7 @@ func confirmDeployment(ctx context.Context, store wireshare.Store, stateDir, dep
 	case err != nil:
 		return err
 	case observed.Published.State == wireshare.Absent:
-		return errEmptyStoreNeedsDeployment
+		return observed.Refuse(wireshare.ErrDeploymentUnconfirmed)
 	case observed.Published.State == wireshare.Unreadable:
 		return observed.CheckReadable("")
 	}

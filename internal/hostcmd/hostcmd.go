@@ -77,10 +77,8 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		}
 	}
 	if err != nil {
-		r.Outcome, r.Error = outcomeFailed, c.errorText(err)
-	}
-	if c.defaultDeployment && (errors.Is(err, wirecert.ErrDeployment) || errors.Is(err, wireshare.ErrOtherDeployment)) {
-		r.Error += noteDefaultDeployment
+		r.Outcome = outcomeFailed
+		c.explain(&r, err)
 	}
 	if o.store.Kind != "" {
 		r.Store, r.Region = o.store.Kind+"="+o.store.Place, c.region
@@ -186,7 +184,7 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 		wireshare.Command{Expected: o.fingerprint, Consent: o.consent})
 	if result.Outcome == wireshare.OutcomeNothingPublished {
 		// billet must not start without the authority, so the command fails, or waits with --wait.
-		err = result.Observation.NothingPublished()
+		err = result.Observation.Refuse(wireshare.ErrNoAuthority)
 	}
 	r := o.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside, r.Replaced = result.Outcome, result.MovedAside, result.Replaced
@@ -239,10 +237,10 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 		}
 		return r, refusal
 	case observation.Published.State == wireshare.Absent:
-		r.Message = c.statusText("No authority is published.", observation.NothingPublished())
+		r.Message = c.statusText("No authority is published.", observation.Refuse(wireshare.ErrNoAuthority))
 	case c.fingerprint != "" && c.fingerprint != observation.Published.Info.Fingerprint:
 		r.Message = c.statusText("The published authority is not the expected "+c.fingerprint+".",
-			observation.Unexpected(c.fingerprint))
+			observation.Refuse(wireshare.ErrUnexpected))
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
@@ -250,7 +248,7 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 	case observation.Local.State == wireshare.Whole:
 		r.Message = "This host lacks deployment-id. Run adopt."
 	default:
-		r.Message = "This host lacks the authority. " + remedyEmptyHost
+		r.Message = c.statusText("This host lacks the authority.", observation.Refuse(wireshare.ErrNothingToPublish))
 	}
 	if r.Inaccessible != nil {
 		r.Outcome, r.Message = outcomeDiffer, r.Inaccessible.Remedy+r.Message

@@ -9,25 +9,13 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
-	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
-// A host does not know which authority Terraform has accepted. The first command that a message
-// offers must therefore replace neither the local nor the published authority.
-var remedyUnexpected = "After a rotation or its undo, accept in Terraform the authority of " +
-	wireshare.ServingController + ", and pass the new output to --fingerprint. To compare the store with the " +
-	"accepted authority, run in the deployment's configuration:" + paste.Block("terraform plan")
-
 const (
-	remedyEmptyStore = "If the inputs are right, run publish on " + wireshare.ServingController + ". " +
-		wireshare.HowToFillWithoutController
-	remedyEmptyHost = "Check --state-dir, and that this is the right host with its disk mounted. " +
-		"If this change is intended, as on a new controller, run adopt."
-
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
 		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
 		"holds the private keys: delete that copy."
@@ -37,16 +25,6 @@ const (
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."
 )
-
-// remedies are the actions for the refusals that no consent overrides.
-var remedies = map[error]string{
-	wireshare.ErrNoAuthority:      remedyEmptyStore,
-	wireshare.ErrUnexpected:       remedyUnexpected,
-	wireshare.ErrNothingToPublish: remedyEmptyHost,
-	wireshare.ErrExpired:          "Rotate the authority with billet on the host that has it.",
-	wireshare.ErrPreviousDiffer: "Finish the rotation on the host whose previous authority the " +
-		"nodes trust. Then move ca/ aside on the other host and run adopt there.",
-}
 
 // sharedRemedies holds the command-line wording for errors that the resource also reports.
 var sharedRemedies = map[failure.Remedy]string{
@@ -80,85 +58,54 @@ func timedOut(err error) bool {
 		errors.Is(err, context.DeadlineExceeded) && failure.CauseOf(err) != failure.Unreachable
 }
 
-// errorText explains a failure whose remedy does not depend on the command's flags.
-func errorText(err error) string { return new(invocation).errorText(err) }
-
-// errorText explains a failure. It names flags where a refusal's own text names Terraform arguments.
-func (c *invocation) errorText(err error) string {
-	refusal, refused := errors.AsType[*wireshare.Refusal](err)
-	switch {
+// errorText describes a failure without the advice for a refusal.
+func errorText(err error) string {
+	switch text := withRemedy(err.Error(), err); {
 	case timedOut(err):
-		return "timed out (see --timeout): " + withRemedy(err.Error(), err)
+		return "timed out (see --timeout): " + text
 	case errors.Is(err, context.Canceled):
-		return "interrupted: " + withRemedy(err.Error(), err)
-	case !refused:
-		return withRemedy(err.Error(), err)
+		return "interrupted: " + text
+	default:
+		return text
 	}
-	return refusal.Explain(c.wording(refusal, withRemedy(refusal.Error(), err)))
 }
 
-// statusText explains the difference that status found. finding replaces the refusal's own finding,
-// unless it is "".
-func (c *invocation) statusText(finding string, err error) string {
-	refusal, refused := errors.AsType[*wireshare.Refusal](err)
-	if !refused {
-		return errorText(err)
+// explain sets the report's error.
+func (c *invocation) explain(r *report, err error) {
+	if waiting, ok := errors.AsType[*waitError](err); ok {
+		c.explain(r, waiting.last)
+		r.Error = errorText(err) + ": " + r.Error
+		return
 	}
-	wording := c.wording(refusal, cmp.Or(finding, withRemedy(refusal.Error(), err)))
-	wording.FromStatus = true
-	return refusal.Explain(wording)
+	r.Error = errorText(err)
+	if errors.As(err, new(*wireshare.Refusal)) && !timedOut(err) && !errors.Is(err, context.Canceled) {
+		r.Error, r.refused = c.refusalText("", err, r.effect()), true
+	}
 }
 
-func (c *invocation) wording(refusal *wireshare.Refusal, finding string) wireshare.Wording {
-	names := wireshare.InputNames{ID: "--deployment", Host: "the host and --state-dir", Store: "--store and --region",
-		Fingerprint: "--fingerprint"}
-	var lag string
-	switch {
-	case c.inAWS():
-		names.Store, lag = "--store, --region and the AWS account", awscall.LagAdvice
-	case c.readsStdin():
-		names.Store = "the piped document"
-	case c.store.Kind == stores.File:
-		names.Store = "--store"
+// statusText explains the difference that status found.
+func (c *invocation) statusText(summary string, refusal error) string {
+	return c.refusalText(summary, refusal, failure.NothingWritten)
+}
+
+// refusalText returns the message of a *wireshare.Refusal. The summary defaults to the refusal's reason.
+func (c *invocation) refusalText(summary string, err error, written string) string {
+	refusal, _ := errors.AsType[*wireshare.Refusal](err)
+	store := c.store.Kind + "=" + c.store.Place
+	run := situation.Run{
+		Spelling: situation.Commands, Deployment: c.deployment, IDFromHost: c.defaultDeployment,
+		StateDir: c.stateDir, Store: store, StoreName: store, Region: c.region, KMSKeyID: c.store.KMSKeyID,
+		Expected: c.fingerprint, Written: written, Remedy: sharedRemedies[failure.RemedyOf(err)],
 	}
-	return wireshare.Wording{
-		Finding: finding, Expected: wireshare.Expectation{Fingerprint: c.fingerprint}, Names: names,
-		Remedy: remedies[refusal.Err], Lag: lag, Location: c.location(), Piped: c.readsStdin(),
-		Verb: "use", Spell: spellConsent, OtherCases: "other cases",
+	if c.inAWS() {
+		run.Medium, run.StoreName = situation.AWS, store+" in region "+c.region
+	} else if c.readsStdin() {
+		run.Medium = situation.Pipe
 	}
+	return cmp.Or(summary, refusal.Err.Error()) + "\n\n" + situation.Explain(refusal, run).String()
 }
 
 func (o options) inAWS() bool { return o.store.Kind != "" && o.store.Kind != stores.File }
-
-// location returns the flags that select this run's deployment, directory and store.
-func (c *invocation) location() []string {
-	flags := []string{"--deployment", c.deployment, "--state-dir", c.stateDir,
-		"--store", c.store.Kind + "=" + c.store.Place}
-	if c.region != "" {
-		flags = append(flags, "--region", c.region)
-	}
-	return flags
-}
-
-// spellConsent leaves the program out of the line, so that pasting the line replaces nothing.
-func spellConsent(consent wireshare.Consent) (name, line string) {
-	name = "--" + strings.ReplaceAll(consent.Attribute, "_", "-")
-	switch consent.Attribute {
-	case wireshare.PublishRotations:
-		return name, ""
-	case wireshare.AllowReplacingLocal:
-		return name, paste.Command(adopt, name, consent.Value)
-	}
-	return name, paste.Command(publish, name, consent.Value)
-}
-
-// findingText is errorText without a refusal's remedies, which do not apply while adopt waits.
-func findingText(err error) string {
-	if refusal, refused := errors.AsType[*wireshare.Refusal](err); refused && refusal.Cause == nil {
-		return refusal.Finding()
-	}
-	return errorText(err)
-}
 
 // warningText returns "" for the warnings that only announce a plan's action, and for those that
 // have a field of their own in the report.

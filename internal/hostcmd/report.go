@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -38,6 +39,9 @@ type report struct {
 	// StoreCreated says that publish found no authority in the store.
 	StoreCreated bool          `json:"store_created,omitempty"`
 	Inaccessible *inaccessible `json:"inaccessible,omitempty"`
+
+	// refused means that Error already names the store, and says whether anything was written.
+	refused bool
 	// Replaced is also set after a failure that may have replaced the published authority.
 	Replaced wireshare.Replaced `json:"replaced,omitzero"`
 }
@@ -110,14 +114,19 @@ func (r *report) printProblems(w io.Writer) {
 	for _, warning := range r.Warnings {
 		fmt.Fprintf(w, "Warning: %s\n\n", warning)
 	}
-	if r.Error == "" {
-		return
+	if r.refused {
+		fmt.Fprintf(w, "Error: %s\n", r.Error)
+	} else if r.Error != "" {
+		fmt.Fprintf(w, "Error: %s\n\n%s%s\n", r.Error, r.storeLine(), r.effect())
 	}
-	effect := "Nothing was written."
+}
+
+// effect says whether a failed command wrote anything.
+func (r *report) effect() string {
 	if r.Changed {
-		effect = "Something may have been written. Run status before starting billet-server."
+		return "Something may have been written. Run status before starting billet-server."
 	}
-	fmt.Fprintf(w, "Error: %s\n\n%s%s\n", r.Error, r.storeLine(), effect)
+	return failure.NothingWritten
 }
 
 // storeLine names the store and its region, or is empty if the store is not known.

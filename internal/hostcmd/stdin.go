@@ -66,7 +66,7 @@ func readStdin(
 		return nil, errStdinEmpty
 	}
 	redactor.AddStoreValue(string(document))
-	// wireshare's remedy for a placeholder is to empty the store, which does not apply to a pipe.
+	// wireshare's error for a placeholder speaks of a store, and this is a pipe.
 	if _, err := wireshare.DecodeDocument(document, deployment); errors.Is(err, wireshare.ErrPlaceholder) {
 		return nil, errStdinNoDocument
 	}
@@ -81,10 +81,4 @@ func (s *stdinStore) ReadAuthority(context.Context) ([]byte, wireshare.Version, 
 // SwapAuthority implements wireshare.Store, and always fails.
 func (s *stdinStore) SwapAuthority(context.Context, []byte, wireshare.Version) error {
 	return errStdinReadOnly
-}
-
-// HowToRestore replaces the advice about a store's earlier versions.
-func (s *stdinStore) HowToRestore() string {
-	return "check that the command before the pipe prints the whole JSON document, decrypted, and " +
-		"nothing else"
 }

@@ -51,14 +51,14 @@ func missingPrerequisite(err error) prerequisite {
 	}
 }
 
-// waitError reports that --wait timed out or was interrupted, and includes the last failure.
+// waitError reports that --wait timed out or was interrupted, and keeps the last failure.
 type waitError struct {
 	missing     prerequisite
 	last, ended error
 }
 
 func (e *waitError) Error() string {
-	return "still waiting for " + string(e.missing) + ": " + errorText(e.last)
+	return "still waiting for " + string(e.missing)
 }
 
 func (e *waitError) Unwrap() error { return e.ended }
@@ -81,7 +81,7 @@ func retry(
 			return r, err
 		default:
 			if waiting == nil || waiting.missing != missing {
-				progress(fmt.Sprintf("Waiting for %s: %s", missing, findingText(err)))
+				progress(fmt.Sprintf("Waiting for %s: %s", missing, errorText(err)))
 			}
 			waiting = &waitError{missing: missing, last: err}
 		}

@@ -2,62 +2,75 @@ package wirecert
 
 import (
 	"crypto/x509"
+	"errors"
 	"path/filepath"
 	"slices"
 )
 
-// DamageError says that the host's files were read, but are no whole authority. The remedy depends
-// on the store: adopting repairs every kind of damage, unless the host holds an authority that the
-// store lacks. Error gives the remedy for a store that was not read.
+// DamageError says that the host's files were read, but are no whole authority. Its text has no
+// remedy, because the remedy depends on what the store holds.
 type DamageError struct {
-	cause *FileError
-	// dir is the path of ca/.
-	dir        string
-	deployment string
-	// current and previous are the fingerprints of each pair's files that can still be parsed.
-	current, previous []string
-	// remedy is the remedy for a store that was not read.
-	remedy Remedy
+	Damage Damage
+	cause  *FileError
 }
 
-func newDamageError(cause *FileError, files Files, stateDir, deployment string) *DamageError {
-	e := &DamageError{
-		cause: cause, dir: filepath.Join(stateDir, dirName), deployment: deployment,
-		current:  fingerprintsOf(files, KeyName, CertificateName),
-		previous: fingerprintsOf(files, PreviousKeyName, PreviousCertificateName),
-	}
-	repair, withoutBackup := e.repairSteps(files)
-	e.remedy = Remedy{comparison: storeUnread, Adoption: adoptionSteps(files, deployment),
-		Repair: []Step{CopyDirectory, repair}, WithoutBackup: withoutBackup}
-	return e
-}
-
-func (e *DamageError) Error() string { return e.explain(e.remedy) }
+func (e *DamageError) Error() string { return e.cause.finding() }
 
 // Unwrap returns the *FileError.
 func (e *DamageError) Unwrap() error { return e.cause }
 
-// WithEmptyStore returns the error with the remedy for a store that holds no authority.
-func (e *DamageError) WithEmptyStore() error {
-	remedy := e.remedy
-	remedy.comparison, remedy.Adoption = storeEmpty, nil
-	return &AdvisedError{e, remedy}
+// Damage is what a damaged host still has. Terraform's private state stores it.
+type Damage struct {
+	// Current and Previous are the fingerprints of each pair's files that can still be parsed.
+	Current  []string `json:"current,omitempty"`
+	Previous []string `json:"previous,omitempty"`
+	// NoMarker means that no marker file names the deployment.
+	NoMarker bool `json:"no_marker,omitempty"`
+	Repair   Step `json:"repair"`
 }
 
-// WithPublished returns the error with the remedy for a store that holds a whole authority.
-func (e *DamageError) WithPublished(published Info) error {
-	return &AdvisedError{e, e.remedyWith(published)}
+// Step is how an operator mends a file without the store.
+type Step string
+
+const (
+	// NoStep means that the error alone does not tell.
+	NoStep Step = ""
+	// RestoreFile restores the damaged file, and keeps the other file of its pair.
+	RestoreFile Step = "restore_file"
+	// RestorePair restores a key and its certificate.
+	RestorePair Step = "restore_pair"
+	// RestoreMarker writes the marker beside a whole authority.
+	RestoreMarker Step = "restore_marker"
+	// ConvertKey rewrites a key in the format that billet reads.
+	ConvertKey Step = "convert_key"
+	// RestartRotation moves aside a previous pair that only repeats the current pair.
+	RestartRotation Step = "restart_rotation"
+)
+
+func newDamageError(cause *FileError, files Files, deployment string) *DamageError {
+	damage := Damage{
+		Current:  fingerprintsOf(files, KeyName, CertificateName),
+		Previous: fingerprintsOf(files, PreviousKeyName, PreviousCertificateName),
+		NoMarker: markerID(files[MarkerName]) != deployment,
+	}
+	readable := damage.Current
+	if name := filepath.Base(cause.Place); name == PreviousKeyName || name == PreviousCertificateName {
+		readable = damage.Previous
+	}
+	switch {
+	case errors.Is(cause, ErrNoMarker):
+		damage.Repair = RestoreMarker
+	case cause.Repair == ConvertKey, cause.Repair == RestartRotation:
+		damage.Repair = cause.Repair
+	case len(readable) == 0, errors.Is(cause, ErrKeyMismatch):
+		damage.Repair = RestorePair
+	default:
+		damage.Repair = RestoreFile
+	}
+	return &DamageError{damage, cause}
 }
 
-// AdvisedError is a DamageError with the remedy for a store that was read.
-type AdvisedError struct {
-	*DamageError
-	Remedy Remedy
-}
-
-func (e *AdvisedError) Error() string { return e.explain(e.Remedy) }
-
-// fingerprintsOf returns the fingerprint of the key and of the certificate, if they can be parsed.
+// fingerprintsOf returns the distinct fingerprints of the key and the certificate, if they can be parsed.
 func fingerprintsOf(files Files, key, crt string) (found []string) {
 	if private, err := parseKey(key, files[key]); err == nil {
 		if public, err := x509.MarshalPKIXPublicKey(&private.PublicKey); err == nil {
@@ -67,10 +80,5 @@ func fingerprintsOf(files Files, key, crt string) (found []string) {
 	if cert, err := parseCertificate(crt, files[crt]); err == nil {
 		found = append(found, fingerprint(cert))
 	}
-	return found
-}
-
-func without(fingerprints []string, known ...string) []string {
-	isKnown := func(f string) bool { return slices.Contains(known, f) }
-	return slices.DeleteFunc(slices.Clone(fingerprints), isKnown)
+	return slices.Compact(found)
 }

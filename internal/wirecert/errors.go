@@ -69,9 +69,9 @@ type FileError struct {
 func (e *FileError) Error() string {
 	switch e.Repair {
 	case RestorePair:
-		return e.finding() + "; " + restorePair
+		return e.finding() + "; restore both files from the same backup"
 	case RestartRotation:
-		return e.finding() + "; " + restartRotation
+		return e.finding() + "; move ca-previous.key and ca-previous.crt aside, then rotate again"
 	default:
 		return e.finding()
 	}

@@ -73,7 +73,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 	}
 	authority, err := CheckFiles(s.files, deployment, place)
 	if cause, ok := errors.AsType[*FileError](err); ok && !errors.Is(err, ErrDeployment) {
-		return State{}, newDamageError(cause, onDisk, stateDir, deployment)
+		return State{}, newDamageError(cause, onDisk, deployment)
 	}
 	if err != nil {
 		return State{}, err

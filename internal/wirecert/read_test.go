@@ -100,8 +100,11 @@ func TestObserve_ReportsKeyMismatch(t *testing.T) {
 }
 
 // After an interrupted rotation, the previous pair holds the authority that the nodes trust.
-func TestObserve_ExplainsHowToUndoInterruptedRotation(t *testing.T) {
-	const advice = "rename them to ca.key and ca.crt"
+func TestObserve_NamesThePreviousAuthorityOfAnInterruptedRotation(t *testing.T) {
+	names := func(err error, previous ...string) bool {
+		damaged, ok := errors.AsType[*wirecert.DamageError](err)
+		return ok && slices.Equal(damaged.Damage.Previous, previous)
+	}
 	path := func(dir, name string) string { return filepath.Join(dir, "ca", name) }
 	for name, cut := range map[string]func(dir string) error{
 		"before the new key":         func(d string) error { return os.Remove(path(d, "ca.key")) },
@@ -119,7 +122,7 @@ func TestObserve_ExplainsHowToUndoInterruptedRotation(t *testing.T) {
 		must(t, err)
 		must(t, os.Remove(path(dir, "ca.crt")))
 		must(t, cut(dir))
-		if _, err := observe(t, dir); err == nil || !strings.Contains(err.Error(), advice) {
+		if _, err := observe(t, dir); !names(err, old) {
 			t.Errorf("%s: %v", name, err)
 		}
 		for _, suffix := range []string{".key", ".crt"} {
@@ -131,7 +134,7 @@ func TestObserve_ExplainsHowToUndoInterruptedRotation(t *testing.T) {
 	}
 	dir, _ := minted(t)
 	must(t, os.Remove(path(dir, "ca.crt")))
-	if _, err := observe(t, dir); !errors.Is(err, wirecert.ErrIncomplete) || strings.Contains(err.Error(), advice) {
+	if _, err := observe(t, dir); !errors.Is(err, wirecert.ErrIncomplete) || !names(err) {
 		t.Errorf("without a previous pair: %v", err)
 	}
 }

@@ -194,7 +194,7 @@ func refuse(o Observation, r *Refusal) (Decision, error) {
 	r.Local = cmp.Or(o.Local.Info.Fingerprint, o.Local.Other.Fingerprint)
 	r.Published = cmp.Or(o.Published.Info.Fingerprint, o.Published.Other.Fingerprint)
 	r.LocalPrevious, r.PublishedPrevious = o.Local.Info.PreviousFingerprint, o.Published.Info.PreviousFingerprint
-	r.hostDeployment, r.storeDeployment = o.Local.Other.Deployment, o.Published.Other.Deployment
+	r.Observed = o
 	return Decision{}, r
 }
 

@@ -53,7 +53,7 @@ func checkDirectory(o Observation, d Decision, prior string) error {
 }
 
 func wrongDirectory(o Observation) *Refusal {
-	return &Refusal{Err: wirecert.ErrWrongDirectory, Detail: "it has no deployment-id, and " +
+	return &Refusal{Err: wirecert.ErrWrongDirectory, Detail: "the directory has no deployment-id, and " +
 		"billet's files are in " + o.Local.Elsewhere}
 }
 
@@ -103,9 +103,7 @@ func (o Observation) CheckReadable(accepted string) (err error) {
 // would cut off every node while the control plane looks healthy.
 func chooseNothing(o Observation, prior string, s Settings) (Decision, error) {
 	switch {
-	case o.Local.Interrupted:
-		return refuse(o, &Refusal{Err: ErrLost, Detail: unfinished(o.Local)})
-	case o.Local.Marker:
+	case o.Local.Interrupted, o.Local.Marker:
 		return refuse(o, &Refusal{Err: ErrLost})
 	case prior != "":
 		return refuse(o, &Refusal{Err: ErrGone, Accepted: prior})
@@ -231,7 +229,7 @@ func chooseDifferent(
 		// The certificate alone is no proof, so both consents work. Only the publication is offered,
 		// because adopting would reinstall a retired authority.
 		refusal := &Refusal{Err: ErrLocalAhead,
-			Detail: "this host's certificate names that predecessor, which this host has already retired"}
+			Detail: "this host has already retired the published authority"}
 		d, err := given.decide(o, refusal, steps...)
 		refusal.Consents = refusal.Consents[:1]
 		return d, err

@@ -11,6 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // Short names for the tables below, in which each letter stands for a key.
@@ -550,8 +551,7 @@ func TestDecide_WarnsOfMissingDeploymentID(t *testing.T) {
 	}
 }
 
-// explained returns the refusal's message, with each consent spelled as its name and value.
+// explained returns the refusal's message in Terraform.
 func explained(refusal *wireshare.Refusal) string {
-	return refusal.Explain(wireshare.Wording{Finding: refusal.Error(),
-		Spell: func(c wireshare.Consent) (name, line string) { return c.Attribute, c.Attribute + " " + c.Value }})
+	return situation.Explain(refusal, situation.Run{Spelling: situation.Terraform}).String()
 }

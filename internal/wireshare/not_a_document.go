@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"regexp"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -13,7 +14,7 @@ import (
 // so that restoring an earlier version is the wrong advice. The error matches ErrDocument.
 type NotADocumentError struct{ finding, remedy string }
 
-func (e *NotADocumentError) Error() string { return e.finding + ". " + e.remedy }
+func (e *NotADocumentError) Error() string { return strings.TrimSuffix(e.finding+". "+e.remedy, ". ") }
 func (e *NotADocumentError) Unwrap() error { return ErrDocument }
 
 // wrappings are encodings that other tools put around a document. They are reported and not
@@ -53,12 +54,7 @@ var wrappings = []struct {
 }
 
 // ErrPlaceholder says that the value has no trace of a document.
-var ErrPlaceholder = &NotADocumentError{
-	"the store's value is not an authority",
-	"Check the store's name. Before the first publication, a secret must have no value, and a " +
-		"parameter or a file must not exist. Use a store that nothing else writes. If the value " +
-		"overwrote an authority, " + HowToRestoreVersion,
-}
+var ErrPlaceholder = &NotADocumentError{finding: "the store's value is not an authority"}
 
 // documentTrace matches what is left of a damaged document: a field name, or the base64 of a file.
 var documentTrace = regexp.MustCompile(`(?i)"(deployment|fingerprint|published_at|files)"|LS0tLS1`)

@@ -59,6 +59,10 @@ type Side struct {
 	Exposed string `json:"exposed,omitempty"`
 	// Other is set if the side is Unreadable only because it belongs to a different deployment.
 	Other OtherAuthority `json:"other_deployment,omitzero"`
+	// Damage is set if the host's files are damaged, and Invalid if the store's value is. In a state from
+	// an earlier release, both are unset, and Reason holds the remedy.
+	Damage  *wirecert.Damage `json:"damage,omitempty"`
+	Invalid bool             `json:"invalid,omitempty"`
 
 	err error
 }
@@ -106,12 +110,6 @@ type exposureReporter interface {
 	Exposed() string
 }
 
-// restorer is a store that has no earlier version to restore.
-type restorer interface {
-	// HowToRestore says what to do about a document that cannot be read.
-	HowToRestore() string
-}
-
 // Observe reads both sides. It takes no lock and creates nothing. A failed read gives an Unreadable
 // side; the error is only for a cancelled context or an invalid deployment ID.
 func Observe(
@@ -126,19 +124,7 @@ func Observe(
 	if err := cmp.Or(contextError(ctx, stored.side), err); err != nil {
 		return Observation{}, err
 	}
-	return Observation{Deployment: deployment, Local: local.beside(stored.side), Published: stored.side}, nil
-}
-
-// beside returns the host's side with the remedy for damaged files that suits the published side.
-// The remedy becomes part of Reason, and so survives a round trip through JSON.
-func (s Side) beside(published Side) Side {
-	switch damage, damaged := errors.AsType[*wirecert.DamageError](s.err); {
-	case damaged && published.State == Whole:
-		return UnreadableSide(damage.WithPublished(published.Info))
-	case damaged && published.State == Absent:
-		return UnreadableSide(damage.WithEmptyStore())
-	}
-	return s
+	return Observation{Deployment: deployment, Local: local, Published: stored.side}, nil
 }
 
 // ObserveLocal observes only the state directory.
@@ -183,21 +169,13 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 	if errors.Is(err, ErrNoAuthority) {
 		return storeContent{side: Side{State: Absent}, version: version}
 	}
-	if errors.Is(err, ErrNotText) {
+	if errors.Is(err, ErrNotText) || errors.Is(err, ErrDocument) {
 		return storeContent{side: invalidSide(ctx, store, nil, err)}
 	}
 	if err != nil {
 		return storeContent{side: UnreadableSide(err)}
 	}
 	doc, err := DecodeDocument(body, deployment)
-	// Another deployment's document is not damaged. Its remedy depends on the caller's other inputs.
-	if err != nil && !errors.Is(err, wirecert.ErrDeployment) && !errors.As(err, new(*NotADocumentError)) {
-		how := HowToRestoreVersion
-		if r, ok := store.(restorer); ok {
-			how = r.HowToRestore()
-		}
-		err = fmt.Errorf("%w. To recover, %s", err, how)
-	}
 	if err != nil {
 		return storeContent{side: invalidSide(ctx, store, body, err), version: version, body: body}
 	}
@@ -217,8 +195,9 @@ func invalidSide(ctx context.Context, store Store, body []byte, err error) Side 
 			err = fmt.Errorf("%w\n\n%s", err, reporter.RotationWarning())
 		}
 	}
+	wrapped := errors.As(err, new(*NotADocumentError)) && !errors.Is(err, ErrPlaceholder)
 	side := UnreadableSide(err)
-	side.Other = other
+	side.Other, side.Invalid = other, other.Deployment == "" && !wrapped
 	return side
 }
 
@@ -227,6 +206,9 @@ func localSide(state wirecert.State, deployment string, err error) Side {
 		side := UnreadableSide(err)
 		if other, ok := errors.AsType[*wirecert.OtherDeploymentError](err); ok {
 			side.Other = OtherAuthority{Deployment: other.Deployment, Fingerprint: other.Fingerprint}
+		}
+		if damaged, ok := errors.AsType[*wirecert.DamageError](err); ok {
+			side.Damage = &damaged.Damage
 		}
 		return side
 	}

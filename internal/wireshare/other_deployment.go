@@ -3,8 +3,6 @@ package wireshare
 import (
 	"errors"
 	"fmt"
-
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 // ErrOtherDeployment says that the caller has the deployment's authority, and that the store holds
@@ -40,33 +38,4 @@ func refusePublished(o Observation, accepted string) (Decision, error) {
 	}
 	return refuse(o, &Refusal{Err: ErrOtherDeployment, Accepted: accepted,
 		Detail: fmt.Sprintf("it belongs to %s, not to %s", other.Deployment, o.Deployment)})
-}
-
-// otherDeploymentAdvice says what to do if the inputs are right, and the host or the store still belongs to a
-// different deployment. It returns "" if neither does.
-func (r *Refusal) otherDeploymentAdvice(suspect Suspect, w Wording) string {
-	const howToReclaim = `"If another deployment has overwritten the store" in the provider's guide "Stores and KMS keys".`
-	switch {
-	case r.hostDeployment != "":
-		return "Move nothing aside unless no node trusts this host's authority: see " +
-			`"If billet started before adopt ran" in the provider's guide "Host commands".`
-	case !r.isAny(ErrOtherDeployment, ErrPublishedUnreadable), suspect == NoSuspect, suspect == SuspectID:
-		return ""
-	case w.Piped:
-		return "Pipe in a document of this deployment."
-	case suspect == SuspectStoreOrDamage:
-		// The other deployment's copy comes first, because the restore displaces that authority.
-		return "If it does, someone has overwritten the store. Check that the other deployment has its own copy. " +
-			"On that deployment's controller, with the store that it uses, this must list the published " +
-			"fingerprint for the host:" +
-			paste.Block(paste.Command("terraform-provider-billet", "status", "--deployment", r.storeDeployment,
-				"--state-dir", DefaultStateDir, "--store", "OTHER_STORE")) +
-			"Then correct the writer, and restore the store: see " + howToReclaim
-	}
-	const separate = "Leave the published authority in place. If the inputs are right, give each deployment a " +
-		"separate store."
-	if suspect == SuspectStore { // a host's own authority does not show that the store was ever its own
-		return separate + " Only if this store has held this deployment's authority before, see " + howToReclaim
-	}
-	return separate
 }

@@ -4,29 +4,23 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// Remedies that need more than one command, because the command alone checks nothing.
-const (
-	// HowToRetire follows any advice to retire a previous authority. billet ca retire deletes the key
-	// without checking the nodes.
-	HowToRetire = `To check the nodes and then retire, follow "Rotate" in the provider's guide ` +
-		`"Rotate billet's CA".`
-	// HowToFillWithoutController follows the advice to publish to an empty store. Without a state, a
-	// new deployment and a lost authority look alike.
-	HowToFillWithoutController = "If every controller has lost the authority, restore a backup: see " +
-		`"Restore the authority" in the provider's guide "Back up and restore". Only for a new ` +
-		"deployment, run terraform apply once with mint_if_absent = true, and then set it to false."
-	// HowToRestoreVersion is the advice for a store that holds no valid document. The last valid
-	// version may hold a retired authority.
-	HowToRestoreVersion = `follow "Restore a damaged store" in the provider's guide "Stores and KMS ` +
-		`keys", which checks the authority against a controller`
-)
+// DefaultStateDir is billet's default, for commands that run on a different host.
+const DefaultStateDir = "/var/lib/billet/server"
 
-// Reasons for a *Refusal, to match with errors.Is. Explain turns a refusal into a message.
+// TrustedController names the only kind of host to publish from. Even the controller that serves the
+// nodes may have been restored from a snapshot.
+const TrustedController = "a controller whose authority signed the nodes' certificates"
+
+// HowToRetire ends any advice to retire a previous authority. billet ca retire deletes the key without
+// checking the nodes.
+const HowToRetire = "To check the nodes and then retire: " + advice.Guides + "ca-rotation.md#rotate"
+
+// Reasons for a *Refusal, to match with errors.Is. Package situation turns a refusal into a message.
 var (
 	// ErrLost says that the host had an authority and has none, and that none is published.
 	ErrLost = errors.New("this host lost its authority, and no authority is published")
@@ -98,9 +92,6 @@ const (
 	AllowReplacingPublished = "allow_replacing_published"
 	AllowReplacingLocal     = "allow_replacing_local"
 	PublishRotations        = "publish_rotations"
-	// ExpectedFingerprint is the setting with which a command fills an empty store with the host's
-	// own authority.
-	ExpectedFingerprint = "fingerprint"
 )
 
 // Consent is a setting that would allow a refused action.
@@ -131,9 +122,8 @@ type Refusal struct {
 	Detail string
 	// Cause is the read error, if a side was unreadable.
 	Cause error
-
-	// hostDeployment and storeDeployment are set if that side belongs to a different deployment.
-	hostDeployment, storeDeployment string
+	// Observed is what was read.
+	Observed Observation
 }
 
 // Finding returns the reason with its detail.
@@ -148,25 +138,7 @@ func (r *Refusal) Finding() string {
 	}
 }
 
-// Fingerprints returns the fingerprints as an indented table, or only a paragraph break.
-func (r *Refusal) Fingerprints() string {
-	var lines []string
-	for _, row := range []struct{ label, fingerprint string }{
-		{"Accepted:   ", r.Accepted},
-		{"This host:  ", r.Local}, {"  previous: ", r.LocalPrevious},
-		{"Published:  ", r.Published}, {"  previous: ", r.PublishedPrevious},
-	} {
-		if row.fingerprint != "" {
-			lines = append(lines, row.label+row.fingerprint)
-		}
-	}
-	if len(lines) == 0 {
-		return "\n\n"
-	}
-	return paste.Block(lines...)
-}
-
-// Error returns the finding and the reader's error. Explain adds the fingerprints and the consents.
+// Error returns the finding and the reader's error.
 func (r *Refusal) Error() string {
 	if r.Cause == nil {
 		return r.Finding()

@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // Following the first remedy of each refusal ends in a healthy plan, and loses no key.
@@ -149,15 +150,13 @@ func (i incident) storeHolds(a *wirecert.Authority) bool {
 
 // follow takes a refusal's first remedy. It returns false if no whole authority is left anywhere.
 func (r *recovery) follow(err error) bool {
-	damage, damaged := errors.AsType[*wirecert.AdvisedError](err)
-	switch {
-	case damaged:
-		steps := r.possibleSteps(damage.Remedy)
-		for _, step := range steps {
-			r.take(step)
-		}
-		return len(steps) > 0
-	case errors.Is(err, wirecert.ErrDeployment):
+	refusal, _ := errors.AsType[*wireshare.Refusal](err)
+	switch damage := refusal.Observed.Local.Damage; situation.Of(refusal, situation.Run{}) {
+	case situation.DamagedWithCopy, situation.DamagedBeforeRetirement, situation.DamagedBeforeRotation:
+		r.adoptAgain(damage)
+	case situation.DamagedWithoutCopy, situation.DamagedWithoutStore:
+		return r.repairInPlace(damage)
+	case situation.Failed:
 		r.writeID(deploymentIDFile)
 	default:
 		r.consent(err)
@@ -165,53 +164,45 @@ func (r *recovery) follow(err error) bool {
 	return true
 }
 
-// possibleSteps returns the first remedy, unless that remedy needs a backup that does not exist.
-func (r *recovery) possibleSteps(remedy wirecert.Remedy) []wirecert.Step {
-	first := remedy.First()
-	needsBackup := slices.Contains(first, wirecert.RestoreFile) || slices.Contains(first, wirecert.RestorePair)
-	if needsBackup && r.storeHolds(r.host) {
-		r.t.Error("the first remedy needs a backup, although the store holds the host's key")
+// adoptAgain leaves the adoption itself to the next apply.
+func (r *recovery) adoptAgain(damage *wirecert.Damage) {
+	must(r.t, os.Rename(filepath.Join(r.dir, "ca"), r.unusedPath("ca")))
+	if damage.NoMarker {
+		r.writeID(wirecert.MarkerName)
 	}
-	switch {
-	case !needsBackup || r.backup != nil:
-		return first
-	case remedy.WithoutBackup != wirecert.NoStep:
-		return append(slices.Clone(first[:len(first)-1]), remedy.WithoutBackup)
-	case remedy.Adoption == nil && (r.published != nil || r.host.Info().PreviousFingerprint != ""):
-		r.t.Error("a whole pair is left, but every remedy needs a backup")
-	}
-	return remedy.Adoption
+	host, published := r.host.Info(), r.published.Info()
+	r.retiresAgain = host.Fingerprint == published.Fingerprint && host.PreviousFingerprint == "" &&
+		published.PreviousFingerprint != ""
 }
 
-func (r *recovery) take(step wirecert.Step) {
-	ca, pair := filepath.Join(r.dir, "ca"), strings.TrimSuffix(r.file, filepath.Ext(r.file))
-	switch step {
-	case wirecert.CopyDirectory:
-		must(r.t, os.CopyFS(r.unusedPath("ca"), os.DirFS(ca)))
-	case wirecert.MoveDirectory:
-		must(r.t, os.Rename(ca, r.unusedPath("ca")))
-	case wirecert.PreventMint, wirecert.RestoreMarker:
+// repairInPlace takes the message's step or, without a backup, the row of the guide's table that applies.
+func (r *recovery) repairInPlace(damage *wirecert.Damage) bool {
+	must(r.t, os.CopyFS(r.unusedPath("ca"), os.DirFS(filepath.Join(r.dir, "ca"))))
+	switch pair := strings.TrimSuffix(r.file, filepath.Ext(r.file)); {
+	case damage.Repair == wirecert.RestoreMarker:
 		r.writeID(wirecert.MarkerName)
-	case wirecert.AdoptPublished: // the next apply adopts
-	case wirecert.RetireAgain:
-		r.retiresAgain = true
-	case wirecert.RestoreFile:
+	case r.storeHolds(r.host):
+		r.t.Fatal("the first remedy needs a backup, although the store holds the host's key")
+	case r.backup != nil && damage.Repair == wirecert.RestoreFile:
 		r.restore(r.file)
-	case wirecert.RestorePair:
+	case r.backup != nil && damage.Repair == wirecert.RestorePair:
 		r.restore(pair + ".key")
 		r.restore(pair + ".crt")
-	case wirecert.DropPrevious, wirecert.RestartRotation:
+	case pair == "ca-previous", damage.Repair == wirecert.RestartRotation:
 		paths, err := filepath.Glob(r.path("ca-previous.*"))
 		must(r.t, err)
 		for _, path := range paths {
 			must(r.t, os.Rename(path, r.unusedPath(filepath.Base(path))))
 		}
-	case wirecert.PromotePrevious:
+	case r.published != nil:
+		r.adoptAgain(damage)
+	case len(damage.Previous) > 0:
 		must(r.t, os.Rename(r.path(wirecert.PreviousKeyName), r.path(wirecert.KeyName)))
 		must(r.t, os.Rename(r.path(wirecert.PreviousCertificateName), r.path(wirecert.CertificateName)))
 	default:
-		r.t.Fatalf("step %d does not suit this damage", step)
+		return false
 	}
+	return true
 }
 
 // consent gives the offered consent that keeps the side that the nodes trust, or the only consent.

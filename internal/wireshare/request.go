@@ -14,16 +14,20 @@ var ErrUnexpected = errors.New("the authority does not match the expected finger
 var ErrPredecessorMissing = errors.New("the store is empty, but should hold the authority that " +
 	"this host's rotation replaced")
 
-// Unexpected returns the refusal of a published authority that does not have the expected fingerprint.
-func (o Observation) Unexpected(expected string) error {
-	_, err := refuse(o, &Refusal{Err: ErrUnexpected, Detail: expected})
+// ErrDeploymentUnconfirmed means that neither the user nor the store confirms the host's deployment ID.
+var ErrDeploymentUnconfirmed = errors.New("the store is empty, and publish fills an empty store only " +
+	"with --deployment")
+
+// Refuse returns a *Refusal of the observation.
+func (o Observation) Refuse(reason error) error {
+	_, err := refuse(o, &Refusal{Err: reason})
 	return err
 }
 
-// NothingPublished returns the refusal of a command that needs a published authority.
-func (o Observation) NothingPublished() error {
-	_, err := refuse(o, &Refusal{Err: ErrNoAuthority})
-	return err
+// PublishNeedsConsent reports whether the publish command refuses the observation without a consent.
+func (o Observation) PublishNeedsConsent() bool {
+	_, err := Command{}.decide(ActionPublish, o, time.Time{})
+	return err != nil
 }
 
 // Request is what the caller of Publish or Adopt consents to: a Command or a Plan.
@@ -61,7 +65,6 @@ func (c Command) decide(direction Action, o Observation, now time.Time) (Decisio
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)
 	fillsStore := !adopts && source.State == Whole && o.Published.State == Absent
-	ownAuthority := []Consent{{ExpectedFingerprint, source.Info.Fingerprint}}
 	switch {
 	case source.State == Absent && o.Local.State == Unreadable: // a publication would not help
 		return refuse(o, &Refusal{Err: ErrLocalUnreadable, Cause: o.Local.Err()})
@@ -69,15 +72,12 @@ func (c Command) decide(direction Action, o Observation, now time.Time) (Decisio
 		return Decision{Action: actionNone}, nil
 	case source.State == Absent:
 		return refuse(o, &Refusal{Err: ErrNothingToPublish})
-	case fillsStore && !expected: // Terraform cannot learn of a rotation from an empty store
-		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected + ", and the store is empty",
-			Consents: ownAuthority})
 	case source.State == Whole && !expected:
-		return Decision{}, o.Unexpected(c.Expected)
+		return refuse(o, &Refusal{Err: ErrUnexpected, Detail: c.Expected})
 	case adopts:
 		return Decide(o, "", Settings{AllowReplacingLocal: c.Consent}, now)
 	case fillsStore && c.Expected != "" && c.Expected != source.Info.Fingerprint:
-		return refuse(o, &Refusal{Err: ErrPredecessorMissing, Detail: c.Expected, Consents: ownAuthority})
+		return refuse(o, &Refusal{Err: ErrPredecessorMissing, Detail: c.Expected})
 	}
 	// After a rotation, every copy of the authority keeps the predecessor's key until the predecessor
 	// is retired. If the host's certificate names a predecessor whose key the host lacks, the

@@ -154,7 +154,7 @@ func (t *transfer) observe(ctx context.Context) (snapshot, error) {
 		found.Local, found.local = localSide(state, t.deployment, err), state.Authority
 	}
 	found.stored = readPublished(ctx, t.store, t.deployment)
-	found.Local, found.Published = found.Local.beside(found.stored.side), found.stored.side
+	found.Published = found.stored.side
 	return found, contextError(ctx, found.Published)
 }
 

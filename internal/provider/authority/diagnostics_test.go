@@ -15,7 +15,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
-	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -45,76 +44,6 @@ func exampleStates() (host, storeOnly, deleting model) {
 	host.Store = storeValue(inFile, "/mnt/share/ca.json", types.StringNull())
 	deleting.DeletionPolicy = text(policyDeletePublished)
 	return host, storeOnly, deleting
-}
-
-func TestGolden_RefusalsAreUnchanged(t *testing.T) {
-	type side = wireshare.Side
-	host, storeOnly, _ := exampleStates()
-	var diags []diag.Diagnostic
-	refuse := func(m model, observed wireshare.Observation, settings wireshare.Settings) {
-		_, err := wireshare.Decide(observed, m.Fingerprint.ValueString(), settings, exampleTime)
-		if err == nil {
-			t.Fatalf("not refused: %+v", observed)
-		}
-		diags = append(diags, operationFailed(m, m, err))
-	}
-	holds := func(current, previous string) side {
-		return side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: current,
-			PreviousFingerprint: previous, NotBefore: exampleTime.AddDate(-1, 0, 0),
-			NotAfter: exampleTime.AddDate(9, 0, 0)}}
-	}
-	absent, noHost := side{State: wireshare.Absent}, side{State: wireshare.NoHost}
-	old, other := holds(oldPrint, ""), holds(otherPrint, "")
-	rotating, retired := holds(newPrint, oldPrint), holds(newPrint, "")
-	unreadable := side{State: wireshare.Unreadable, Reason: "input/output error"}
-	reissued, expired := old, old
-	reissued.Info.CertificateSHA256, reissued.Info.NotBefore = "reissued", exampleTime
-	expired.Info.NotAfter = exampleTime.AddDate(0, -1, 0)
-	successor := retired
-	successor.Info.Replaces = oldPrint
-	created := storeOnly
-	created.ID, created.Fingerprint = types.StringNull(), types.StringNull()
-	for _, c := range []struct {
-		state            model
-		local, published side
-	}{
-		{host, old, other}, {host, retired, other}, {host, rotating, old}, {host, old, rotating}, {host, old, reissued},
-		{host, successor, old}, {host, rotating, holds(newPrint, otherPrint)}, {host, rotating, retired},
-		{host, old, holds(oldPrint, otherPrint)}, {host, absent, holds(oldPrint, otherPrint)},
-		{host, absent, other}, {host, absent, absent}, {host, expired, absent},
-		{host, side{State: wireshare.Absent, Marker: true}, absent},
-		{host, side{State: wireshare.Absent, Interrupted: true,
-			Staging: host.dir() + "/ca.installing"}, absent},
-		{host, unreadable, old}, {storeOnly, noHost, unreadable},
-		{storeOnly, noHost, absent}, {storeOnly, noHost, other}, {created, noHost, absent},
-		{host, other, absent},
-	} {
-		refuse(c.state, wireshare.Observation{Local: c.local, Published: c.published},
-			wireshare.Settings{Remembers: true})
-	}
-	for _, c := range []struct {
-		state            model
-		local, published side
-	}{{storeOnly, noHost, other}, {storeOnly, noHost, absent}, {host, other, absent}} {
-		moved := c.state
-		moved.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
-		_, err := wireshare.Decide(wireshare.Observation{Local: c.local, Published: c.published}, oldPrint,
-			wireshare.Settings{Remembers: true, NewStore: true}, exampleTime)
-		diags = append(diags, operationFailed(moved, c.state, err))
-	}
-	diags = append(diags, operationFailed(created, model{}, wireshare.Observation{Local: noHost, Published: old}.
-		CheckUnchanged(wireshare.Observation{Local: noHost, Published: absent})))
-	differ := wireshare.Observation{Local: old, Published: other}
-	refuse(host, differ,
-		wireshare.Settings{AllowReplacingLocal: oldPrint, AllowReplacingPublished: otherPrint})
-	used := consent.Entry{}
-	used.Attribute, used.Fingerprint = wireshare.AllowReplacingPublished, newPrint
-	used.Last = exampleTime
-	golden.Check(t, "authority_refusals", append(diags,
-		operationFailed(host, host, differ.CheckUnchanged(wireshare.Observation{Local: old, Published: old})),
-		operationFailed(host, host, &wireshare.Refusal{Err: wireshare.ErrOvertaken, Detail: newPrint,
-			Local: oldPrint, Used: []consent.Entry{used}, Stray: []string{wireshare.AllowReplacingLocal},
-			Consents: []wireshare.Consent{{Attribute: used.Attribute, Value: newPrint + "#2"}}})))
 }
 
 func TestGolden_ErrorsAreUnchanged(t *testing.T) {
@@ -162,11 +91,6 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 			Detail: "no locks available"},
 		retiredError(t), context.DeadlineExceeded,
 		&safefile.PathError{Path: "/mnt/share", Err: safefile.ErrFixedMode},
-		wireshare.Observation{Deployment: host.Deployment.ValueString(),
-			Local: wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: oldPrint}},
-			Published: wireshare.Side{State: wireshare.Unreadable, Other: wireshare.OtherAuthority{
-				Deployment: "ffffffffffffffffffffffffffffffff", Fingerprint: "SHA256:OTHER"}},
-		}.CheckReadable(oldPrint),
 		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
 			Cause: wirecert.ErrFingerprint},
 	} {

@@ -2,16 +2,15 @@ package authority
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -20,6 +19,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // errNotFound tells Read to remove the instance from state.
@@ -199,33 +199,36 @@ func summaryOf(err error) string {
 
 // operationFailed explains an error from a plan, create or update.
 func operationFailed(planned, state model, err error) diag.Diagnostic {
-	summary, written := summaryOf(err), report.Sentence(failure.WritesOf(err), howToCheckWrite)
+	summary, run := summaryOf(err), describeRun(planned, state)
+	run.Written = report.Sentence(failure.WritesOf(err), howToCheckWrite)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
-		return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s%s",
-			planned.heading(), finding(err), written, causeOf(err), remedyOf(err)))
+		run.Remedy = causeOf(err) + remedyOf(err)
+		return report.Refusal(summary, run.Failure(quote(err), err))
 	}
-	// These refusals do not depend on the accepted authority, but their remedies do.
-	if errors.Is(refusal, wireshare.ErrDiffer) || errors.Is(refusal, wireshare.ErrLost) {
-		refusal.Accepted = attrs.Fingerprint(state.Fingerprint)
+	run.Remedy = causeOf(refusal.Cause)
+	if remedy := report.Remedy(refusal); remedy != "" {
+		run.Remedy = strings.TrimLeft(remedy, ".; ") + "."
 	}
-	detail := refusal.Explain(refusalWording(planned, state, refusal, written))
-	if len(refusal.Consents) > 0 {
-		return diag.NewAttributeErrorDiagnostic(path.Root(refusal.Consents[0].Attribute), summary, detail)
+	message := situation.Explain(refusal, run)
+	for _, offered := range refusal.Consents {
+		if strings.Contains(message.First.Line+message.Second.Line, offered.Attribute) {
+			return diag.NewAttributeErrorDiagnostic(path.Root(offered.Attribute), summary, message.String())
+		}
 	}
-	return diag.NewErrorDiagnostic(summary, detail)
+	return diag.NewErrorDiagnostic(summary, message.String())
 }
 
-// finding returns, as a paragraph, the part of an error that the summary does not repeat.
-func finding(err error) string {
+// quote returns, as a paragraph, the part of an error that the summary does not repeat.
+func quote(err error) string {
 	text := err.Error()
 	for _, entry := range summaries {
 		if text == entry.reason.Error() {
-			return " "
+			return ""
 		}
 		text = strings.TrimPrefix(text, entry.reason.Error()+": ")
 	}
-	return "\n\nCause: " + text + report.Remedy(err) + "\n\n"
+	return "Cause: " + strings.TrimSpace(text+report.Remedy(err)) + "\n\n"
 }
 
 // causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
@@ -263,7 +266,7 @@ func remedyOf(err error) string {
 	case failure.RemedyOf(err) == failure.AwaitStore:
 		return " The store accepted the authority. In a moment, plan and apply again to update the state."
 	case errors.Is(err, wireshare.ErrChanged):
-		return " " + remedies[wireshare.ErrPlanChanged]
+		return " Plan again and review the new plan."
 	}
 	return ""
 }
@@ -276,10 +279,8 @@ const howToCheckWrite = "The next plan shows what the store holds. " +
 func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	err, record := failed.error, failure.WritesOf(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
-		return diag.NewErrorDiagnostic(summaryNotAccepted, fmt.Sprintf(
-			"The store %s no longer holds the accepted authority %s.%s%s %s", state.store(),
-			attrs.Fingerprint(state.Fingerprint), finding(err), report.Sentence(record, ""),
-			howToDeleteUnaccepted))
+		finding := quote(err) + report.Sentence(record, "")
+		return diag.NewErrorDiagnostic(summaryNotAccepted, notAccepted(state, finding, ""))
 	}
 	if errors.Is(err, wireshare.ErrOtherDeployment) {
 		return operationFailed(state, state, err)
@@ -299,7 +300,11 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	case summary == summaryFallback:
 		summary, remedy = "The published authority may not have been deleted", ""
 	}
-	written := report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
-	return diag.NewErrorDiagnostic(summary, fmt.Sprintf("%s.%s%s%s\n\n%s",
-		state.heading(), finding(err), written, causeOf(err), remedy))
+	run := describeRun(state, state)
+	run.Written = report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
+	return diag.NewErrorDiagnostic(summary, advice.Message{
+		Finding: quote(err) + run.Written, Facts: run.Facts(),
+		First: advice.Option{Text: strings.TrimSpace(causeOf(err))}, Second: advice.Option{Text: remedy},
+		Section: situation.Destroy,
+	}.String())
 }

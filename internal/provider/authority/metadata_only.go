@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
@@ -30,14 +31,24 @@ const withReadingRole = "with a role that may read the value, and without aws.me
 	"BILLET_AWS_METADATA_ONLY"
 
 var (
-	errValueNeeded = errors.New("aws.metadata_only can only check a Secrets Manager resource that " +
-		"is already in state and has no state_dir. A create, an import, a new store, a deletion, " +
+	errValueNeeded = metadataError("aws.metadata_only can only check a Secrets Manager resource " +
+		"that is already in state and has no state_dir. A create, an import, a new store, a deletion, " +
 		"state_dir, Parameter Store, the data source and the ephemeral resource all need the value. " +
 		"Run this " + withReadingRole)
-	errNoVersion = errors.New("aws.metadata_only compares versions of the secret, and the state has " +
-		"no version of the accepted authority yet. To record the version, run this once " +
+	errNoVersion = metadataError("aws.metadata_only compares versions of the secret, and the state " +
+		"has no version of the accepted authority yet. To record the version, run this once " +
 		withReadingRole + ":" + paste.Block("terraform apply -refresh-only"))
 )
+
+const metadataSection advice.Section = "ci.md#without-the-private-keys"
+
+// metadataError is a refusal under aws.metadata_only.
+type metadataError string
+
+func (e metadataError) Error() string { return string(e) }
+
+func (metadataError) Section() advice.Section        { return metadataSection }
+func (*versionChangedError) Section() advice.Section { return metadataSection }
 
 // versionChangedError says that AWSCURRENT has moved to a version that was not read and accepted.
 type versionChangedError struct {

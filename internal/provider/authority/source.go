@@ -11,12 +11,15 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 const (
@@ -168,18 +171,20 @@ func sourceArgumentUnused(attribute, source string) diag.Diagnostic {
 
 func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(wireshare.ErrExpired), fmt.Sprintf(
-		"Authority %s in %s expired on %s. %s", info.Fingerprint, source.place(),
-		timestamp(info.NotAfter), remedies[wireshare.ErrExpired]))
+		"Authority %s in %s expired on %s. Rotate the authority with billet on the host that has it."+
+			"\n\nSteps: %s", info.Fingerprint, source.place(), timestamp(info.NotAfter),
+		situation.StartOver))
 }
 
 func readFailed(source source, err error) diag.Diagnostic {
-	advice := causeOf(err)
+	run := situation.Run{Written: failure.NothingWritten, Remedy: causeOf(err)}
 	if errors.Is(err, wirecert.ErrDeployment) {
-		advice = " Check the deployment ID, and the place that is read. " + lifecycle.AskAboutWorkspace
+		run.Remedy = "Check the deployment ID, and the place that is read. " + lifecycle.AskAboutWorkspace
 	}
-	return diag.NewErrorDiagnostic(summaryOf(err), fmt.Sprintf(
-		"Deployment %s, %s.%sNothing was written.%s",
-		source.Deployment.ValueString(), source.place(), finding(err), advice))
+	message := run.Failure(quote(err), err)
+	message.Facts = []advice.Fact{{Label: "Deployment", Value: source.Deployment.ValueString()},
+		{Label: "Source", Value: source.place()}}
+	return diag.NewErrorDiagnostic(summaryOf(err), message.String())
 }
 
 func noAuthority(source source) diag.Diagnostic {

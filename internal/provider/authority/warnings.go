@@ -120,7 +120,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
-			at, w.Fingerprint, at.inEffect(), mountHint(m), wireshare.ServingController)
+			at, w.Fingerprint, at.inEffect(), mountHint(m), wireshare.TrustedController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
 			return "Previous authority will be dropped", replacementDetail(dir, at, w)
@@ -303,7 +303,7 @@ func consentNeedsHost() diag.Diagnostic {
 	return diag.NewWarningDiagnostic("allow_replacing_published needs state_dir",
 		"Without state_dir, this resource has no authority to publish, so the consent has no effect. "+
 			"Remove it. To overwrite the store, run terraform-provider-billet publish on "+
-			wireshare.ServingController+".")
+			wireshare.TrustedController+".")
 }
 
 // onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store. A
@@ -315,7 +315,7 @@ func onlyCopyAtStake(state model) diag.Diagnostic {
 			"Without state_dir, Terraform cannot copy the authority and refuses an empty store. To "+
 			"replace a store safely, create the new store beside it, run terraform-provider-billet "+
 			"publish on %s, and then change the store argument.",
-		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.ServingController))
+		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.TrustedController))
 }
 
 // nothingToDelete warns that the destroy found no store file, although the file may still exist.

@@ -17,8 +17,9 @@ func Changed(finding string) error {
 	return fmt.Errorf("%w: %s. %s", wireshare.ErrChanged, finding, LagAdvice)
 }
 
-// MayBeLag reports whether the service refused a call because of something that an earlier response
-// did not show. The stores handle the expected refusals themselves, such as a first read that finds
+// MayBeLag reports whether the service refused a call because of a secret, a parameter or a stage
+// that differs from an earlier response.
+// The stores handle the expected refusals themselves, such as a first read that finds
 // nothing, so such an error reaches the user only if two responses disagree.
 func MayBeLag(err error) bool {
 	failed, ok := errors.AsType[*Error](err)

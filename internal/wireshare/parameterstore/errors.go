@@ -44,7 +44,7 @@ func (e *TypeError) Error() string {
 		"Only if the parameter holds this deployment's authority, delete the parameter, because it "+
 		"stores the keys unencrypted, also in its history. Then publish from %s. If no host holds the "+
 		"authority, save the value before you delete it",
-		e.Subject, e.Type, awscall.CheckLocation, wireshare.ServingController)
+		e.Subject, e.Type, awscall.CheckLocation, wireshare.TrustedController)
 }
 
 // OverwrittenError says that this publish overwrote another writer's version, or the reverse, which

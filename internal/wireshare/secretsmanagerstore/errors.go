@@ -82,12 +82,7 @@ func (e *ScheduledError) RequestedHere() bool { return e.ours }
 // BinaryError says that the secret holds SecretBinary, which no publisher of authorities writes.
 type BinaryError struct{ Subject string }
 
-// Error names the secret and the remedy.
-func (e *BinaryError) Error() string {
-	return e.Subject + " is stored as binary (SecretBinary) and was not changed. " +
-		awscall.CheckLocation + ". For a first publish, choose an unused name. Only if this secret " +
-		"has held the authority before, " + wireshare.HowToRestoreVersion
-}
+func (e *BinaryError) Error() string { return e.Subject + " is stored as binary (SecretBinary)" }
 
 // Unwrap returns wireshare.ErrNotText.
 func (e *BinaryError) Unwrap() error { return wireshare.ErrNotText }

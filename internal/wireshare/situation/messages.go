@@ -1,0 +1,477 @@
+package situation
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// Explain returns the message for a refusal. The caller prints its own summary above the message.
+func Explain(refusal *wireshare.Refusal, run Run) advice.Message {
+	run.Expected = cmp.Or(refusal.Accepted, run.Expected)
+	i := newIncident(refusal, run)
+	message := i.message(Of(refusal, run))
+	message.Facts = i.facts()
+	return message
+}
+
+const checkNode = "To check a node, and for other cases"
+
+func (i incident) message(situation Situation) advice.Message {
+	var (
+		id, dir, store = i.run.id, i.run.dir, i.run.stores[i.run.Medium]
+		written, use   = i.run.Written, i.run.use
+		keepStore      = i.consent(wireshare.AllowReplacingLocal)
+		keepHost       = i.consent(wireshare.AllowReplacingPublished)
+	)
+	switch situation {
+	case HostDiffers:
+		return advice.Message{
+			Finding: "This host lacks the authority that the store holds. " + written,
+			First:   say("If this is the wrong host or " + dir + ", correct it."),
+			Second: step("Otherwise this host missed a rotation, was restored, or minted its own authority. "+
+				"Adopting keeps the old files. If its nodes have certificates from the published authority, "+use,
+				keepStore),
+			More: checkNode, Section: Resolve,
+		}
+	case StoreDiffers:
+		return advice.Message{
+			Finding: "Only this host matches --fingerprint. " + written + i.lag(),
+			First:   say("Check " + store + "."),
+			Second: say("If the store is right, either someone overwrote the store, or this host and " +
+				"--fingerprint missed a rotation. A node's certificate shows which authority to keep."),
+			Section: Resolve,
+		}
+	case StoreOverwritten:
+		return advice.Message{
+			Finding: "Someone overwrote the store, or this host missed a rotation. " + written + i.checkStore(),
+			First:   step("If the nodes have certificates from this host's authority, "+use, keepHost),
+			Second:  step("If the nodes have certificates from the published authority, "+use, keepStore),
+			More:    checkNode, Section: Resolve,
+		}
+	case AcceptedReplaced:
+		return advice.Message{
+			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + i.checkStore(),
+			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
+				"holds it:", i.publishExpected()),
+			Second: step("If the nodes have certificates from the published authority, "+use, keepStore),
+			More:   checkNode, Section: Resolve,
+		}
+	case OtherStore:
+		return advice.Message{
+			Finding: "This run names a different store than the last apply, and that store holds a different " +
+				"authority. " + written,
+			First: say("Check the workspace, the variables, and " + store + "."),
+			More:  "If you are moving to this store", Section: Resolve,
+		}
+	case Undecided:
+		return advice.Message{
+			Finding: "Only a node's certificate shows which authority to keep. " + written,
+			First:   say("Check the host and " + dir + ", then " + store + "."),
+			Second: say("If they are right, this host missed a rotation, was restored or minted its own " +
+				"authority, or someone overwrote the store."),
+			Section: Resolve,
+		}
+	case FingerprintDiffers:
+		return advice.Message{
+			Finding: written + i.lag(),
+			First: say("Check --fingerprint, which may be another deployment's, or out of date after a rotation " +
+				"or an undo. Then check " + store + "."),
+			Second: say("If the nodes have certificates from the expected authority, someone has overwritten " +
+				"that authority."),
+			More: checkNode, Section: Resolve,
+		}
+	case Contradiction:
+		return advice.Message{
+			Finding: "The consents allow replacing both this host's authority and the published authority. " + written,
+			First: say("Remove allow_replacing_local, allow_replacing_published and publish_rotations, and plan " +
+				"again. That plan says when each setting is right."),
+			Section: Resolve,
+		}
+
+	case HostAhead:
+		return advice.Message{
+			Finding: "This host's rotation is not in the store. " + i.blocker() + written + i.lag(),
+			First:   step("Unless you are undoing the rotation, "+use, keepHost),
+			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
+			Section: followRotation,
+		}
+	case HostBehind:
+		return advice.Message{
+			Finding: "This host missed a rotation that is in the store. " + written,
+			First:   step("Adopting keeps the old files. Unless you are undoing the rotation, "+use, keepStore),
+			Section: followRotation,
+		}
+	case StoreRotated:
+		return advice.Message{
+			Finding: "The store holds the accepted authority or its successor, with a rotation that no apply has " +
+				"accepted. " + written,
+			First:   step("Unless you are undoing the rotation, "+use, keepStore),
+			Section: followRotation,
+		}
+	case PipeBehind:
+		return advice.Message{
+			Finding: "The piped document may be older than this host's files. " + written,
+			First: say("If the document is out of date, leave this host as it is. If the store is out of date " +
+				"too, run publish with the store itself in --store."),
+			Section: followRotation,
+		}
+	case RetirementUnpublished:
+		return advice.Message{
+			Finding: "Publishing would drop the store's previous authority. " + written + i.lag(),
+			First:   step("Only if no node needs the previous authority, "+use, keepHost),
+			More:    checkNode, Section: followRotation,
+		}
+	case RetirementMissed:
+		return advice.Message{
+			Finding: "This host missed the retirement of its previous authority. " + written,
+			First:   step("Only if no node needs the previous authority, "+use, keepStore),
+			More:    checkNode, Section: followRotation,
+		}
+	case RetiredIsBack:
+		return advice.Message{
+			Finding: "This host has lost its files, and the store carries a previous authority that this host " +
+				"did not have at the last apply. " + written,
+			First:   say("If a different host has retired the previous authority, publish from that host."),
+			Second:  step("Only if no other host has retired the previous authority, "+use, keepStore),
+			Section: followRotation,
+		}
+	case PreviousDiffer:
+		return advice.Message{
+			Finding: "No consent chooses between two previous authorities. " + written,
+			First: say("Finish the rotation on the host whose previous authority the nodes trust. On the other " +
+				"host, then stop billet, move ca/ aside, and " + i.run.adopt + "."),
+			Section: followRotation,
+		}
+	case Reissued:
+		newer := step("To keep this host's certificate, "+use, keepHost)
+		older := step("To keep the published certificate, "+use, keepStore)
+		if i.store.Info.NotBefore.After(i.host.Info.NotBefore) {
+			newer, older = older, newer
+		}
+		return advice.Message{
+			Finding: "A certificate was reissued: " + i.Detail + ". " + written,
+			First:   newer, Second: older, Section: followRotation,
+		}
+
+	case StoreLost:
+		return advice.Message{
+			Finding: "The store is empty. " + written + i.checkStore() + i.lag(),
+			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
+				"holds it:", i.publishExpected()),
+			Second:  say("To finish a destroy, add -refresh=false."),
+			Section: lostStore,
+		}
+	case NewStoreEmpty:
+		return advice.Message{
+			Finding: "This run names a different store than the last apply, and that store is empty. " + written +
+				i.lag(),
+			First: say("Check the workspace, the variables, and " + store + "."),
+			Second: step("If you are moving to this store, and the nodes have certificates from the accepted "+
+				"authority, run on a controller that holds it:", i.publishExpected()),
+			Section: lostStore,
+		}
+	case ExpectedNotPublished:
+		return advice.Message{
+			Finding: written + " Check " + id + ", then " + store + "." + i.lag(),
+			First: step("If they are right, and the nodes have certificates from the expected authority, run on a "+
+				"controller that holds it:", i.publishExpected()),
+			Section: lostStore,
+		}
+	case NothingPublished:
+		return advice.Message{
+			Finding: "The store is empty, and this run may not mint. " + written + " Check " + id + ", then " +
+				store + "." + i.lag(),
+			First: say("If the deployment has nodes, publish from a controller that holds their authority, or " +
+				"restore a backup."),
+			Second: say("Only for a new deployment, run terraform apply once with mint_if_absent = true. An " +
+				"imported or moved resource never mints."),
+			Section: lostStore,
+		}
+	case OnlyOnHost:
+		return advice.Message{
+			Finding: written + " Check " + store + "." + i.lag(),
+			First: step("If the store is right, and the nodes have certificates from this host's authority, "+use,
+				"publish --fingerprint "+i.Local),
+			More: checkNode, Section: lostStore,
+		}
+	case UnexpectedOnlyOnHost:
+		return advice.Message{
+			Finding: "The store is empty, and this host does not match --fingerprint. " + written + " Check the " +
+				"host and --state-dir, then " + store + ".",
+			First: step("If they are right, and the nodes have certificates from this host's current or previous "+
+				"authority, "+use, "publish --fingerprint "+i.Local),
+			More: checkNode, Section: lostStore,
+		}
+	case UnacceptedOnlyOnHost:
+		return advice.Message{
+			Finding: "The store is empty, and this host holds a different authority. " + written +
+				" Check the host and " + dir + "." + i.checkStore(),
+			First: step("If the store is right, and the nodes have certificates from the accepted authority, run "+
+				"on a controller that holds it:", i.publishExpected()),
+			Second:  step("If the store is right, and their certificates are from this host's authority, "+use, keepHost),
+			Section: lostStore,
+		}
+	case Overtaken:
+		return advice.Message{
+			Finding: "The store is empty, and this host lacks the authority that was last published. " + written +
+				i.checkStore(),
+			First:  say("If any node needs the last published authority, publish from a host that holds it."),
+			Second: step("If the store is right, and no node needs that authority, "+use, keepHost),
+			More:   checkNode, Section: lostStore,
+		}
+	case BothLost:
+		return advice.Message{
+			Finding: "Neither this host nor the store holds the authority. " + written + " Check " + dir +
+				" and its disk." + i.checkStore(),
+			First: advice.Option{Text: "If the inputs are right, and a different controller holds the authority " +
+				"that signed the nodes' certificates, publish there.", Line: i.publishExpected()},
+			More: "If no controller holds the authority, restore a backup", Section: restoreBackup,
+		}
+	case BothLostInNewStore:
+		return advice.Message{
+			Finding: "This run names a different store than the last apply, and neither that store nor this host " +
+				"holds the authority. " + written,
+			First:   say("Check the workspace, the variables, " + dir + ", and " + store + "."),
+			Second:  say("If the last store and every controller have lost the authority, restore a backup."),
+			Section: restoreBackup,
+		}
+	case InstallationUnfinished:
+		staging := cmp.Or(i.host.Staging, wirecert.StagingName)
+		return advice.Message{
+			Finding: "An unfinished installation may hold the only copy. " + written + " Do not delete " + staging + ".",
+			// With -T, mv does not move the staging directory into an existing ca/.
+			First: step("If ca.key and ca.crt in that directory are complete (during a rotation, also "+
+				"ca-previous.key and ca-previous.crt), run:",
+				paste.Command("mv", "-T", staging, filepath.Join(filepath.Dir(staging), "ca"))),
+			Section: damagedHost,
+		}
+	case HostEmpty:
+		return advice.Message{
+			Finding: written,
+			First:   say("Check --state-dir, and that this is the right host with its disk mounted."),
+			Second:  say("If this controller is new, or has lost its files, run adopt."),
+			Section: damagedHost,
+		}
+
+	case WrongID:
+		return advice.Message{
+			Finding: "The other inputs name the authority of a different deployment. " + written,
+			First:   say("Check " + id + ", then the host and " + dir + "."),
+			Section: otherDeployment,
+		}
+	case IDFromHost:
+		return advice.Message{
+			Finding: "billet may have started on this host before adopt ran, and generated its own deployment ID. " +
+				"Without --deployment, this command used the host's ID. " + written,
+			First:   say("Repeat the command with --deployment and the ID from the Terraform configuration."),
+			Second:  say("If the ID is right, check " + store + "."),
+			Section: otherDeployment,
+		}
+	case IDUnconfirmed:
+		return advice.Message{
+			Finding: "If billet started on this host before adopt ran, billet generated its own deployment ID and " +
+				"authority, which no node trusts. " + written,
+			First:   say("Check " + store + ". Then pass --deployment with the ID from the Terraform configuration."),
+			Section: lostStore,
+		}
+	case HostOfOtherDeployment:
+		return advice.Message{
+			Finding: "This host has a different deployment ID than the store. " + written,
+			First: say("If this controller is new, billet started before adopt ran, or the disk is a clone. Move " +
+				"nothing aside until you know that no node uses this host's authority."),
+			Second:  say("Otherwise check the host and " + dir + ", then " + id + "."),
+			Section: otherDeployment,
+		}
+	case HostOrIDOfOtherDeployment:
+		return advice.Message{
+			Finding: "This host has a different deployment ID than this run. " + written,
+			First:   say("Check " + id + ", then the host and " + dir + "."),
+			Second: say("If they are right, billet started before adopt ran, or the disk is a clone. Move nothing " +
+				"aside until you know that no node uses this host's authority."),
+			Section: otherDeployment,
+		}
+	case StoreOfOtherDeployment:
+		return advice.Message{
+			Finding: "The published authority belongs to a different deployment. " + written + i.checkStore(),
+			First:   say("If the store is right, check " + id + ". Each deployment needs a separate store."),
+			More:    "If this store has held this deployment's authority before", Section: reclaimStore,
+		}
+	case OverwrittenByOtherDeployment:
+		return advice.Message{
+			Finding: "A different deployment's authority has taken the accepted authority's place. " + written +
+				i.checkStore(),
+			First: step("Before you restore the store, check that the other deployment has its own copy. On its "+
+				"controller, this must list the published fingerprint for the host:",
+				paste.Command("terraform-provider-billet", "status", "--deployment", i.store.Other.Deployment,
+					"--state-dir", wireshare.DefaultStateDir, "--store", "OTHER_STORE")),
+			Section: reclaimStore,
+		}
+
+	case DamagedWithCopy:
+		return advice.Message{
+			Finding: i.cause() + "The store holds a whole copy of this host's authority. " + written,
+			First:   say("To repair the host, " + i.adoptAgain()),
+			Section: damagedHost,
+		}
+	case DamagedBeforeRetirement:
+		return advice.Message{
+			Finding: i.cause() + "The store holds this host's current authority, and no previous authority. " + written,
+			First:   say("If no node needs the previous authority, " + i.adoptAgain()),
+			More:    checkNode, Section: damagedHost,
+		}
+	case DamagedBeforeRotation:
+		return advice.Message{
+			Finding: i.cause() + "This host also missed a rotation that is in the store. " + written,
+			First:   say("Unless you are undoing the rotation, " + i.adoptAgain()),
+			Section: damagedHost,
+		}
+	case DamagedWithoutCopy:
+		return advice.Message{
+			Finding: i.cause() + "This host may hold a key that the store lacks. " + written,
+			First:   i.repairInPlace(),
+			More:    "If the nodes have certificates from the published authority", Section: damagedHost,
+		}
+	case DamagedWithoutStore:
+		return advice.Message{
+			Finding: i.cause() + "The store has no usable authority, so this host may hold the only copy. " + written,
+			First:   i.repairInPlace(),
+			Section: damagedHost,
+		}
+	case StoreDamaged:
+		return advice.Message{
+			Finding: i.cause() + written + i.checkStore(),
+			More:    "Do not delete the store. To restore it", Section: damagedStore,
+		}
+	case StoreInvalid:
+		return advice.Message{
+			Finding: i.cause() + written + i.checkStore(),
+			First:   say("For a first publish, use a store that has no value."),
+			More:    "If this store has held the authority, restore it", Section: damagedStore,
+		}
+	case PipeInvalid:
+		return advice.Message{
+			Finding: i.cause() + written,
+			First: say("Check that the command before the pipe prints the whole JSON document, decrypted, and " +
+				"nothing else."),
+			Section: restoreBackup,
+		}
+
+	case Expired:
+		return advice.Message{
+			Finding: "Authority " + i.Detail + ". " + written,
+			First:   say("If the clock is right, rotate the authority with billet on the host that has it."),
+			Section: StartOver,
+		}
+	case PlanChanged:
+		return advice.Message{
+			Finding: "The authority is not as reviewed: " + i.Detail + ". " + written + i.lag(),
+			First:   say("Find out who else has written. Then plan again, and review the new plan."),
+			Section: PlanAgain,
+		}
+	case PlannedAuthorityGone:
+		return advice.Message{
+			Finding: "The authority that the plan found is gone, as after a rename without a moved block. " + written +
+				i.lag(),
+			First: step("Do not apply, because an apply may mint a new authority. Plan again:", "terraform plan"),
+			More:  "If that plan would mint, restore the authority first", Section: lostStore,
+		}
+	case Failed, Count:
+	}
+	return i.run.Failure(i.cause(), i.Refusal)
+}
+
+// Failure returns the message for an error that has its own remedy. cause quotes the error as a
+// paragraph, or is "". A cause that ends with a link ends the message.
+func (r Run) Failure(cause string, err error) advice.Message {
+	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy)}
+	if strings.Contains(cause, advice.Guides) {
+		message.Finding, message.Second = r.Written, say(cause)
+	} else {
+		message.Section = SectionOf(err)
+	}
+	return message
+}
+
+func say(text string) advice.Option { return advice.Option{Text: strings.TrimSpace(text)} }
+
+// step returns no option if this run has no such line.
+func step(text, line string) advice.Option {
+	if line == "" {
+		return advice.Option{}
+	}
+	return advice.Option{Text: text, Line: line}
+}
+
+// checkStore asks for the check of the store that the state has not made already.
+func (i incident) checkStore() string {
+	switch {
+	case i.run.History == Confirmed:
+		return " The store is the same as at the last apply."
+	case i.run.History == Changed:
+		return " This run names a different store, so check the workspace and the variables."
+	case i.run.History == SameName && i.run.Medium == File:
+		return " Check the store's mount."
+	case i.run.History == SameName:
+		return " Check the AWS account and region."
+	default:
+		return " Check " + i.run.stores[i.run.Medium] + "."
+	}
+}
+
+// lag follows a finding that a stale response can cause.
+func (i incident) lag() string {
+	if i.run.Medium != AWS {
+		return ""
+	}
+	return " If the store was just written, AWS may be lagging, so wait a minute."
+}
+
+// cause quotes the error of a read as a paragraph.
+func (i incident) cause() string {
+	text := i.Detail
+	if i.Cause != nil {
+		text = i.Cause.Error()
+	}
+	return "Cause: " + strings.TrimSpace(text) + "\n\n"
+}
+
+// blocker says why a rotation needs a consent, or is "".
+func (i incident) blocker() string {
+	if !errors.Is(i.Err, wireshare.ErrLocalAhead) || i.Detail == "" {
+		return ""
+	}
+	return "Publishing needs a consent: " + i.Detail + ". "
+}
+
+// adoptAgain writes a missing marker, because billet mints on a host that has neither ca/ nor the marker.
+// The move comes first, because a marker beside half of an adoption looks like a retirement.
+func (i incident) adoptAgain() string {
+	if i.host.Damage.NoMarker {
+		return "stop billet, move ca/ aside, write the deployment ID into authority-created, and " + i.run.adopt + "."
+	}
+	return "stop billet, move ca/ aside, and " + i.run.adopt + "."
+}
+
+// repairInPlace begins with a copy, because the damaged directory may hold the only copy of a key.
+func (i incident) repairInPlace() advice.Option {
+	switch i.host.Damage.Repair {
+	case wirecert.RestoreMarker:
+		return say("If the authority belongs here, write the deployment ID into authority-created.")
+	case wirecert.ConvertKey:
+		return say("Save a copy of ca/ before you convert the key.")
+	case wirecert.RestartRotation:
+		return say("Save a copy of ca/. Then move ca-previous.key and ca-previous.crt aside, and rotate again.")
+	case wirecert.RestorePair:
+		return say("Save a copy of ca/. Then restore the key and its certificate from the same backup or controller.")
+	default:
+		return say("Save a copy of ca/. Then restore only the damaged file, from a backup or controller with the " +
+			"same authority.")
+	}
+}

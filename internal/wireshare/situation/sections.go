@@ -1,0 +1,71 @@
+package situation
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+)
+
+// The sections of the manual that finish a repair.
+const (
+	Resolve         advice.Section = "ca-repair.md#resolve-a-refusal"
+	PlanAgain       advice.Section = "ca-repair.md#plan-again"
+	Destroy         advice.Section = "ca-repair.md#if-the-run-was-a-destroy"
+	followRotation  advice.Section = "ca-repair.md#follow-a-rotation"
+	lostStore       advice.Section = "ca-repair.md#a-lost-store"
+	otherDeployment advice.Section = "ca-repair.md#if-the-deployment-ids-differ"
+	damagedHost     advice.Section = "ca-repair.md#repair-a-damaged-host"
+	StartOver       advice.Section = "ca-repair.md#start-over"
+	noAccess        advice.Section = "ca-repair.md#if-a-read-or-write-fails"
+	decommission    advice.Section = "ca-repair.md#decommission-a-host"
+	restoreBackup   advice.Section = "backup.md#restore-the-authority"
+	damagedStore    advice.Section = "stores.md#restore-a-damaged-store"
+	reclaimStore    advice.Section = "stores.md#if-another-deployment-has-overwritten-the-store"
+	unusableKey     advice.Section = "stores.md#if-the-key-is-pending-deletion"
+	differentKey    advice.Section = "stores.md#change-the-kms-key"
+	fileStore       advice.Section = "stores.md#file"
+)
+
+// documented is an error that may know its own section.
+type documented interface {
+	error
+	Section() advice.Section
+}
+
+// SectionOf returns the section for a failure.
+func SectionOf(err error) advice.Section {
+	is := func(reasons ...error) bool {
+		return slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) })
+	}
+	switch own, ok := errors.AsType[documented](err); {
+	case ok && own.Section() != "":
+		return own.Section()
+	case is(wirecert.ErrRetired):
+		return decommission
+	case is(wirecert.ErrFixedMode):
+		return fileStore
+	case errors.As(err, new(*wirecert.DamageError)):
+		return damagedHost
+	case is(wirecert.ErrDeployment):
+		return otherDeployment
+	case is(wireshare.ErrDocument, wireshare.ErrNotText):
+		return damagedStore
+	case is(wireshare.ErrStoreNotFound), errors.As(err, new(wireshare.PendingDeletion)):
+		return lostStore
+	case is(wireshare.ErrOverwritten, wireshare.ErrConsent):
+		return Resolve
+	case is(wireshare.ErrChanged, wireshare.ErrPublishUnknown, wireshare.ErrNotConfirmed):
+		return PlanAgain
+	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion, awscall.KeyStateOf(err) == awscall.KeyDisabled:
+		return unusableKey
+	case errors.As(err, new(*awssettings.KeyError)):
+		return differentKey
+	default:
+		return noAccess
+	}
+}

@@ -1,0 +1,288 @@
+// Package situation explains a refusal of package wireshare, for Terraform and for the host commands.
+// Of names the situation, and Explain holds each situation's whole text.
+//
+// Most refusals have two causes: something is damaged, or an input names a different, healthy system.
+// Only the nodes' certificates decide between two authorities, because a controller may have been
+// restored from a snapshot, or may have minted its own authority.
+package situation
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// Situation is a refusal together with the facts that change its advice.
+type Situation int
+
+// The situations, in the order of their texts in Explain.
+const (
+	// Two authorities of one deployment.
+	HostDiffers Situation = iota
+	StoreDiffers
+	StoreOverwritten
+	AcceptedReplaced
+	OtherStore
+	Undecided
+	FingerprintDiffers
+	Contradiction
+
+	// A rotation.
+	HostAhead
+	HostBehind
+	StoreRotated
+	PipeBehind
+	RetirementUnpublished
+	RetirementMissed
+	RetiredIsBack
+	PreviousDiffer
+	Reissued
+
+	// An empty store or host.
+	StoreLost
+	NewStoreEmpty
+	ExpectedNotPublished
+	NothingPublished
+	OnlyOnHost
+	UnexpectedOnlyOnHost
+	UnacceptedOnlyOnHost
+	Overtaken
+	BothLost
+	BothLostInNewStore
+	InstallationUnfinished
+	HostEmpty
+
+	// A different deployment.
+	WrongID
+	IDFromHost
+	IDUnconfirmed
+	HostOfOtherDeployment
+	HostOrIDOfOtherDeployment
+	StoreOfOtherDeployment
+	OverwrittenByOtherDeployment
+
+	// Damaged files.
+	DamagedWithCopy
+	DamagedBeforeRetirement
+	DamagedBeforeRotation
+	DamagedWithoutCopy
+	DamagedWithoutStore
+	StoreDamaged
+	StoreInvalid
+	PipeInvalid
+
+	Expired
+	PlanChanged
+	PlannedAuthorityGone
+	// Failed is a failure whose own error has the remedy, such as a denied request.
+	Failed
+
+	// Count is the number of situations.
+	Count
+)
+
+// incident is a refusal and the run that met the refusal.
+type incident struct {
+	*wireshare.Refusal
+	run         Run
+	host, store wireshare.Side
+}
+
+func newIncident(refusal *wireshare.Refusal, run Run) incident {
+	return incident{refusal, run, refusal.Observed.Local, refusal.Observed.Published}
+}
+
+// Of returns the situation of a refusal. Of is pure.
+func Of(refusal *wireshare.Refusal, run Run) Situation {
+	return newIncident(refusal, run).ofReason(refusal.Err)
+}
+
+//nolint:errorlint // a Refusal's reason is never wrapped
+func (i incident) ofReason(reason error) Situation {
+	switch reason {
+	case wireshare.ErrLocalUnreadable, wireshare.ErrPublishedUnreadable, wireshare.ErrOtherDeployment:
+		return i.ofUnreadable()
+	case wireshare.ErrUnexpected, wireshare.ErrPredecessorMissing:
+		return i.ofUnexpected()
+	case wireshare.ErrDiffer:
+		return i.ofUnrelated()
+	case wireshare.ErrPublishedForeign, wireshare.ErrAcceptedGone:
+		return i.ofAcceptedGone()
+	case wireshare.ErrLost, wireshare.ErrGone, wireshare.ErrPublishedMissing, wireshare.ErrNoAuthority,
+		wireshare.ErrNothingToAdopt, wireshare.ErrNothingToPublish:
+		return i.ofEmpty()
+	case wireshare.ErrLocalAhead:
+		return i.unlessPiped(HostAhead, PipeBehind)
+	case wireshare.ErrPublishedPresents:
+		return i.unlessPiped(RetirementUnpublished, PipeBehind)
+	case wireshare.ErrLocalBehind:
+		return HostBehind
+	case wireshare.ErrRetiredElsewhere:
+		return RetirementMissed
+	case wireshare.ErrOlderCopy:
+		return RetiredIsBack
+	case wireshare.ErrPreviousDiffer:
+		return PreviousDiffer
+	case wireshare.ErrReissued:
+		return Reissued
+	case wireshare.ErrOvertaken:
+		return Overtaken
+	case wireshare.ErrContradiction:
+		return Contradiction
+	case wireshare.ErrDeploymentUnconfirmed:
+		return IDUnconfirmed
+	case wireshare.ErrExpired:
+		return Expired
+	case wireshare.ErrPlanChanged:
+		if i.Observed.Empty() {
+			return PlannedAuthorityGone
+		}
+		return PlanChanged
+	default:
+		return Failed
+	}
+}
+
+// ofUnrelated is for a host and a store of which neither holds or names the other's authority.
+func (i incident) ofUnrelated() Situation {
+	onHost, inStore := i.isExpected(i.host), i.isExpected(i.store)
+	switch {
+	case inStore:
+		return HostDiffers
+	case i.run.History == Changed:
+		return OtherStore
+	case i.run.isStateStore() && onHost:
+		return StoreOverwritten
+	case i.run.isStateStore():
+		return AcceptedReplaced
+	case onHost:
+		return StoreDiffers
+	default:
+		return Undecided
+	}
+}
+
+// ofUnexpected is for a command that stopped at --fingerprint, before it compared the two sides.
+func (i incident) ofUnexpected() Situation {
+	switch {
+	case i.store.State == wireshare.Absent:
+		return UnexpectedOnlyOnHost
+	case i.host.Other.Deployment != "", i.store.Other.Deployment != "":
+		return i.ofUnreadable()
+	case i.Local == "", i.Published == "", i.Local == i.Published:
+		return FingerprintDiffers
+	}
+	_, err := wireshare.Decide(i.Observed, "", wireshare.Settings{}, time.Time{})
+	different, _ := errors.AsType[*wireshare.Refusal](err) // different keys always need a consent
+	return i.ofReason(different.Err)
+}
+
+func (i incident) ofAcceptedGone() Situation {
+	switch {
+	case i.store.State == wireshare.Absent:
+		return UnacceptedOnlyOnHost
+	case i.isExpected(i.store):
+		return StoreRotated
+	case i.run.isStateStore():
+		return AcceptedReplaced
+	default:
+		return OtherStore
+	}
+}
+
+func (i incident) ofEmpty() Situation {
+	missing := errors.Is(i.Err, wireshare.ErrPublishedMissing)
+	lost := i.host.Marker || errors.Is(i.Err, wireshare.ErrGone)
+	switch {
+	case i.store.State != wireshare.Absent:
+		return HostEmpty
+	case i.host.State == wireshare.Whole && i.run.Expected != "" && i.run.Expected != i.Local:
+		return UnexpectedOnlyOnHost
+	case i.host.State == wireshare.Whole:
+		return OnlyOnHost
+	case i.host.Interrupted:
+		return InstallationUnfinished
+	case missing && i.run.History == Changed:
+		return NewStoreEmpty
+	case missing:
+		return StoreLost
+	case lost && i.run.History == Changed:
+		return BothLostInNewStore
+	case lost:
+		return BothLost
+	case i.run.Expected != "":
+		return ExpectedNotPublished
+	default:
+		return NothingPublished
+	}
+}
+
+func (i incident) ofUnreadable() Situation {
+	hostID, storeID := i.host.Other.Deployment, i.store.Other.Deployment
+	switch {
+	case i.run.IDFromHost && !i.isExpected(i.host) && (storeID != "" || errors.Is(i.Cause, wirecert.ErrDeployment)):
+		return IDFromHost
+	case hostID != "" && hostID == storeID:
+		return WrongID
+	case hostID != "" && i.store.State == wireshare.Whole:
+		return HostOfOtherDeployment
+	case hostID != "":
+		return HostOrIDOfOtherDeployment
+	case i.host.Damage != nil:
+		return i.ofDamage()
+	case i.host.State == wireshare.Unreadable:
+		return Failed
+	case storeID != "" && i.run.isStateStore():
+		return OverwrittenByOtherDeployment
+	case storeID != "" && i.Published == i.run.Expected:
+		return WrongID
+	case storeID != "":
+		return StoreOfOtherDeployment
+	case i.store.Invalid && i.run.isStateStore():
+		return StoreDamaged
+	case i.store.Invalid:
+		return i.unlessPiped(StoreInvalid, PipeInvalid)
+	default:
+		return Failed
+	}
+}
+
+// ofDamage compares the store with the files that can still be parsed. Adopting repairs every kind of
+// damage, unless the host holds an authority that the store lacks.
+func (i incident) ofDamage() Situation {
+	current, previous := i.host.Damage.Current, i.host.Damage.Previous
+	unpublished := func(fingerprint string) bool {
+		return fingerprint != i.Published && fingerprint != i.PublishedPrevious
+	}
+	switch lacksPrevious := slices.ContainsFunc(previous, unpublished); {
+	case i.store.State != wireshare.Whole:
+		return DamagedWithoutStore
+	case slices.ContainsFunc(current, unpublished):
+		return DamagedWithoutCopy
+	case slices.Contains(current, i.PublishedPrevious):
+		return DamagedBeforeRotation
+	case lacksPrevious && len(current) > 0 && i.PublishedPrevious == "":
+		return DamagedBeforeRetirement
+	// Without a current file, only a shared previous authority shows that the host had the published rotation.
+	case lacksPrevious, len(current) == 0 && !slices.Contains(previous, i.PublishedPrevious):
+		return DamagedWithoutCopy
+	default:
+		return DamagedWithCopy
+	}
+}
+
+// isExpected reports whether the side holds the expected authority or its successor.
+func (i incident) isExpected(side wireshare.Side) bool {
+	expected := i.run.Expected
+	return expected != "" && (expected == side.Info.Fingerprint || expected == wireshare.Predecessor(side.Info))
+}
+
+func (i incident) unlessPiped(stored, piped Situation) Situation {
+	if i.run.Medium == Pipe {
+		return piped
+	}
+	return stored
+}
