@@ -4,7 +4,8 @@ package redact
 // collision can cause extra redaction, but cannot hide a match.
 type gram uint64
 
-// multiplier is odd, and its bits have no pattern.
+// multiplier is 2^64 divided by the golden ratio, as in Fibonacci hashing. It is odd, so multiplying
+// loses no bits, and it spreads similar runs over the high bits, from which slot takes the index.
 const multiplier = 0x9e3779b97f4a7c15
 
 // eachGram calls do with every run of the given length, and the offset at which the run ends.

@@ -94,9 +94,9 @@ func (m *backupMachine) paste(status int, blocks string) string {
 	const secret = "billet/ID/node-wire-authority"
 	switch m.kind {
 	case harness.InParameterStore:
-		blocks = strings.Replace(blocks, "secrets_manager="+secret, "ssm_parameter=PREFIX", 1)
+		blocks = strings.ReplaceAll(blocks, "secrets_manager="+secret, "ssm_parameter=PREFIX")
 	case inFile:
-		blocks = strings.Replace(blocks, "secrets_manager="+secret+" --region eu-west-1", "file=STORE_FILE", 1)
+		blocks = strings.ReplaceAll(blocks, "secrets_manager="+secret+" --region eu-west-1", "file=STORE_FILE")
 	}
 	blocks = regexp.MustCompile(`\bID\b`).ReplaceAllLiteralString(blocks, m.id)
 	blocks = strings.NewReplacer("PREFIX", m.cloud.Prefix, "STORE_FILE", m.cloud.Store, "FINGERPRINT", m.fingerprint,

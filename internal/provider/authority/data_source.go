@@ -92,11 +92,11 @@ func (d *dataSource) Read(
 		resp.Diagnostics.Append(readFailed(model.source, err))
 		return
 	}
-	resp.Diagnostics.Append(model.show(ctx, side)...)
+	resp.Diagnostics.Append(model.fillFrom(ctx, side)...)
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)
 }
 
-func (m *dataModel) show(ctx context.Context, side wireshare.Side) diag.Diagnostics {
+func (m *dataModel) fillFrom(ctx context.Context, side wireshare.Side) diag.Diagnostics {
 	info := side.Info
 	m.Exists = types.BoolValue(side.State == wireshare.Whole)
 	m.Fingerprint = attrs.OrNull(info.Fingerprint)

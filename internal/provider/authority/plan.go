@@ -220,7 +220,7 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	})
 	op.logDecision(ctx, connection.InPlan, t, observed, choices[0].decision, choices[0].err)
 	decisions := allowed(choices)
-	if source, found := op.findSource(t, choices); found {
+	if source, found := op.findSupplier(t, choices); found {
 		if op.plan.markUnknown(); len(decisions) > 0 {
 			op.plan.Fingerprint = types.StringValue(source.Planned)
 		}
@@ -248,9 +248,9 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	return nil
 }
 
-// findSource returns a resource that will bring an authority to a new instance that found none.
+// findSupplier returns a resource that will bring an authority to a new instance that found none.
 // The instance needs depends_on, so that Terraform plans and applies that resource first.
-func (op *operation) findSource(t target, choices []choice) (source claims.Claim, found bool) {
+func (op *operation) findSupplier(t target, choices []choice) (source claims.Claim, found bool) {
 	mayMint := mints(choices)
 	if !t.creates || !mayMint && !errors.Is(choices[0].err, wireshare.ErrNothingToAdopt) {
 		return source, false

@@ -57,7 +57,7 @@ func (t target) adoptionLeavesAlone() bool {
 // movesKey reports whether the store must move to a different KMS key. Removing a parameter's
 // kms_key_id moves nothing.
 func (t target) movesKey() bool {
-	old, wanted := t.last.before(t.wanted).KMSKeyID, t.wanted.KMSKeyID
+	old, wanted := t.last.baseline(t.wanted).KMSKeyID, t.wanted.KMSKeyID
 	return t.continues && old != wanted && (wanted != "" || t.store.kind == secretsManager)
 }
 
@@ -65,18 +65,18 @@ func (t target) movesKey() bool {
 // not, because a failure would taint the new instance.
 func (t target) changesKey() bool { return t.movesKey() && !t.creates }
 
-// before returns the settings from which this apply goes to the wanted settings.
-func (t target) before(start settingsRecord) awssettings.Settings {
-	before := start.before(t.wanted)
+// settingsFrom returns the settings from which this apply goes to the wanted settings.
+func (t target) settingsFrom(start settingsRecord) awssettings.Settings {
+	before := start.baseline(t.wanted)
 	if !t.changesKey() {
 		before.KMSKeyID = t.wanted.KMSKeyID
 	}
 	return before
 }
 
-// settingsBefore is before for an apply that writes the store's settings.
+// settingsBefore is settingsFrom for an apply that writes the store's settings.
 func (t target) settingsBefore() awssettings.Settings {
-	return t.before(t.startingRecord(awssettings.Keep))
+	return t.settingsFrom(t.startingRecord(awssettings.Keep))
 }
 
 // openTarget opens the planned store, and lets a publish apply a changed kms_key_id first.
@@ -140,7 +140,7 @@ func (op *operation) applySettings(
 		return nil
 	}
 	start := t.startingRecord(done)
-	result := store.ApplySettings(ctx, awssettings.Change{Before: t.before(start), Done: done,
+	result := store.ApplySettings(ctx, awssettings.Change{Before: t.settingsFrom(start), Done: done,
 		Deployment: t.deployment, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)})
 	op.private.KeyVersion = cmp.Or(result.KeyVersion, op.private.KeyVersion)
 	if result.Created { // even an adopted store is no longer someone else's

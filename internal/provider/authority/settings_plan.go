@@ -122,7 +122,7 @@ func (op *operation) warnOfKeyChange(t target) {
 
 // warnOfForeignValues corrects the plan, which shows the removal of values that apply leaves alone.
 func (op *operation) warnOfForeignValues(t target, wanted awssettings.Settings) {
-	before := t.last.before(wanted)
+	before := t.last.baseline(wanted)
 	stays := before.Description != t.last.Applied.Description
 	for key := range t.last.managedTags(op.state.store().tags) {
 		stays = stays || !hasKey(before.Tags, key)

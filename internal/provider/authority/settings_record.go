@@ -59,9 +59,9 @@ func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]
 	return slices.Compact(slices.Sorted(slices.Values(arguments)))
 }
 
-// before returns the settings from which an apply goes to the wanted settings. Someone else's value
+// baseline returns the settings from which an apply goes to the wanted settings. Someone else's value
 // of a setting that is no longer wanted is left out, so that the value stays on the store.
-func (r settingsRecord) before(wanted awssettings.Settings) awssettings.Settings {
+func (r settingsRecord) baseline(wanted awssettings.Settings) awssettings.Settings {
 	before := r.Applied
 	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.Written.KMSKeyID, "") == awssettings.SameKey
 	if wanted.KMSKeyID == "" && !ownKey || awssettings.IsRespelled(before.KMSKeyID, wanted.KMSKeyID) {
@@ -79,7 +79,7 @@ func (r settingsRecord) before(wanted awssettings.Settings) awssettings.Settings
 
 // removedTags returns the sorted keys of the tags that an apply removes from the store.
 func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.before(wanted).Tags)), func(key string) bool {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.baseline(wanted).Tags)), func(key string) bool {
 		return hasKey(wanted.Tags, key)
 	})
 }
@@ -87,7 +87,7 @@ func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
 // leavesAlone reports whether the store has never been tagged by this resource, and an apply has no
 // reason to begin.
 func (r settingsRecord) leavesAlone(wanted awssettings.Settings, own map[string]string) bool {
-	return len(r.Written.Tags) == 0 && len(own) == 0 && r.before(wanted).Equal(wanted)
+	return len(r.Written.Tags) == 0 && len(own) == 0 && r.baseline(wanted).Equal(wanted)
 }
 
 // after returns the record of an apply that has left the applied settings on the store.

@@ -24,7 +24,7 @@ import (
 )
 
 // liveNote ends the description of each attribute that reports the last refresh.
-const liveNote = " Live attribute: it shows what the last refresh found."
+const liveNote = " One of the " + attrs.LiveAttributes + "."
 
 func resourceSchema(ctx context.Context) schema.Schema {
 	replace := []planmodifier.String{replaceIfKnown()}
