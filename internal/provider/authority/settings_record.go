@@ -59,8 +59,8 @@ func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]
 	return slices.Compact(slices.Sorted(slices.Values(arguments)))
 }
 
-// baseline returns the settings from which an apply goes to the wanted settings. Someone else's value
-// of a setting that is no longer wanted is left out, so that the value stays on the store.
+// baseline returns the settings from which an apply goes to the wanted settings. Someone else's
+// value of a setting that is no longer wanted is left out, so that the value stays on the store.
 func (r settingsRecord) baseline(wanted awssettings.Settings) awssettings.Settings {
 	before := r.Applied
 	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.Written.KMSKeyID, "") == awssettings.SameKey
@@ -79,7 +79,8 @@ func (r settingsRecord) baseline(wanted awssettings.Settings) awssettings.Settin
 
 // removedTags returns the sorted keys of the tags that an apply removes from the store.
 func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.baseline(wanted).Tags)), func(key string) bool {
+	keys := slices.Sorted(maps.Keys(r.baseline(wanted).Tags))
+	return slices.DeleteFunc(keys, func(key string) bool {
 		return hasKey(wanted.Tags, key)
 	})
 }
