@@ -85,7 +85,7 @@ func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
 		&parameterstore.TypeError{Subject: `parameter "` + parameter + `"`, Type: "String"},
 		&parameterstore.OverwrittenError{Parameter: parameter, Ours: 1},
 		&parameterstore.OverwrittenError{Parameter: parameter, Region: region, Ours: 3, Theirs: 2},
-		&parameterstore.OverwrittenError{Parameter: parameter, Ours: 2, Theirs: 3},
+		&parameterstore.OverwrittenError{Parameter: parameter, Region: region, Ours: 2, Theirs: 3},
 		awscall.Site{Subject: secret}.Fail("GetSecretValue",
 			&smithy.GenericAPIError{Code: "ThrottlingException", Message: "Rate exceeded"}),
 	} {

@@ -88,10 +88,10 @@ func TestAccRestoreScript_SavesInvalidValueByteForByte(t *testing.T) {
 		secret := u.Secret()
 		secret.Immutable = &immutable
 		u.Update(secret)
-		// Not even root can create a directory in this home.
+		// A container often has no home. Root could write to a read-only home.
 		temporary := t.TempDir()
-		output := u.run(0, "cat keys.backup | "+u.command("-", "a"), "HOME="+filepath.Join(u.home, "keys.backup"),
-			"TMPDIR="+temporary, "KUBERC=off")
+		output := u.run(0, "cat keys.backup | "+u.command("-", "a"), "HOME="+filepath.Join(u.home, "missing"),
+			"TMPDIR="+temporary, "KUBECACHEDIR="+u.home)
 		harness.Wants(t, u.wantsSaved(output, live), temporary)
 		u.wantsLive(harness.KeyLine("a"))
 	}
