@@ -92,7 +92,7 @@ test-docs:
 test-compat: ## the install guide's version table, then hashicorp/aws, a shared lock file, the released collections and the oldest Ansible
 	for cli in $(VERSIONS); do \
 		$(MAKE) --no-print-directory test-cli CLI=$$cli \
-		ARGS='-v -run TestAccThisVersion ./internal/acctest/guides' || exit 1; done
+		ARGS='-v -run "TestAcc(ThisVersion|Pin|Authority)_" ./internal/acctest/guides ./internal/acctest/modules' || exit 1; done
 	$(MAKE) --no-print-directory test-aws test-corpus test-oldest-ansible
 
 COMPAT_PACKAGES = $(sort $(dir $(shell grep -rl '^func TestAccCompat' ./internal)))

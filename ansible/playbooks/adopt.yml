@@ -24,8 +24,8 @@
       {{ authority_binary_dir | default('') | expanduser | realpath }}/terraform-provider-billet_linux_{{ _host.architecture }}
     _mismatch_remedy: >-
       Check authority_store and authority_region, and that authority_fingerprint is not from another
-      deployment. After a rotation or its undo, run "terraform apply" and then
-      "terraform output -json ansible_vars >authority.json", and run this playbook again.
+      deployment. After a rotation or its undo, move the pin in Terraform (the module's fingerprint), run
+      "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run this playbook again.
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:

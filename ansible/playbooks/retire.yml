@@ -143,7 +143,9 @@
         msg: "{{ [_publication.report.warnings | default([]), _next_steps, _failover_advice, _renewals.reminders] | flatten }}"
       vars:
         _next_steps:
-          - "The previous authority was retired, and only {{ _plan.new }} remains. Update the trust bundle:"
+          - "The previous authority was retired, and only {{ _plan.new }} remains."
+          - "If Terraform still pins the previous authority, move the pin to {{ _plan.new }}.
+            Then update the trust bundle:"
           - "    terraform apply"
           - "Copies of the old key remain in ca.superseded-*, /var/lib/billet/upgrades and billet's backups."
       when: inventory_hostname == _plan.active and _plan.restarts | length > 0

@@ -71,7 +71,10 @@
         msg: "{{ [_publication.report.warnings | default([]), _plan.reminders, _next_steps, _failover_advice] | flatten }}"
       vars:
         _next_steps:
-          - "The authority was rotated from {{ _plan.old }} to {{ _new }}. Accept the rotation before you retire:"
+          - "The authority was rotated from {{ _plan.old }} to {{ _new }}. Before you retire, move the pin in
+            the call of Terraform's authority module, if you use that module:"
+          - '    fingerprint = "{{ _new }}"'
+          - "Accept the rotation:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
           - "Then follow the nodes' renewals:"

@@ -2,7 +2,7 @@ control_plane:
   hosts:
     HOST:
   vars:
-    billet_version: vX.Y.Z # remove after the first install
+    billet_version: vX.Y.Z
     # This controller runs no jobs.
     billet_enable_node: false
     billet_firecracker_enabled: false

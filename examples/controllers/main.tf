@@ -1,21 +1,23 @@
 terraform {
-  required_version = ">= 1.8"
-
   required_providers {
     billet = { source = "billetdev/billet", version = ">= 0.1.0" }
   }
 }
 
-resource "billet_wire_authority" "this" {
-  deployment = var.deployment
-  store = {
-    secrets_manager = {
-      secret_id = "billet/${var.deployment}/node-wire-authority"
-      region    = "eu-west-1"
-    }
+provider "billet" {
+  aws = {
+    region              = "eu-west-1"
+    allowed_account_ids = ["123456789012"]
+    default_tags        = { service = "billet" }
   }
 }
 
-output "fingerprint" {
-  value = billet_wire_authority.this.fingerprint
+module "billet" {
+  source     = "../../modules/authority"
+  deployment = "ID"
+  region     = "eu-west-1"
+}
+
+output "ansible_vars" {
+  value = module.billet.ansible_vars
 }

@@ -70,7 +70,7 @@ def test_retirement_does_what_remains(controllers, a, b, fingerprint):
         (plan_rotation, pair(BOTH, "other+old", "old"), "old", "or the same rotation away"),
         (plan_rotation, pair("old", "other", "old"), "old", "b holds other and finds old"),
         (plan_rotation, pair("old", "old", "other"), "old", "a holds old and finds other"),
-        (plan_rotation, pair("new", "new", "new"), "old", "If that file is out of date"),
+        (plan_rotation, pair("new", "new", "new"), "old", "move the pin"),
         (plan_retirement, pair(BOTH, "old", BOTH), "old", "run billetdev.authority.rotate again"),
         (plan_retirement, pair(BOTH, BOTH, "old"), "old", "run billetdev.authority.rotate again"),
         (plan_retirement, pair(BOTH, "new+other", BOTH), "new", "must hold the same authority"),

@@ -1,15 +1,12 @@
-# To choose the ID, delete this block and run the command that writes deployment-id.tf:
-# https://github.com/billetdev/terraform-provider-billet/blob/main/README.md#billet
-variable "deployment" {
-  description = "Deployment ID: 32 hexadecimal characters."
-  type        = string
+locals {
+  deployment = "ID" # from: openssl rand -hex 16
 }
 
 resource "billet_wire_authority" "this" {
-  deployment = var.deployment
+  deployment = local.deployment
   store = {
     secrets_manager = {
-      secret_id = "billet/${var.deployment}/node-wire-authority"
+      secret_id = "billet/${local.deployment}/node-wire-authority"
       region    = "eu-west-1"
     }
   }

@@ -32,8 +32,7 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	if err := acctest.WriteKubeconfig(filepath.Join(home, ".kube", "config"), cluster.Config); err != nil {
 		t.Fatal(err)
 	}
-	// The README's shell command declares the variable; the provider's journey test runs that command.
-	text := []byte(readmeConfiguration(t) + `variable "deployment" {}`)
+	text := []byte(strings.Replace(readmeConfiguration(t), `"ID"`, `"`+wirecerttest.Deployment+`"`, 1))
 	if err := os.WriteFile(filepath.Join(directory, "main.tf"), text, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -44,8 +43,7 @@ func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {
 	cloud := harness.NewCloud(t)
 	cloud.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority" // as in the controller guide
 	terraform, err := acctest.NewTerraform(directory, mirror, "HOME="+home, "AWS_ENDPOINT_URL="+cloud.Proxy.URL,
-		"AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x",
-		"TF_VAR_deployment="+wirecerttest.Deployment)
+		"AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY=x")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package guides_test
 
 import (
 	"fmt"
-	"os"
 	"os/user"
 	"path/filepath"
 	"regexp"
@@ -19,12 +18,7 @@ func TestAccControllersExample_AdoptsIdempotentlyWithAnsible(t *testing.T) {
 	runner := ansible.New(t)
 	c := harness.NewCloud(t)
 	c.Name = "billet/" + wirecerttest.Deployment + "/node-wire-authority"
-	s := harness.Example(t, "controllers", "",
-		append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment))
-	// access.tf needs hashicorp/aws, so only make test-compat applies it.
-	if err := os.Remove(s.Path("access.tf")); err != nil {
-		t.Fatal(err)
-	}
+	s := controllersExample(t, wirecerttest.Deployment, motoEnvironment(c)...)
 	s.Apply(0)
 	if tags := c.Described().Tags; len(tags) != 1 || *tags[0].Value != "billet" {
 		t.Errorf("the secret has %d tags, want only the default tag", len(tags))
@@ -60,7 +54,7 @@ func TestAccControllersExample_AdoptsIdempotentlyWithAnsible(t *testing.T) {
 		}
 		s.Write(fmt.Sprintf("ansible-%d.log", run), result.Output) // for LeaksNothing
 	}
-	fingerprint := terraformOutput(t, s, "-raw", "fingerprint")
+	fingerprint := acceptedFingerprint(s)
 	dir := filepath.Join(hosts, "controller-a.example.com")
 	for _, controller := range []string{dir, filepath.Join(hosts, "controller-b.example.com")} {
 		if got := hostsim.Judge(controller); got.Fingerprint != fingerprint {

@@ -35,12 +35,16 @@ func TestAccCompatControllersExample_PolicyMatchesHostCommandRequests(t *testing
 	c := harness.NewCloud(t)
 	// The other test of this example creates the same secret in the shared moto.
 	c.Name += "/" + wirecerttest.Deployment + "/node-wire-authority"
-	s := harness.Example(t, "controllers", "", nil,
-		"billet/${var.deployment}/node-wire-authority", c.Name)
+	s := harness.Example(t, "controllers", "", nil, "../..", acctest.Root(), `"ID"`, `"`+wirecerttest.Deployment+`"`,
+		`["ROLE"]`, "var.roles")
+	setExampleStore(s, fmt.Sprintf("store = { secrets_manager = { secret_id = %q, region = %q } }", c.Name, harness.TestRegion))
 	// Replacing the variables turns off the TRACE log, which is slow with hashicorp/aws.
-	s.SetEnv(append(motoEnvironment(c), "TF_VAR_deployment="+wirecerttest.Deployment,
-		`TF_VAR_controller_role_names=["controller"]`)...)
+	s.SetEnv(motoEnvironment(c)...)
 	s.Write("role.tf", `
+variable "roles" {
+  type    = set(string)
+  default = ["controller"]
+}
 resource "aws_iam_role" "controller" {
   name = "controller"
   assume_role_policy = jsonencode({
@@ -48,7 +52,7 @@ resource "aws_iam_role" "controller" {
     Statement = [{ Effect = "Allow", Action = "sts:AssumeRole", Principal = { Service = "ec2.amazonaws.com" } }]
   })
 }
-output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
+output "policy" { value = module.billet_access.policy }`)
 	s.Run(0, "init")
 	s.Apply(0, "-target=aws_iam_role.controller")
 	s.Apply(0)
@@ -99,10 +103,10 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 	wantRequests(t, c, "secretsmanager", statement.Action)
 
 	// The policy follows the store.
-	s.Apply(0, "-target=billet_wire_authority.this") // accepts the rotation
+	s.Apply(0, "-target=module.billet") // accepts the rotation
 	store = "ssm_parameter=" + c.Prefix
 	authority("publish")
-	setExampleStore(s, fmt.Sprintf("store = { ssm_parameter = { prefix = %q } }", c.Prefix+"/"))
+	setExampleStore(s, fmt.Sprintf("store = { ssm_parameter = { prefix = %q, region = %q } }", c.Prefix+"/", harness.TestRegion))
 	s.Apply(0)
 	c.Rotate(dir)
 	c.Proxy.Forget()
@@ -116,7 +120,7 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 
 	store = "secrets_manager=" + secretARN
 	authority("publish")
-	s.Apply(0, "-target=billet_wire_authority.this")
+	s.Apply(0, "-target=module.billet")
 	setExampleStore(s, fmt.Sprintf("store = { secrets_manager = { secret_id = %q } }", secretARN))
 	s.Apply(0)
 	if got := controllerPolicy(t, s)[0].Resource; !slices.Equal(got, []string{secretARN}) {
@@ -126,8 +130,7 @@ output "policy" { value = aws_iam_role_policy.authority["controller"].policy }`)
 	c.Publish(dir)
 	setExampleStore(s, fmt.Sprintf("store = { file = { path = %q } }", c.Store))
 	harness.Wants(t, s.Plan(harness.Refused), "A file store needs no IAM policy")
-	s.Write("role.tf", "")
-	harness.Wants(t, s.Plan(harness.Changes, "-var=controller_role_names=[]"),
+	harness.Wants(t, s.Plan(harness.Changes, "-var=roles=[]"),
 		`aws_iam_role_policy.authority["controller"] will be destroyed`)
 }
 

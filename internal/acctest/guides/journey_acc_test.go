@@ -19,27 +19,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// readmeAuthority returns the README's configuration for billet, without the terraform block and
-// the variable.
+// readmeAuthority returns the README's configuration for billet, without the terraform block.
 func readmeAuthority(t *testing.T) string {
 	t.Helper()
 	return pageBlock(t, "README.md", "billet", "resource ")
 }
 
-// readmeChooseID returns the README's command that declares the variable with a deployment ID.
-func readmeChooseID(t *testing.T) string {
-	t.Helper()
-	return pageBlock(t, "README.md", "billet", "openssl rand")
-}
-
-func readmeSession(t *testing.T, variables ...string) *harness.Session {
+func readmeSession(t *testing.T, id string, variables ...string) *harness.Session {
 	t.Helper()
 	return harness.NewSession(t,
-		pageBlock(t, "README.md", "terraform-provider-billet", "required_providers")+readmeAuthority(t), variables...)
+		pageBlock(t, "README.md", "terraform-provider-billet", "required_providers")+fillIn(readmeAuthority(t), id), variables...)
 }
 
 // printedBlock is pageBlock for a generated guide, in which the examples are filled in.
@@ -48,77 +40,45 @@ func printedBlock(t *testing.T, guide, heading, text string) string {
 	return pageBlock(t, "docs/guides/"+guide+".md", heading, text)
 }
 
-func TestReadme_AuthorityIsSameInIndexAndControllerExample(t *testing.T) {
+func TestReadme_AuthorityIsSameInIndex(t *testing.T) {
 	t.Parallel()
-	for _, example := range []string{"resources/billet_wire_authority/resource.tf", "controllers/main.tf"} {
-		if !strings.HasSuffix(acctest.ExampleText(t, example), readmeAuthority(t)) {
-			t.Errorf("examples/%s does not end with the README's configuration", example)
+	if example := acctest.ExampleText(t, "resources/billet_wire_authority/resource.tf"); example != readmeAuthority(t) {
+		t.Errorf("the resource's example differs from the README's configuration:\n%s", example)
+	}
+}
+
+func TestGuides_BilletTakesAtMostFortyLinesOfHCL(t *testing.T) {
+	t.Parallel()
+	setUp := manual.Guide(t, "controllers")
+	for job, blocks := range map[string][]string{
+		"set-up":    append(setUp.Section(createHeading).Code("terraform"), setUp.Section(guardHeading).Code("terraform")...),
+		"take-over": manual.Guide(t, "take-over").Section("billet").Code("terraform"),
+	} {
+		if lines := strings.Count(strings.Join(blocks, ""), "\n"); lines > 40 {
+			t.Errorf("the %s has %d lines of HCL", job, lines)
 		}
 	}
 }
 
-// The controller guide tells the README's readers that they already have main.tf and the ID.
-func TestReadme_StartsTheControllerGuide(t *testing.T) {
+func TestAccReadme_ResourceMovesIntoTheModule(t *testing.T) {
 	t.Parallel()
-	readme := pageBlock(t, "README.md", "terraform-provider-billet", "required_providers") + "\n" + readmeAuthority(t)
-	if guide := printedBlock(t, "controllers", createHeading, "required_providers"); guide != readme {
-		t.Errorf("the guide's main.tf is\n%s\nbut the README's is\n%s", guide, readme)
-	}
-	if guide := printedBlock(t, "controllers", createHeading, "openssl rand"); guide != readmeChooseID(t) {
-		t.Errorf("the guide chooses the ID differently from the README:\n%s", guide)
-	}
+	c := harness.NewCloud(t)
+	id := harness.DeploymentFor(c.Name)
+	s := readmeSession(t, id, motoEnvironment(c)...)
+	s.Apply(0)
+	call := fillIn(pageBlock(t, "UPGRADING.md", "Move to the modules", "modules/authority"), id)
+	s.Configure(strings.Replace(call, "FINGERPRINT", terraformOutput(t, s, "-raw", "fingerprint"), 1))
+	s.Run(0, "init")
+	c.Proxy.Forget()
+	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
+	c.WroteNothing(c.Secret())
+	s.Plan(harness.Empty)
 }
 
-func TestAccReadme_PastingAgainKeepsDeploymentID(t *testing.T) {
-	t.Parallel()
-	programs.Require(t, "openssl")
-	const (
-		id       = wirecerttest.Deployment
-		declared = `variable "deployment" { type = string }` + "\n"
-		other    = `account = "ffffffffffffffffffffffffffffffff"` + "\n"
-		assigned = other + `deployment = "` + id + `"` + "\n"
-	)
-	for name, c := range map[string]struct {
-		main, tfvars string
-		// want matches the ID that a second checkout sees. Terraform asks for an ID that is empty here.
-		want string
-	}{
-		"new user":               {want: "[0-9a-f]{32}"},
-		"other values in tfvars": {tfvars: other, want: "f*[0-9a-e][0-9a-f]*"},
-		"variable in main.tf":    {main: declared, tfvars: assigned},
-		"default in main.tf":     {main: `variable "deployment" { default = "` + id + `" }` + "\n", want: id},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			connecttest.WriteFile(t, dir, "main.tf", c.main)
-			if c.tfvars != "" {
-				connecttest.WriteFile(t, dir, "terraform.tfvars", c.tfvars)
-			}
-			const kept = "Kept the existing deployment ID"
-			if first := runBash(t, dir, 0, readmeChooseID(t)); strings.Contains(first, kept) != (c.main != "") {
-				t.Errorf("with main.tf %q, the first paste printed %q", c.main, first)
-			}
-			committed := runBash(t, dir, 0, "cat *.tf")
-			// Most repositories ignore *.tfvars, so a second checkout lacks them.
-			harness.Wants(t, runBash(t, dir, 0, "rm -f *.tfvars\n"+readmeChooseID(t)), kept)
-			if again := runBash(t, dir, 0, "cat *.tf"); again != committed {
-				t.Errorf("the second paste changed\n%s\nto\n%s", committed, again)
-			}
-			if got := deploymentID.FindString(committed); !regexp.MustCompile("^"+c.want+"$").MatchString(got) ||
-				strings.Count(committed, `variable "deployment"`) != 1 {
-				t.Errorf("want one variable whose ID matches %q:\n%s", c.want, committed)
-			}
-		})
-	}
-}
-
-var deploymentID = regexp.MustCompile(`[0-9a-f]{32}`)
-
-// journey is a new user's deployment, with a backup directory and a controller.
+// journey is a new user's deployment, with a gpg key and a controller.
 type journey struct {
 	guideDeployment
 
-	backups   *harness.Session
 	recipient recipient
 	// binary is where the playbook installs the provider on the controller.
 	binary string
@@ -142,10 +102,7 @@ func newJourney(t *testing.T) journey {
 		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
 	}
 	j.run(0, "rm -r main.tf .terraform .terraform.lock.hcl")
-	j.SkipBelow(tfversion.Version1_10_0, "ephemeral resources")
-	j.backups = harness.Example(t, "backup", "", nil)
-	j.backups.Write("ops.asc", j.recipient.publicKey)
-	setExampleStore(j.backups, storeArgument.FindString(readmeAuthority(t)))
+	j.Write("ops.asc", j.recipient.publicKey)
 	return j
 }
 
@@ -160,17 +117,11 @@ func createAuthority(t *testing.T) journey {
 	t.Helper()
 	j := newJourney(t)
 	block := func(text string) string { return printedBlock(t, "controllers", createHeading, text) }
-	// j.run would set TF_VAR_deployment, which overrides the chosen ID.
-	run := func(script string) string { return runInSession(j.Session, 0, script, motoEnvironment(j.cloud)...) }
-	j.Write("main.tf", block("required_providers"))
-	run(block("openssl rand"))
-	j.Write("controllers.tf", block("ansible_vars"))
-	applied := run(block("terraform apply"))
-	j.wantShown(applied, block("Apply complete"), "FINGERPRINT", terraformOutput(t, j.Session, "-raw", "fingerprint"))
-	j.id = deploymentID.FindString(j.run(0, "cat deployment-id.tf"))
+	j.id = strings.TrimSpace(j.run(0, block("openssl rand")))
 	j.cloud.Name = "billet/" + j.id + "/node-wire-authority"
-	// A second checkout has no *.tfvars, and pastes the command again.
-	run("rm -f *.tfvars\n" + block("openssl rand") + "terraform plan -detailed-exitcode")
+	j.Write("main.tf", fillIn(block("required_providers"), j.id))
+	applied := j.run(0, block("terraform apply"))
+	j.wantShown(applied, block("Warning"), "FINGERPRINT", acceptedFingerprint(j.Session))
 	return j
 }
 
@@ -187,8 +138,8 @@ func inCheckout(t *testing.T, block string) string {
 }
 
 // adopt takes the controller guide's step 3, with the inventory of step 2. The tests of package
-// livebillet run the steps that need billet.
-func (j journey) adopt(runner *ansible.Runner) {
+// livebillet run the steps that need billet. renamed holds old, new pairs for the commands.
+func (j journey) adopt(runner *ansible.Runner, renamed ...string) {
 	t := j.T
 	j.writeInventory(j.binary)
 	localHost := j.run(0, "cat inventory.yaml")
@@ -198,90 +149,58 @@ func (j journey) adopt(runner *ansible.Runner) {
 	page := manual.Guide(t, "controllers").Section("3. Adopt the authority")
 	// The runner has already installed the collection from the same directory.
 	const galaxy = `ansible-galaxy() { test -f "$3/galaxy.yml"; }` + "\n"
-	played := j.play(runner, 0, "set -e\n"+galaxy+inCheckout(t, strings.Join(page.Code("shell"), "")))
-	j.wantShown(played, page.CodeWith("RECAP"), "HOST", "controller")
+	commands := strings.NewReplacer(renamed...).Replace(strings.Join(page.Code("shell"), ""))
+	harness.Wants(t, j.play(runner, 0, "set -e\n"+galaxy+inCheckout(t, commands)), "unreachable=0", "failed=0")
 }
 
-// guard takes the controller guide's last step.
-func (j journey) guard() {
-	t := j.T
-	const resource = `resource "billet_wire_authority" "this" {` + "\n"
-	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"), resource,
-		resource+printedBlock(t, "controllers", guardHeading, "mint_if_absent"), 1))
-	harness.Wants(t, j.run(0, printedBlock(t, "controllers", guardHeading, "terraform apply")),
-		"0 added, 1 changed, 0 destroyed")
+// guard takes the controller guide's last step for the module call in the file.
+func (j journey) guard(file string) {
+	setInput(j.Session, file, strings.Replace(printedBlock(j.T, "controllers", guardHeading, "fingerprint"),
+		"FINGERPRINT", j.fingerprint(), 1))
+	harness.Wants(j.T, j.Apply(0), "0 added, 1 changed, 0 destroyed")
 }
 
-// addStaging follows "Add a second deployment", starting in the guarded first deployment.
+// addStaging follows "Add a second deployment" without the access module, and removes staging again.
 func (j journey) addStaging(runner *ansible.Runner) {
 	t := j.T
-	block := func(text string) string { return printedBlock(t, "controllers", "Add a second deployment", text) }
-	c := harness.NewCloud(t)
-	staging := journey{binary: filepath.Join(t.TempDir(), "terraform-provider-billet")}
-	staging.guideDeployment = guideDeployment{
-		Session: readmeSession(t, append(motoEnvironment(c), harness.StartedByTerraform)...),
-		cloud:   c, stateDir: filepath.Join(t.TempDir(), "server"),
-	}
-	// A session chooses its own directory, so the guide's copy moves there.
-	runInSession(j.Session, 0, block("mkdir")+printedBlock(t, "controllers", createHeading, "openssl rand")+
-		"mv * "+paste.Quote(staging.Path("")))
-	staging.id = deploymentID.FindString(staging.run(0, "cat deployment-id.tf"))
-	c.Name = "billet/" + staging.id + "/node-wire-authority"
+	staging := j
+	staging.id, staging.stateDir = harness.DeploymentFor(j.id), filepath.Join(t.TempDir(), "server")
+	calls := regexp.MustCompile(`(?s)module "staging_access" .*?}`).ReplaceAllString(
+		strings.Replace(printedBlock(t, "controllers", "Add a second deployment", "module"), "STAGING_ID", "ID", 1), "")
+	j.Write("staging.tf", fillIn(calls, j.id))
+	harness.Wants(t, j.run(0, "terraform init && terraform plan"), "Two resources will share one authority")
 
-	guards := printedBlock(t, "controllers", guardHeading, "mint_if_absent")
-	staging.Write("main.tf", strings.Replace(staging.run(0, "cat main.tf"), guards, "", 1))
-	staging.wantShown(runInSession(staging.Session, 0, block("terraform apply"), motoEnvironment(c)...), block("Plan:"))
-	staging.adopt(runner)
-	staging.guard()
-	staging.wantOnly(staging.committedFingerprint())
-	if staging.id == j.id || staging.fingerprint() == j.fingerprint() {
-		t.Fatal("staging shares the first deployment's ID or authority")
-	}
+	j.Write("staging.tf", fillIn(calls, staging.id))
+	harness.Wants(t, j.Apply(0), "A new authority will be minted", "1 added, 0 changed, 0 destroyed")
+	j.run(0, "mv inventory.yaml production.yaml")
+	staging.adopt(runner, "ansible_vars", "staging_ansible_vars", "authority.json", "staging.json")
+	staging.guard("staging.tf")
 
-	staging.run(0, "rm terraform.tfstate*")
-	refusal := staging.run(1, "terraform plan -var deployment="+j.id)
-	staging.wantShown(refusal, printedBlock(t, "controllers", postconditionHeading, "Error:"))
-	harness.Wants(t, refusal, "This run has the deployment ID "+j.id)
-	// Both deployments are healthy, so the guide's check must not lead to an edit of authority.json.
-	harness.WantsNot(t, refusal, "authority_fingerprint in")
-	staging.askController(0)
-}
-
-const postconditionHeading = "If the postcondition fails"
-
-// askController runs the guide's check for a failed postcondition, with authority.json's fingerprint.
-func (j journey) askController(status int) string {
-	j.T.Helper()
-	check := printedBlock(j.T, "controllers", postconditionHeading, " status ")
-	return j.run(status, localController+strings.Replace(check, "FINGERPRINT", j.committedFingerprint(), 1))
+	setInput(j.Session, "staging.tf", pinTo(j.fingerprint()))
+	harness.Wants(t, j.Plan(harness.Refused), modulePinRefusal, staging.id)
+	j.run(0, "mv production.yaml inventory.yaml && rm staging.tf && terraform apply")
 }
 
 func (j journey) committedFingerprint() string {
 	return regexp.MustCompile(`SHA256:[^"]+`).FindString(j.run(0, "cat authority.json"))
 }
 
-// loseAndRestoreEverything restores the host, the store and the state from the backup and the
-// committed files.
-func (j journey) loseAndRestoreEverything() {
-	t := j.T
-	block := func(text string) string { return printedBlock(t, "backup", "Restore the authority", text) }
-	j.run(0, "rm terraform.tfstate*\n"+printedBlock(t, "teardown", "Delete the authority", "delete-secret"))
-	fingerprint := j.committedFingerprint()
-	j.stateDir = j.restore("node-wire-authority.gpg", fingerprint)
-	status := localController + block(" status ")
-	harness.Wants(t, j.run(2, status), "Published: absent")
-	j.run(0, strings.Replace(status, " status ", " publish --fingerprint FINGERPRINT ", 1))
-	j.Apply(0)
-	j.wantOnly(fingerprint)
-	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "" {
-		t.Errorf("the guide says that an adoption writes no default tags, but the secret has %v", tags)
-	}
-	const store = "secrets_manager = {\n"
-	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"), store, store+block("description"), 1))
-	j.Apply(0)
-	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "billet" {
-		t.Errorf("the description did not bring the default tags back: %v", tags)
-	}
+// undo follows "Undo a rotation" back to the secret's version that holds old.
+func (j journey) undo(old, version string) {
+	t, rotated := j.T, j.fingerprint()
+	page := manual.Guide(t, "ca-repair").Section("Undo a rotation")
+	values := strings.NewReplacer("OLD", old, "NEW", rotated, "NAME", j.cloud.Name, "REGION", harness.TestRegion,
+		"CURRENT_VERSION", j.cloud.At("AWSCURRENT"), "VERSION", version)
+	j.run(0, values.Replace(page.CodeWith("check()")+
+		printedBlock(t, "stores", "Restore a damaged store", "update-secret-version-stage")))
+	j.run(0, values.Replace(`authority() { terraform-provider-billet "$@" --deployment ID `+
+		"--state-dir /var/lib/billet/server --store secrets_manager=NAME --region REGION; }\n"+page.CodeWith("authority adopt")))
+
+	setInput(j.Session, "main.tf", values.Replace(page.Find("`(allow_replacing_local = .*?)`")))
+	harness.Wants(t, j.Apply(harness.Refused), modulePinRefusal)
+	setInput(j.Session, "main.tf", pinTo(old))
+	j.run(0, manual.Guide(t, "ca-repair").CodeWith(">authority.json"))
+	j.Plan(harness.Empty)
 }
 
 // loseAndRecoverState follows "Recover a lost state": the guards, the plan, and a plain apply.
@@ -289,9 +208,11 @@ func (j journey) loseAndRecoverState(fingerprint string) {
 	t := j.T
 	j.run(0, "rm terraform.tfstate*")
 
-	// A wrong ID names an empty store, which only mint_if_absent tells from a first install.
-	refusal := j.run(1, "terraform plan -var deployment="+harness.DeploymentFor(j.id))
-	harness.Wants(t, refusal, "mint_if_absent")
+	// A wrong ID names an empty store, which only the pin tells from a first install.
+	setInput(j.Session, "main.tf", `deployment = "`+strings.Repeat("f", 32)+`"`)
+	refusal := j.Plan(harness.Refused)
+	harness.Wants(t, refusal, "There is no authority to adopt")
+	setInput(j.Session, "main.tf", `deployment = "`+j.id+`"`)
 
 	plan := j.Plan(harness.Changes)
 	harness.Wants(t, plan, "An existing authority will be adopted", fingerprint)
@@ -303,27 +224,17 @@ func (j journey) loseAndRecoverState(fingerprint string) {
 	j.Plan(harness.Empty)
 }
 
-func (j journey) inBackups(block string) string {
+// backUp runs the backup guide's pipeline, which must save the controller's authority.
+func (j journey) backUp() {
 	j.T.Helper()
-	return runInSession(j.backups, 0, j.script(block), append(j.environment(), j.recipient.keyring)...)
+	script := j.script(backUpScript(j.T, harness.InSecretsManager))
+	harness.Wants(j.T, runInSession(j.Session, 0, script, append(j.environment(), j.recipient.keyring)...), j.fingerprint())
 }
 
 func (j journey) backupFiles() []string {
-	files, err := filepath.Glob(j.backups.Path("*.gpg*"))
+	files, err := filepath.Glob(j.Path("*.gpg*"))
 	failOn(j.T, err)
 	return files
-}
-
-// restore runs the guide's restore for a new host, and returns the host's state directory.
-func (j journey) restore(file, fingerprint string) string {
-	j.T.Helper()
-	dir := filepath.Join(j.T.TempDir(), "server")
-	printed := j.inBackups(localController + strings.NewReplacer(
-		"node-wire-authority.gpg", paste.Quote(file), "FINGERPRINT", fingerprint,
-		"/var/lib/billet/server", paste.Quote(dir)).
-		Replace(printedBlock(j.T, "backup", "Restore the authority", "gpg --decrypt")))
-	j.wantShown(printed, printedBlock(j.T, "backup", "Restore the authority", "Outcome:"), "FINGERPRINT", fingerprint)
-	return dir
 }
 
 // secrets returns the names of the deployment's secrets, also if their deletion is only scheduled.
@@ -343,11 +254,11 @@ func (j journey) secrets() []string {
 	return names
 }
 
-// wantOnly checks that Terraform, the only secret and the controller hold the same authority.
+// wantOnly checks that Terraform, authority.json, the only secret and the controller have the same authority.
 func (j journey) wantOnly(fingerprint string) {
 	j.T.Helper()
-	if got := terraformOutput(j.T, j.Session, "-raw", "fingerprint"); got != fingerprint {
-		j.T.Fatalf("Terraform accepts %s, want %s", got, fingerprint)
+	if got, exported := acceptedFingerprint(j.Session), j.committedFingerprint(); got != fingerprint || exported != got {
+		j.T.Fatalf("Terraform accepts %s and has exported %s, want %s", got, exported, fingerprint)
 	}
 	j.status(0, "secrets_manager="+j.cloud.Name+" --fingerprint "+fingerprint)
 	if got := j.secrets(); !slices.Equal(got, []string{j.cloud.Name}) {
@@ -364,7 +275,7 @@ func (j journey) tearDown() {
 	j.run(0, printedBlock(t, "teardown", "Delete the authority", "delete-secret"))
 	j.run(0, strings.Replace(printedBlock(t, "teardown", "Delete the authority", "find "),
 		"/usr/local/bin/terraform-provider-billet", paste.Quote(j.binary), 1))
-	j.inBackups(printedBlock(t, "teardown", "Delete the backups", "find "))
+	j.run(0, printedBlock(t, "teardown", "Delete the backups", "find "))
 
 	left := slices.Concat(j.secrets(), j.backupFiles(), strings.Fields(j.run(0, "terraform state list")))
 	for _, dir := range []string{j.stateDir, filepath.Dir(j.binary)} {
@@ -383,14 +294,13 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "aws", "openssl")
 	runner, j := ansible.New(t), createAuthority(t)
-	backUp := printedBlock(t, "backup", "Back up the authority", "terraform init &&")
-	old := terraformOutput(t, j.Session, "-raw", "fingerprint")
+	old, firstVersion := acceptedFingerprint(j.Session), j.cloud.At("AWSCURRENT")
 
 	j.adopt(runner)
 	j.wantOnly(old)
 	j.run(harness.Empty, printedBlock(t, "controllers", "6. Check for drift", "terraform plan"))
-	j.guard()
-	j.inBackups(backUp)
+	j.guard("main.tf")
+	j.backUp()
 	j.addStaging(runner)
 	j.wantOnly(old)
 	j.loseAndRecoverState(old)
@@ -403,36 +313,24 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	rotated := j.fingerprint()
 	names := []string{"OLD", old, "NEW", rotated}
 	j.wantShown(played, rotation("rotated from"), names...)
+	j.Plan(harness.Changes) // the old pin passes the overlap
+	moved := strings.Replace(manual.Guide(t, "ca-rotation").Find("`(fingerprint = .*?)`"), "NEW", rotated, 1)
+	harness.Wants(t, played, strings.ReplaceAll(moved, `"`, `\"`)) // Ansible prints JSON
+	setInput(j.Session, "main.tf", moved)
 	j.wantShown(j.run(0, rotation("terraform apply")), rotation("Warning: Published"), names...)
 	j.wantOnly(rotated)
-	j.inBackups(backUp)
+	j.backUp()
 
 	j.wantShown(j.play(runner, 0, rotation("authority.retire\n")), rotation("only NEW remains"), names...)
 	j.wantShown(j.Apply(0), rotation("Warning: Previous"), names...)
 	j.wantOnly(rotated)
-	j.inBackups(backUp)
+	j.backUp()
 	keys = append(keys, harness.KeyOf(t, j.stateDir)...)
 
-	// The documented name sorts first, and the dated copies follow from the oldest.
-	files := j.backupFiles()
-	if len(files) != 3 {
-		t.Fatalf("the backups are %v, want the latest and two dated copies", files)
-	}
-	for _, want := range []struct {
-		file, fingerprint string
-		hasPrevious       bool
-	}{{"node-wire-authority.gpg", rotated, false}, {files[1], old, false}, {files[2], rotated, true}} {
-		dir := j.restore(want.file, want.fingerprint)
-		_, err := os.Stat(filepath.Join(dir, "ca", "ca-previous.key"))
-		if got := hostsim.Judge(dir).Fingerprint; got != want.fingerprint || (err == nil) != want.hasPrevious {
-			t.Errorf("the restored host holds %s (previous key: %v), want %+v", got, err, want)
-		}
-	}
-
-	j.loseAndRestoreEverything()
+	j.undo(old, firstVersion)
+	j.wantOnly(old)
 	j.tearDown()
 	j.LeaksNothing(keys...)
-	j.backups.LeaksNothing(keys...)
 }
 
 // The README sets the region in the store, which an import cannot see.
@@ -440,9 +338,8 @@ func TestAccReadme_PrintedImportsFindTheSecret(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
 	id := harness.DeploymentFor(c.Name)
-	variables := append(motoEnvironment(c), "TF_VAR_deployment="+id)
-	s := readmeSession(t, append(variables, harness.StartedByTerraform)...)
-	runInSession(s, 0, readmeChooseID(t)) // TF_VAR_deployment overrides the default
+	variables := motoEnvironment(c)
+	s := readmeSession(t, id, append(variables, harness.StartedByTerraform)...)
 	s.Apply(0)
 	fingerprint := terraformOutput(t, s, "-raw", "fingerprint")
 	wantImported := func() {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -21,11 +20,11 @@ import (
 
 const controllerAccessKey = "AKIDCONTROLLER"
 
-// controllerRole denies the controller every action that access.tf does not name.
+// controllerRole denies the controller every action that the access module does not name.
 func controllerRole(t *testing.T) moto.Fault {
 	t.Helper()
 	allowed := regexp.MustCompile(`"(?:secretsmanager|ssm):(\w+)"`).
-		FindAllStringSubmatch(acctest.ExampleText(t, "controllers/access.tf"), -1)
+		FindAllStringSubmatch(manual.Read(t, "modules/controller-access/main.tf").Text, -1)
 	return moto.Fault{
 		When: func(x *moto.Exchange) bool {
 			return strings.Contains(x.Header.Get("Authorization"), controllerAccessKey) &&

@@ -24,21 +24,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// storeArgument matches a store that is written on one line, or as in the README.
-var storeArgument = regexp.MustCompile(`(?m)^ *store += \{(?: \w+ = .*|\n(?:    .*\n)+  \})$`)
-
-// setExampleStore replaces the first store in the example's main.tf.
-func setExampleStore(s *harness.Session, argument string) {
-	s.T.Helper()
-	config, err := os.ReadFile(s.Path("main.tf"))
-	failOn(s.T, err)
-	line := storeArgument.FindString(string(config))
-	if line == "" {
-		s.T.Fatal("main.tf sets no store")
-	}
-	s.Write("main.tf", strings.Replace(string(config), line, strings.TrimSpace(argument), 1))
-}
-
 // moveBlock returns the only block of the guide's move that contains text.
 func moveBlock(t *testing.T, text string) string {
 	t.Helper()
@@ -70,7 +55,7 @@ func pageBlock(t *testing.T, path, heading, text string) string {
 	return manual.Read(t, path).Chapter(heading).CodeWith(text)
 }
 
-// guideDeployment is the applied controller example, with one controller that has adopted.
+// guideDeployment is the applied and pinned controller example, with one controller that has adopted.
 type guideDeployment struct {
 	*harness.Session
 
@@ -83,13 +68,11 @@ func newGuideDeployment(t *testing.T) guideDeployment {
 	c := harness.NewCloud(t)
 	// The example names its secret after the deployment, and all tests share one moto.
 	d := guideDeployment{cloud: c, id: harness.DeploymentFor(c.Name), stateDir: t.TempDir()}
-	d.Session = harness.Example(t, "controllers", "",
-		append(motoEnvironment(c), "TF_VAR_deployment="+d.id, harness.StartedByTerraform))
-	// access.tf needs hashicorp/aws, so only make test-compat applies it.
-	failOn(t, os.Remove(d.Path("access.tf")))
+	d.Session = controllersExample(t, d.id, append(motoEnvironment(c), harness.StartedByTerraform)...)
 	d.Apply(0)
 	d.run(0, "terraform-provider-billet adopt --deployment ID --state-dir /var/lib/billet/server "+
 		"--store secrets_manager=billet/ID/node-wire-authority --region eu-west-1")
+	setInput(d.Session, "main.tf", pinTo(d.fingerprint()))
 	return d
 }
 
@@ -105,7 +88,7 @@ aws() { command aws --endpoint-url %s "$@"; }
 }
 
 func (d guideDeployment) environment() []string {
-	return append(motoEnvironment(d.cloud), "TF_VAR_deployment="+d.id, wirecert.HostRootVariable+"="+d.T.TempDir())
+	return append(motoEnvironment(d.cloud), wirecert.HostRootVariable+"="+d.T.TempDir())
 }
 
 func (d guideDeployment) run(status int, block string) string {
@@ -199,22 +182,15 @@ func TestAccStoresGuide_MoveToAnotherRegionNeverDeletesSecretInUse(t *testing.T)
 	d := newGuideDeployment(t)
 	const store = "secrets_manager=billet/ID/node-wire-authority"
 	move := guideMove{newStore: store, newRegion: "us-east-2", oldRegion: "eu-west-1"}
-	edit := func(file, old, replacement string) {
-		t.Helper()
-		text, err := os.ReadFile(d.Path(file))
-		failOn(t, err)
-		harness.Wants(t, string(text), old)
-		d.Write(file, strings.Replace(string(text), old, replacement, 1))
-	}
 	d.run(0, move.block(t, " publish "))
 
-	// The store spells out its region, as in the README, and only local.region is changed.
-	edit("controllers.tf", `"eu-west-1"`, `"us-east-2"`)
+	// Only the provider's region is changed.
+	d.Write("main.tf", strings.Replace(d.run(0, "cat main.tf"), "eu-west-1", "us-east-2", 1))
 	harness.Wants(t, d.run(1, move.block(t, "terraform apply")), "Apply complete", notMoved)
 	harness.Wants(t, d.run(1, move.block(t, "delete-secret")), notMoved)
 	d.status(0, store)
 
-	edit("main.tf", `"eu-west-1"`, "local.region")
+	setInput(d.Session, "main.tf", `region = "us-east-2"`)
 	harness.Wants(t, d.run(0, move.block(t, "terraform apply")), `"authority_region":"us-east-2"`)
 	d.run(0, move.block(t, "delete-secret"))
 	harness.Wants(t, d.run(0, "aws secretsmanager describe-secret --region eu-west-1 "+
@@ -231,7 +207,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	d.run(0, "terraform output -json ansible_vars >stale.json")
 
 	move := guideMove{newStore: "ssm_parameter=/billet/ID", newRegion: "eu-west-1", oldRegion: "eu-west-1"}
-	setExampleStore(d.Session, moveBlock(t, "store = "))
+	setExampleStore(d.Session, fillIn(move.block(t, "store = "), d.id))
 	// The publish was skipped.
 	harness.Wants(t, d.run(1, move.block(t, "terraform apply")), "Published authority is missing")
 	d.run(0, move.block(t, " publish "))
@@ -239,21 +215,20 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	harness.Wants(t, d.run(1, move.block(t, "delete-secret")), notMoved)
 	harness.Wants(t, d.run(0, move.block(t, "terraform apply")), `"ssm_parameter=/billet/`+d.id+`"`)
 
-	backup := harness.Example(t, "backup", "", nil)
-	backUp := func(status int, store string) string {
+	key := newRecipient(t)
+	d.Write("ops.asc", key.publicKey)
+	backUp := func(status int, kind string) string {
 		t.Helper()
-		setExampleStore(backup, store)
-		return runInSession(backup, status, d.script(guideRecipe(t, "backup", "Back up the authority")),
-			append(d.environment(), "AWS_REGION=eu-west-1", "TF_VAR_encrypt=grep -qF "+old)...)
+		script := d.script(strings.Replace(backUpScript(t, kind), "PREFIX", "/billet/ID", 1))
+		return runInSession(d.Session, status, script, append(d.environment(), key.keyring)...)
 	}
-	backUp(0, moveBlock(t, "store = "))
+	harness.Wants(t, backUp(0, harness.InParameterStore), old)
 
 	d.play(runner, 0, moveBlock(t, "--check"))
 	d.run(0, move.block(t, "delete-secret"))
 
 	// Whatever still names the old store fails.
-	harness.Wants(t, backUp(1, `store = { secrets_manager = { secret_id = "billet/${var.deployment}/node-wire-authority" } }`),
-		"deletion")
+	harness.Wants(t, backUp(1, harness.InSecretsManager), "InvalidRequestException")
 	harness.Wants(t, d.play(runner, 2, "ansible-playbook -i inventory.yaml -e @stale.json billetdev.authority.rotate"),
 		"deletion")
 	if got := d.fingerprint(); got != old {
@@ -279,7 +254,7 @@ func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 	d.wantVariables(map[string]string{"authority_store": "secrets_manager=" + secret, "authority_region": "eu-west-1"})
 
 	move("--store ssm_parameter=/billet/ID --region eu-west-1 --kms-key-id alias/own",
-		fmt.Sprintf(`ssm_parameter = { prefix = %q, kms_key_id = "alias/own" }`, prefix))
+		fmt.Sprintf(`ssm_parameter = { prefix = %q, region = "eu-west-1", kms_key_id = "alias/own" }`, prefix))
 	d.wantVariables(map[string]string{
 		"authority_store": "ssm_parameter=" + prefix, "authority_region": "eu-west-1", "authority_kms_key_id": "alias/own",
 	})

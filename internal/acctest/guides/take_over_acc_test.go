@@ -51,8 +51,7 @@ type takeOver struct {
 	home string
 }
 
-// newTakeOver starts with a controller whose billet has minted an authority, and takes the steps
-// that save main.tf, deployment-id.tf and controllers.tf.
+// newTakeOver starts with a controller whose billet has minted an authority, and reads its ID.
 func newTakeOver(t *testing.T) takeOver {
 	t.Helper()
 	j := takeOver{journey: newJourney(t), page: manual.Guide(t, "take-over").Section("billet"), home: t.TempDir()}
@@ -64,24 +63,28 @@ func newTakeOver(t *testing.T) takeOver {
 
 	j.id = strings.TrimSpace(j.onController(0, j.page.CodeWith("sudo cat")))
 	j.cloud.Name = "billet/" + j.id + "/node-wire-authority"
-	j.Write("deployment-id.tf", strings.Replace(j.page.CodeWith(`variable "deployment"`), "ID", j.id, 1))
-	j.Write("main.tf", j.page.CodeWith("required_providers"))
-	j.Write("controllers.tf", j.page.CodeWith(`output "ansible_vars"`))
 	return j
 }
 
 // onController runs a block in the controller's home directory, and without root.
 func (j takeOver) onController(status int, block string) string {
 	j.T.Helper()
-	const sudo = `sudo() { [ "$1" != --preserve-env ] || shift; "$@"; }` + "\n"
+	const sudo = `sudo() { case $1 in --version) echo sudo-rs; return ;; --preserve-env=*) shift ;; esac; "$@"; }` + "\n"
 	return j.run(status, "HOME="+paste.Quote(j.home)+" && cd\n"+sudo+
 		strings.ReplaceAll(block, "/usr/local/bin/terraform-provider-billet", paste.Quote(j.binary)))
 }
 
-// inTerraform runs the block that contains text, with only the ID that deployment-id.tf holds.
+// inTerraform runs the page's block that contains text.
 func (j takeOver) inTerraform(status int, text string) string {
 	j.T.Helper()
-	return runInSession(j.Session, status, j.page.CodeWith(text, "shell"), motoEnvironment(j.cloud)...)
+	return j.run(status, j.page.CodeWith(text, "shell"))
+}
+
+// configure saves main.tf, pinned to the fingerprint in a host command's output.
+func (j takeOver) configure(output string) {
+	j.T.Helper()
+	j.Write("main.tf", strings.Replace(fillIn(j.page.CodeWith("required_providers"), j.id),
+		"FINGERPRINT", regexp.MustCompile(`SHA256:\S{43}`).FindString(output), 1))
 }
 
 func (j takeOver) installBinary() {
@@ -94,11 +97,8 @@ func (j takeOver) installBinary() {
 // finish takes the steps from the apply to the last plan.
 func (j takeOver) finish() {
 	j.T.Helper()
-	j.wantShown(j.inTerraform(0, "terraform apply"), j.page.CodeWith("Warning"), "FINGERPRINT", j.fingerprint())
+	j.wantShown(j.inTerraform(0, "terraform apply"), j.page.CodeWith("Warning"))
 	j.onController(0, j.page.CodeWith(" status "))
-	j.inTerraform(0, "terraform output")
-	j.Write("main.tf", strings.Replace(j.run(0, "cat main.tf"),
-		"  mint_if_absent = false\n", j.page.CodeWith("postcondition"), 1))
 	j.inTerraform(harness.Empty, "terraform plan")
 }
 
@@ -109,29 +109,25 @@ func TestAccJourney_TakesOverARunningDeployment(t *testing.T) {
 	j.installBinary()
 
 	// Neither a skipped publish nor a mistyped ID leads to a mint.
+	j.configure(harness.Fingerprint("a"))
 	harness.Wants(t, j.inTerraform(1, "terraform apply"), "There is no authority to adopt")
 	publish := j.page.CodeWith(" publish --")
 	j.onController(1, strings.Replace(publish, "--deployment ID", "--deployment "+harness.DeploymentFor(j.id), 1))
-	harness.Wants(t, j.onController(0, publish), j.page.Find("the line `(.+?)` in the output"), j.cloud.Name)
+	published := j.onController(0, publish)
+	harness.Wants(t, published, j.page.Find("the line `(.+?)` in the output"), j.cloud.Name)
+	harness.Wants(t, j.inTerraform(1, "terraform apply"), modulePinRefusal)
+	if tags := j.cloud.Tags(j.cloud.Secret()); len(tags) > 0 {
+		t.Errorf("an apply with a wrong pin wrote the tags %v", tags)
+	}
+	j.configure(published)
 	j.finish()
 	j.wantOnly(fingerprint)
 	if tags := j.cloud.Tags(j.cloud.Secret()); tags["service"] != "billet" {
 		t.Errorf("the default tags did not reach the adopted secret, which has %v", tags)
 	}
 
-	j.inBackups(printedBlock(t, "backup", "Back up the authority", "terraform init &&"))
-	j.restore("node-wire-authority.gpg", j.committedFingerprint())
+	j.backUp()
 	j.loseAndRecoverState(fingerprint)
-
-	// After an undo, authority.json names an authority that is no longer in use.
-	committed := j.run(0, "cat authority.json")
-	j.Write("authority.json", strings.Replace(committed, fingerprint, harness.Fingerprint("a"), 1))
-	harness.Wants(t, j.Apply(harness.Refused), `see "`+postconditionHeading+`"`)
-	if status := j.askController(2); strings.Count(status, fingerprint) < 2 {
-		t.Errorf("the status does not show %s for both the host and the store:\n%s", fingerprint, status)
-	}
-	j.Write("authority.json", committed)
-	j.Plan(harness.Empty)
 }
 
 // With aws-ssm, billet has published the authority itself.
@@ -141,11 +137,13 @@ func TestAccJourney_TakesOverBilletsOwnParameter(t *testing.T) {
 	j.installBinary()
 	variant := manual.Guide(t, "take-over").Section("With aws-ssm")
 	values := strings.NewReplacer("PREFIX", j.cloud.Prefix, "REGION", harness.TestRegion)
-	setExampleStore(j.Session, "store = { "+values.Replace(variant.Find("`(ssm_parameter = .*?)`"))+" }")
 	j.page.Text = regexp.MustCompile(`--store \S+`).
 		ReplaceAllLiteralString(j.page.Text, values.Replace(variant.Find("`(--store .*?)`")))
 
-	j.onController(0, j.page.CodeWith(" publish --"))
+	publish := j.page.CodeWith(" publish --")
+	j.onController(0, publish) // in billet's place
+	j.configure(j.onController(0, strings.Replace(publish, " publish ", " status ", 1)))
+	setExampleStore(j.Session, values.Replace(variant.Find("`(store = .*?)`")))
 	j.finish()
 }
 
@@ -154,9 +152,9 @@ func TestAccCompatJourney_TakeOverGrantsTheControllersAccess(t *testing.T) {
 	programs.Require(t, "aws")
 	j := newTakeOver(t)
 	j.run(0, "aws --region eu-west-1 iam create-role --role-name controller-ID --assume-role-policy-document '{}'")
-	j.Write("access.tf", strings.Replace(j.page.CodeWith("aws_iam_role_policy"), "ROLE", "controller-"+j.id, 1))
+	j.Write("access.tf", strings.Replace(fillIn(j.page.CodeWith("role_names"), j.id), "ROLE", "controller-"+j.id, 1))
 	j.installBinary()
-	j.onController(0, j.page.CodeWith(" publish --"))
+	j.configure(j.onController(0, j.page.CodeWith(" publish --")))
 	j.finish()
 	policy := j.run(0, "aws --region eu-west-1 iam get-role-policy --role-name controller-ID --policy-name billet-authority-ID")
 	harness.Wants(t, policy, "secretsmanager:GetSecretValue", j.cloud.Name)

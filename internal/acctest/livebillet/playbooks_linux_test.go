@@ -14,25 +14,25 @@ import (
 )
 
 const terraformConfig = `
-terraform {
-  required_providers { billet = { source = "billetdev/billet" } }
-}
+variable "pin" {}
 variable "consent" { default = null }
-resource "billet_wire_authority" "this" {
+module "billet" {
+  source                = %q
   deployment            = %q
   store                 = { file = { path = %q } }
+  fingerprint           = var.pin
   allow_replacing_local = var.consent
 }
-output "ansible_vars" {
-  value = {
-    authority_deployment  = billet_wire_authority.this.deployment
-    authority_store       = "file=${billet_wire_authority.this.store.file.path}"
-    authority_fingerprint = billet_wire_authority.this.fingerprint
-  }
-}
+output "ansible_vars" { value = module.billet.ansible_vars }
 `
 
-// useTerraform accepts the published authority in a new state. It returns a function that applies.
+// pin sets the module's fingerprint to the value of a placeholder, such as OLD.
+func (s *site) pin(placeholder string) {
+	s.t.Helper()
+	must(s.t, os.WriteFile(filepath.Join(s.dir, "terraform.tfvars"), fmt.Appendf(nil, "pin = %q", s.values[placeholder]), 0o644))
+}
+
+// useTerraform pins and accepts OLD in a new state. It returns a function that applies.
 func (s *site) useTerraform() (apply func(flags ...string) string) {
 	s.t.Helper()
 	mirror, err := providerMirror()
@@ -40,7 +40,8 @@ func (s *site) useTerraform() (apply func(flags ...string) string) {
 	terraform, err := acctest.NewTerraform(s.dir, mirror)
 	must(s.t, err)
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "main.tf"),
-		fmt.Appendf(nil, terraformConfig, s.deployment.ID, s.values["STORE_FILE"]), 0o644))
+		fmt.Appendf(nil, terraformConfig, filepath.Join(acctest.Root(), "modules", "authority"),
+			s.deployment.ID, s.values["STORE_FILE"]), 0o644))
 	run := func(arguments ...string) string {
 		s.t.Helper()
 		result, err := terraform.Run(s.t.Context(), arguments...)
@@ -53,6 +54,7 @@ func (s *site) useTerraform() (apply func(flags ...string) string) {
 		s.t.Helper()
 		return run(append([]string{"apply", "-auto-approve", "-no-color"}, flags...)...)
 	}
+	s.pin("OLD")
 	run("init")
 	apply()
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "authority.json"), []byte(run("output", "-json", "ansible_vars")), 0o644))
@@ -132,6 +134,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	s.wantPrinted(s.rotationBlock("Prepare", "retire --check"), "nothing to retire")
 	s.wantPrinted(s.rotationBlock("Rotate", "billetdev.authority.rotate"), "rotated from")
 	s.wantConnected(nodes...)
+	s.pin("NEW")
 	s.wantPrinted(s.rotationBlock("Rotate", "terraform apply"), "Warning: Published")
 	progress := s.rotationBlock("Rotate", "retire --check")
 	for i, n := range nodes {
@@ -195,8 +198,10 @@ func TestUndo_IsAcceptedByTerraformWithConsent(t *testing.T) {
 	s := newSite(t, 1)
 	apply := s.useTerraform()
 	s.rotateByHand()
+	s.pin("NEW")
 	apply()
 	s.undo(func() { s.run(s.hosts[0], s.fileStoreBlock(s.hosts[0], false)) }, s.hosts...)
+	s.pin("OLD")
 	apply("-var", "consent="+s.values["NEW"])
 	if output := apply(); !strings.Contains(output, s.values["OLD"]) {
 		t.Errorf("Terraform did not accept OLD:\n%s", output)
