@@ -1,22 +1,34 @@
 package hostcmd_test
 
 import (
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
+	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
-const (
-	wholeCopy   = "The store holds a whole copy"
-	writeMarker = "write " + wirecerttest.Deployment + " into authority-created"
-)
+// wantSituation checks what the commands make of the host and the file store.
+func wantSituation(t *testing.T, want situation.Situation, dir, store string) *wirecert.Damage {
+	t.Helper()
+	opened := stores.Config{Kind: stores.File, Place: store}.Open(nil, redact.New())
+	observed, err := wireshare.Observe(t.Context(), opened, dir, wirecerttest.Deployment)
+	must(t, err)
+	refusal, run := observed.CheckReadable("").(*wireshare.Refusal), situation.Run{Spelling: situation.Commands}
+	if situation.Of(refusal, run) != want {
+		t.Errorf("wrong situation:\n%s", situation.Explain(refusal, run))
+	}
+	return observed.Local.Damage
+}
 
 func shellIn(t *testing.T, dir, script string) {
 	t.Helper()
@@ -54,13 +66,10 @@ func TestDamagedHost_AdoptsFromAWholeStore(t *testing.T) {
 			defer harness.Untouched(t, f.Store)()
 			shellIn(t, dir, damage)
 			for _, command := range []string{"status", "adopt", "publish"} {
-				message := h.run(failed, command, dir)
-				harness.Wants(t, message, wholeCopy, current, "move "+filepath.Join(dir, "ca")+" aside")
-				harness.WantsNot(t, message, "backup")
-				harness.WantsNot(t, message, "belongs here")
-				if strings.Contains(message, writeMarker) != strings.Contains(damage, "authority-created") {
-					t.Errorf("only a missing marker must be written:\n%s", message)
-				}
+				harness.Wants(t, h.run(failed, command, dir), current, "#repair-a-damaged-host")
+			}
+			if wantSituation(t, situation.DamagedWithCopy, dir, f.Store).NoMarker != strings.Contains(damage, "authority-created") {
+				t.Error("only a missing marker must be written")
 			}
 			repairFromGuide(t, dir)
 			if state, err := wirecert.Read(dir, wirecerttest.Deployment); err != nil || !state.Marker {
@@ -75,11 +84,11 @@ func TestDamagedHost_AdoptsFromAWholeStore(t *testing.T) {
 }
 
 func TestDamagedHost_KeepsAnAuthorityThatTheStoreLacks(t *testing.T) {
-	for damage, finding := range map[string]string{
-		": >ca/ca.crt":               "which may be newer",
-		": >ca/ca.key":               "which may be newer",
-		": >ca/ca.crt; : >ca/ca.key": "do not show whether",
-		"rm authority-created":       writeMarker + " if the authority belongs here",
+	for damage, repair := range map[string]wirecert.Step{
+		": >ca/ca.crt":               wirecert.RestoreFile,
+		": >ca/ca.key":               wirecert.RestoreFile,
+		": >ca/ca.crt; : >ca/ca.key": wirecert.RestorePair,
+		"rm authority-created":       wirecert.RestoreMarker,
 	} {
 		t.Run(damage, func(t *testing.T) {
 			t.Parallel()
@@ -88,14 +97,12 @@ func TestDamagedHost_KeepsAnAuthorityThatTheStoreLacks(t *testing.T) {
 			_, current := f.Rotate(dir)
 			h, backup := &hosts{t: t, store: "file=" + f.Store}, paste.Quote(t.TempDir())
 			shellIn(t, dir, "cp -p ca/* "+backup+"; "+damage)
-			message := h.run(failed, "adopt", dir)
-			harness.Wants(t, message, "To keep this host's authority", "Only if the nodes trust")
-			harness.Wants(t, message, finding)
-			harness.WantsNot(t, message, wholeCopy)
-
-			empty := h.run(failed, "status", dir, "--store=file="+f.Store+".empty")
-			harness.Wants(t, empty, "may hold the only copy")
-			harness.WantsNot(t, empty, "aside")
+			h.run(failed, "adopt", dir)
+			for _, store := range []string{f.Store, f.Store + ".empty"} {
+				if got := wantSituation(t, situation.DamagedWithoutCopy, dir, store).Repair; got != repair {
+					t.Errorf("the repair is %s, want %s", got, repair)
+				}
+			}
 
 			shellIn(t, dir, "cp "+backup+"/* ca; echo "+wirecerttest.Deployment+" >authority-created")
 			harness.Wants(t, h.run(changed, "publish", dir), `"published":{"stage":"rotating","fingerprint":"`+current)
@@ -108,31 +115,30 @@ func TestDamagedHost_IsNotCalledNewerIfItMissedAStepOfTheRotation(t *testing.T) 
 	serving, _ := f.Publisher()
 	h := &hosts{t: t, store: "file=" + f.Store}
 	beforeRotation, beforeRetirement := t.TempDir(), t.TempDir()
-	repair := func(dir, finding, condition string) {
+	repair := func(dir string, want situation.Situation) {
 		t.Helper()
 		shellIn(t, dir, ": >ca/ca.crt")
-		message := h.run(failed, "adopt", dir)
-		harness.Wants(t, message, finding, condition)
-		harness.WantsNot(t, message, "newer")
+		h.run(failed, "adopt", dir)
+		wantSituation(t, want, dir, f.Store)
 		repairFromGuide(t, dir)
 		h.run(changed, "adopt", dir)
 		h.run(unchanged, "status", dir)
 	}
 	h.run(changed, "adopt", beforeRotation)
-	old, _ := f.Rotate(serving)
+	f.Rotate(serving)
 	h.run(changed, "publish", serving)
-	repair(beforeRotation, "as after a missed rotation or an undo", "Only if the nodes trust")
+	repair(beforeRotation, situation.DamagedBeforeRotation)
 
 	h.run(changed, "adopt", beforeRetirement)
 	f.Retire(serving)
 	h.run(changed, "publish", serving)
-	repair(beforeRetirement, "but not this host's previous authority, "+old, "Only if a node still needs")
+	repair(beforeRetirement, situation.DamagedBeforeRetirement)
 }
 
 // consentFlags returns the command and the flags of a printed consent.
 func consentFlags(t *testing.T, message string) (command string, flags []string) {
 	t.Helper()
-	words := strings.Fields(harness.Pasted(t, message, "--allow-replacing"))
+	words := strings.Fields(printed.Parse(message).Line(t, "--allow-replacing"))
 	return words[0], words[1:]
 }
 
@@ -146,7 +152,7 @@ func TestUnpublishedRetirement_OffersOnlyThePublication(t *testing.T) {
 	var message string
 	for command, status := range map[string]int{"status": 2, "adopt": 1, "publish": 1} {
 		message = exitsWith(t, status, h.command(command, dir))
-		harness.Wants(t, message, "was rotated", "certificate names that predecessor")
+		harness.Wants(t, message, "was rotated")
 		harness.WantsNot(t, message, "--allow-replacing-local")
 	}
 	command, flags := consentFlags(t, message)
@@ -159,8 +165,7 @@ func TestStdin_RefusalOffersOnlyCommandsThatRun(t *testing.T) {
 	source, published := f.Publisher()
 	f.Mint(dir, wirecerttest.Options{})
 	h := &hosts{t: t, store: "file=-", stdin: document(t, f)}
-	message := exitsWith(t, 1, h.command("adopt", dir))
-	harness.Wants(t, message, "pipe the same document into status", "run publish with the store itself")
+	message := exitsWith(t, 1, h.command("adopt", dir, "--fingerprint", published))
 	harness.WantsNot(t, message, "--store file=-")
 	harness.WantsNot(t, message, "--allow-replacing-published")
 	harness.Wants(t, h.run(differs, "status", source), `"local":{"stage":"steady","fingerprint":"`+published)
@@ -170,7 +175,7 @@ func TestStdin_RefusalOffersOnlyCommandsThatRun(t *testing.T) {
 
 	f.Rotate(dir)
 	message = exitsWith(t, 1, h.command("adopt", dir))
-	harness.Wants(t, message, "run publish with the store itself")
+	harness.Wants(t, message, "#follow-a-rotation")
 	harness.WantsNot(t, message, "--store file=-")
 	harness.WantsNot(t, message, "--allow-replacing")
 	h.run(changed, "publish", dir, "--store=file="+f.Store)

@@ -83,7 +83,7 @@ func TestPublish_RefusesAHostOnWhichBilletStartedEarly(t *testing.T) {
 
 		harness.Wants(t, h.run(failed, "publish", early), "fills an empty store only with --deployment")
 		harness.Wants(t, h.run(failed, "publish", early, "--fingerprint", own), "only with --deployment")
-		harness.Wants(t, h.run(failed, "publish", early, "--deployment", wirecerttest.Deployment), "If billet started before adopt ran")
+		harness.Wants(t, h.run(failed, "publish", early, "--deployment", wirecerttest.Deployment), "#if-the-deployment-ids-differ")
 		h.run(differs, "status", early)
 		c.WroteNothing(p)
 
@@ -93,7 +93,7 @@ func TestPublish_RefusesAHostOnWhichBilletStartedEarly(t *testing.T) {
 		c.Proxy.Forget()
 		for _, output := range []string{h.run(failed, "status", early), h.run(failed, "publish", early),
 			h.run(failed, "publish", early, "--allow-replacing-published", published)} {
-			harness.Wants(t, output, wirecerttest.Deployment, generated, "billet generated its own ID")
+			harness.Wants(t, output, generated, wirecerttest.Deployment, "#if-the-deployment-ids-differ")
 		}
 		c.WroteNothing(p)
 	})

@@ -44,7 +44,6 @@ func TestAccAdopt_SuggestsCommandToDecodeWrappedDocument(t *testing.T) {
 			must(t, os.WriteFile(f.Store, []byte(c.content), 0o600))
 			output := h.run(failed, "adopt", dir)
 			harness.Wants(t, output, c.advice+c.filter)
-			harness.WantsNot(t, output, "Restore a damaged store")
 			log := t.TempDir()
 			must(t, os.WriteFile(log+"/printed", h.printed.Bytes(), 0o600))
 			_, err := acctest.Leaks(log, harness.KeyOf(t, publisher))
@@ -73,12 +72,12 @@ func TestAccAdopt_DistinguishesPlaceholderFromDamagedDocument(t *testing.T) {
 	for _, placeholder := range []string{`{"x":"y"}`, "{}", "changeme", "null"} {
 		c.Put(placeholder, "AWSCURRENT")
 		for _, output := range []string{h.run(failed, "adopt", t.TempDir()), s.Plan(harness.Refused)} {
-			harness.Wants(t, output, "not an authority", "must have no value")
-			harness.WantsNot(t, output, "To recover")
+			harness.Wants(t, output, "not an authority")
+			harness.WantsNot(t, output, "malformed")
 		}
 	}
 	c.Put(`{"deployment":"0123`, "AWSCURRENT")
-	harness.Wants(t, h.run(failed, "adopt", t.TempDir()), "malformed", "To recover", "Restore a damaged store")
+	harness.Wants(t, h.run(failed, "adopt", t.TempDir()), "malformed", "#restore-a-damaged-store")
 	c.WroteNothing(c.Secret())
 }
 
@@ -114,7 +113,7 @@ func TestAccDamagedDocument_NamesFingerprintsAndPlainFileNames(t *testing.T) {
 	} {
 		must(t, os.WriteFile(f.Store, []byte(c.content), 0o600))
 		for _, output := range []string{h.run(failed, "adopt", t.TempDir()), s.Plan(harness.Refused)} {
-			harness.Wants(t, output, c.want, "To recover")
+			harness.Wants(t, output, c.want, "#restore-a-damaged-store")
 			harness.WantsNot(t, output, keyLike)
 			harness.WantsNot(t, output, "upgrade")
 		}

@@ -237,18 +237,18 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 		}
 		return r, refusal
 	case observation.Published.State == wireshare.Absent:
-		r.Message = c.statusText("No authority is published.", observation.Refuse(wireshare.ErrNoAuthority))
+		r.Message = c.refusalText("No authority is published.", observation.Refuse(wireshare.ErrNoAuthority), &r)
 	case c.fingerprint != "" && c.fingerprint != observation.Published.Info.Fingerprint:
-		r.Message = c.statusText("The published authority is not the expected "+c.fingerprint+".",
-			observation.Refuse(wireshare.ErrUnexpected))
+		r.Message = c.refusalText("The published authority is not the expected "+c.fingerprint+".",
+			observation.Refuse(wireshare.ErrUnexpected), &r)
 	case observation.Agree() && !observation.Local.DeploymentIDMissing:
 		r.Outcome = outcomeAgree
 	case refusal != nil:
-		r.Message = c.statusText("", refusal)
+		r.Message = c.refusalText("", refusal, &r)
 	case observation.Local.State == wireshare.Whole:
 		r.Message = "This host lacks deployment-id. Run adopt."
 	default:
-		r.Message = c.statusText("This host lacks the authority.", observation.Refuse(wireshare.ErrNothingToPublish))
+		r.Message = c.refusalText("This host lacks the authority.", observation.Refuse(wireshare.ErrNothingToPublish), &r)
 	}
 	if r.Inaccessible != nil {
 		r.Outcome, r.Message = outcomeDiffer, r.Inaccessible.Remedy+r.Message

@@ -7,12 +7,14 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -126,15 +128,6 @@ func TestStatus_ExplainsMissingShellOrSlowCredentialProcess(t *testing.T) {
 	harness.Wants(t, h.run(failed, "status", t.TempDir(), "--timeout", "500ms"), "see --timeout")
 }
 
-func TestStatus_SuggestsAdoptingBeforeOverwritingStore(t *testing.T) {
-	f, dir := harness.NewFleet(t), t.TempDir()
-	f.Publisher()
-	f.Mint(dir, wirecerttest.Options{})
-	h := &hosts{t: t, store: "file=" + f.Store}
-	before, _, _ := strings.Cut(h.run(differs, "status", dir), "--allow-replacing-published")
-	harness.Wants(t, before, "disconnects every node", "--allow-replacing-local")
-}
-
 func TestAdopt_DefaultsToRegionFromInstanceMetadata(t *testing.T) {
 	metadata := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "60")
@@ -159,10 +152,10 @@ func TestCommands_ExplainHowToKeepOrUndoUnpublishedRotation(t *testing.T) {
 		h.run(changed, "adopt", dir) // installs deployment-id
 		wanted := f.Local(dir)
 		f.Rotate(dir)
-		for command, ending := range map[string]ending{"adopt": failed, "status": differs} {
-			harness.Wants(t, h.run(ending, command, dir),
-				"To undo the rotation, do not publish", "To keep the rotation",
-				"publish --allow-replacing-published "+wanted, "Repair billet's CA")
+		for command, status := range map[string]int{"adopt": 1, "status": 2} {
+			if lines := printed.Parse(exitsWith(t, status, h.command(command, dir))).Lines; !slices.Equal(lines, []string{"publish"}) {
+				t.Errorf("%s offers %q, want a publish without a consent", command, lines)
+			}
 		}
 		if direction == "keep" {
 			wanted = f.Local(dir)

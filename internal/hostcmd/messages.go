@@ -37,15 +37,6 @@ var sharedRemedies = map[failure.Remedy]string{
 	failure.TrimSpace: "Remove the white space.",
 }
 
-// withRemedy appends the remedy that err carries to the text that describes err.
-func withRemedy(text string, err error) string {
-	remedy := sharedRemedies[failure.RemedyOf(err)]
-	if remedy == "" || strings.HasSuffix(text, "\n") { // the text ends with a command to paste
-		return text + remedy
-	}
-	return strings.TrimSuffix(text, ".") + ". " + remedy
-}
-
 // timeoutError is the failure of a command whose --timeout has passed.
 type timeoutError struct{ error }
 
@@ -60,7 +51,11 @@ func timedOut(err error) bool {
 
 // errorText describes a failure without the advice for a refusal.
 func errorText(err error) string {
-	switch text := withRemedy(err.Error(), err); {
+	text := err.Error()
+	if remedy := sharedRemedies[failure.RemedyOf(err)]; remedy != "" {
+		text = strings.TrimSuffix(text, ".") + ". " + remedy
+	}
+	switch {
 	case timedOut(err):
 		return "timed out (see --timeout): " + text
 	case errors.Is(err, context.Canceled):
@@ -79,23 +74,18 @@ func (c *invocation) explain(r *report, err error) {
 	}
 	r.Error = errorText(err)
 	if errors.As(err, new(*wireshare.Refusal)) && !timedOut(err) && !errors.Is(err, context.Canceled) {
-		r.Error, r.refused = c.refusalText("", err, r.effect()), true
+		r.Error, r.refused = c.refusalText("", err, r), true
 	}
 }
 
-// statusText explains the difference that status found.
-func (c *invocation) statusText(summary string, refusal error) string {
-	return c.refusalText(summary, refusal, failure.NothingWritten)
-}
-
 // refusalText returns the message of a *wireshare.Refusal. The summary defaults to the refusal's reason.
-func (c *invocation) refusalText(summary string, err error, written string) string {
+func (c *invocation) refusalText(summary string, err error, r *report) string {
 	refusal, _ := errors.AsType[*wireshare.Refusal](err)
 	store := c.store.Kind + "=" + c.store.Place
 	run := situation.Run{
 		Spelling: situation.Commands, Deployment: c.deployment, IDFromHost: c.defaultDeployment,
 		StateDir: c.stateDir, Store: store, StoreName: store, Region: c.region, KMSKeyID: c.store.KMSKeyID,
-		Expected: c.fingerprint, Written: written, Remedy: sharedRemedies[failure.RemedyOf(err)],
+		Expected: c.fingerprint, Written: r.effect(), Remedy: sharedRemedies[failure.RemedyOf(err)],
 	}
 	if c.inAWS() {
 		run.Medium, run.StoreName = situation.AWS, store+" in region "+c.region

@@ -49,5 +49,5 @@ func checkBoth(files Files, a, b string, place func(string) string) error {
 		present, missing = b, a
 	}
 	return &FileError{Place: place(missing), Err: ErrIncomplete,
-		Detail: "it is missing although " + place(present) + " exists", Repair: RestorePair}
+		Detail: "it is missing although " + place(present) + " exists"}
 }

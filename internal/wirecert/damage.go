@@ -14,7 +14,7 @@ type DamageError struct {
 	cause  *FileError
 }
 
-func (e *DamageError) Error() string { return e.cause.finding() }
+func (e *DamageError) Error() string { return e.cause.Error() }
 
 // Unwrap returns the *FileError.
 func (e *DamageError) Unwrap() error { return e.cause }
@@ -60,9 +60,9 @@ func newDamageError(cause *FileError, files Files, deployment string) *DamageErr
 	switch {
 	case errors.Is(cause, ErrNoMarker):
 		damage.Repair = RestoreMarker
-	case cause.Repair == ConvertKey, cause.Repair == RestartRotation:
+	case cause.Repair != NoStep:
 		damage.Repair = cause.Repair
-	case len(readable) == 0, errors.Is(cause, ErrKeyMismatch):
+	case len(readable) == 0:
 		damage.Repair = RestorePair
 	default:
 		damage.Repair = RestoreFile

@@ -58,26 +58,14 @@ type FileError struct {
 	Place string
 	// Detail says what was found and what to do. It may be empty.
 	Detail string
-	// Repair is the step that mends the file in place, or NoStep. It is kept apart from Detail, so that
-	// DamageError can leave the step out if the host can adopt a whole copy from the store instead.
+	// Repair is the step that mends the file in place, or NoStep if that depends on the other files.
 	Repair Step
 	// Err is the reason: a sentinel error of this package, or the operating system's error.
 	Err error
 }
 
-// Error returns place, reason, detail and repair.
+// Error returns the place, the reason and the detail.
 func (e *FileError) Error() string {
-	switch e.Repair {
-	case RestorePair:
-		return e.finding() + "; restore both files from the same backup"
-	case RestartRotation:
-		return e.finding() + "; move ca-previous.key and ca-previous.crt aside, then rotate again"
-	default:
-		return e.finding()
-	}
-}
-
-func (e *FileError) finding() string {
 	text := e.Place + ": " + e.Err.Error()
 	if e.Detail != "" {
 		text += ": " + e.Detail

@@ -2,7 +2,6 @@ package wireshare
 
 import (
 	"errors"
-	"fmt"
 )
 
 // ErrOtherDeployment says that the caller has the deployment's authority, and that the store holds
@@ -36,6 +35,5 @@ func refusePublished(o Observation, accepted string) (Decision, error) {
 	if other.Deployment == "" || accepted == "" && o.Local.State != Whole {
 		return refuse(o, &Refusal{Err: ErrPublishedUnreadable, Cause: o.Published.Err()})
 	}
-	return refuse(o, &Refusal{Err: ErrOtherDeployment, Accepted: accepted,
-		Detail: fmt.Sprintf("it belongs to %s, not to %s", other.Deployment, o.Deployment)})
+	return refuse(o, &Refusal{Err: ErrOtherDeployment, Accepted: accepted})
 }

@@ -126,24 +126,13 @@ type Refusal struct {
 	Observed Observation
 }
 
-// Finding returns the reason with its detail.
-func (r *Refusal) Finding() string {
-	switch reason := r.Err.Error(); {
-	case r.Detail == "":
-		return reason
-	case strings.Contains(r.Detail, reason):
-		return r.Detail
-	default:
-		return reason + ": " + r.Detail
-	}
-}
-
-// Error returns the finding and the reader's error.
+// Error returns the reason, its detail and the reader's error.
 func (r *Refusal) Error() string {
+	text := strings.TrimSuffix(r.Err.Error()+": "+r.Detail, ": ")
 	if r.Cause == nil {
-		return r.Finding()
+		return text
 	}
-	return r.Finding() + ": " + r.Cause.Error()
+	return text + ": " + r.Cause.Error()
 }
 
 // Unwrap returns the reason and the reader's error.

@@ -52,7 +52,7 @@ func TestAccAWSAdvice_WrongNameIsSuspectedBeforeAnyRepair(t *testing.T) {
 	s, c, dir := harness.PublishedSecret(t, "")
 	for name, test := range map[string]struct{ kind, create, repair string }{
 		"binary": {harness.InSecretsManager,
-			"aws secretsmanager create-secret --name %s --secret-binary eA==", "Only if this secret has held"},
+			"aws secretsmanager create-secret --name %s --secret-binary eA==", "#restore-a-damaged-store"},
 		"deleted": {harness.InSecretsManager,
 			"aws secretsmanager create-secret --name %s && aws secretsmanager delete-secret --secret-id %[1]s",
 			"if the deletion was a mistake"},

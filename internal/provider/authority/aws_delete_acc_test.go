@@ -144,7 +144,7 @@ func TestAccWireAuthority_CorruptSecretSuggestsEarlierVersion(t *testing.T) {
 	t.Parallel()
 	s, c, dir := harness.PublishedSecret(t, "")
 	c.Put(c.DocumentOf(dir)[:200], "AWSCURRENT")
-	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "Restore a damaged store")
+	harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "#restore-a-damaged-store")
 }
 
 // A name equals its ARN, an explicit region equals the inherited region, and empty tags equal no
@@ -186,7 +186,7 @@ func TestAccWireAuthority_StandbyIsDestroyedAfterStoreDeletion(t *testing.T) {
 	standby := harness.NewSession(t, c.In(c.Secret(), c.Host(), ""))
 	standby.Apply(0)
 	s.Run(0, "destroy", "-auto-approve")
-	harness.Wants(t, standby.Run(harness.Refused, "destroy", "-auto-approve"), guideForDestroy)
+	wantDestroyAdvice(t, standby.Run(harness.Refused, "destroy", "-auto-approve"))
 	standby.Run(0, "destroy", "-auto-approve", "-refresh=false")
 	if standby.Attributes(harness.Authority) != nil {
 		t.Error("the state stays")

@@ -27,7 +27,7 @@ func TestAccWireAuthority_DamagedHostAdoptsFromAWholeStore(t *testing.T) {
 	f.Retire(dir)
 	prepare(t, os.Remove(marker))
 	harness.Wants(t, s.Plan(harness.Refused), "The store holds a whole copy",
-		"write "+wirecerttest.Deployment+" into authority-created")
+		"into authority-created")
 	prepare(t, os.Rename(ca, ca+".partial"), os.WriteFile(marker, []byte(wirecerttest.Deployment+"\n"), 0o600))
 	s.Apply(0)
 	s.Plan(0)
@@ -39,7 +39,7 @@ func TestAccWireAuthority_UnpublishedRetirementOffersOnlyThePublication(t *testi
 	_, current := f.Rotate(dir)
 	f.Retire(dir)
 	message := s.Plan(harness.Refused)
-	harness.Wants(t, message, "Refusing to replace the published authority", "certificate names that predecessor")
+	harness.Wants(t, message, "Refusing to replace the published authority")
 	harness.WantsNot(t, message, "allow_replacing_local")
 	s.Configure(f.Config(dir, harness.Pasted(t, message, "allow_replacing_published")))
 	s.Apply(0)

@@ -141,19 +141,7 @@ const summaryFallback = "Authority operation failed"
 
 // summaryOf prefers the store's own error, which is more specific than the resulting refusal.
 func summaryOf(err error) string {
-	var (
-		invalid     *setting.Error
-		account     *awsclient.AccountError
-		credentials *awsclient.CredentialsError
-		address     *awsclient.EndpointError
-		scheduled   *secretsmanagerstore.ScheduledError
-		binary      *secretsmanagerstore.BinaryError
-		replica     *secretsmanagerstore.ReplicaError
-		tooLarge    *awscall.SizeError
-		recorded    *readFailure
-		version     *versionChangedError
-		key         *awssettings.KeyError
-	)
+	var recorded *readFailure
 	switch {
 	case errors.As(err, &recorded):
 		return recorded.Summary
@@ -161,32 +149,32 @@ func summaryOf(err error) string {
 		return "aws.metadata_only forbids reading the authority"
 	case errors.Is(err, errNoVersion):
 		return "No secret version is recorded in state"
-	case errors.As(err, &version):
+	case errors.As(err, new(*versionChangedError)):
 		return "Secret version changed since the authority was last read"
 	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion:
 		return "KMS key is pending deletion"
 	case awscall.KeyStateOf(err) == awscall.KeyDisabled:
 		return "KMS key is disabled"
-	case errors.As(err, &key):
+	case errors.As(err, new(*awssettings.KeyError)):
 		return "Refusing to publish under a different KMS key"
-	case errors.As(err, &invalid):
+	case errors.As(err, new(*setting.Error)):
 		return "Invalid connection setting"
-	case errors.As(err, &account):
+	case errors.As(err, new(*awsclient.AccountError)):
 		return "Refusing this AWS account"
-	case errors.As(err, &credentials):
+	case errors.As(err, new(*awsclient.CredentialsError)):
 		if found := failure.CauseOf(err); found == failure.Anonymous || found == failure.Unauthenticated {
 			return "No usable AWS credentials"
 		}
 		return "AWS credentials could not be verified"
-	case errors.As(err, &address):
+	case errors.As(err, new(*awsclient.EndpointError)):
 		return "AWS service endpoint is not set"
-	case errors.As(err, &scheduled):
+	case errors.As(err, new(*secretsmanagerstore.ScheduledError)):
 		return "The secret is scheduled for deletion"
-	case errors.As(err, &binary):
+	case errors.As(err, new(*secretsmanagerstore.BinaryError)):
 		return "The secret is stored as binary"
-	case errors.As(err, &replica):
+	case errors.As(err, new(*secretsmanagerstore.ReplicaError)):
 		return "Refusing to publish to a replica"
-	case errors.As(err, &tooLarge): // decided by CheckPublish of the store, which has the limit
+	case errors.As(err, new(*awscall.SizeError)): // from the store's CheckPublish
 		return "Authority exceeds the store's size limit"
 	}
 	for _, entry := range summaries {
@@ -251,14 +239,11 @@ func causeOf(err error) string {
 
 // remedyOf returns the remedy for errors whose text has no remedy.
 func remedyOf(err error) string {
-	var (
-		file *wireshare.PathError
-		half *wireshare.HalfMinted
-	)
 	switch {
-	case errors.As(err, &file) && failure.WritesOf(err).Outcome() == failure.Written:
+	case errors.As(err, new(*wireshare.PathError)) &&
+		failure.WritesOf(err).Outcome() == failure.Written:
 		return " Fix the cause, and apply again before starting billet."
-	case errors.As(err, &half):
+	case errors.As(err, new(*wireshare.HalfMinted)):
 		return " Apply again before starting billet, or billet mints a different authority."
 	case errors.Is(err, wireshare.ErrOverwritten):
 		return " Plan again. If the plan is refused, it says how to find the authority that the " +
@@ -287,9 +272,8 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	}
 	summary := summaryOf(err)
 	remedy := "If the store is gone for good, " + forgetResource
-	var replica *secretsmanagerstore.ReplicaError
 	switch {
-	case errors.As(err, &replica):
+	case errors.As(err, new(*secretsmanagerstore.ReplicaError)):
 		summary, remedy = "Refusing to delete a replica", howToForget
 	case errors.Is(err, secretsmanagerstore.ErrReplicated):
 		remedy = ""

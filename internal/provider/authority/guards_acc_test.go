@@ -187,7 +187,7 @@ func TestAccWireAuthority_ConsentWorksOnlyOnce(t *testing.T) {
 	s.Plan(harness.Empty)
 	f.Publish(b)
 	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities",
-		"was used on", other+"#2")
+		"Spent consent:", other+"#2")
 	s.Configure(f.Config(a, fmt.Sprintf("allow_replacing_published = %q", other+"#2")))
 	s.Apply(0)
 	if now := f.Local(a); now != mine {

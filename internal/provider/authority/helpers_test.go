@@ -2,11 +2,13 @@ package authority_test
 
 import (
 	"fmt"
+	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 )
 
 func expects(action plancheck.ResourceActionType, more ...plancheck.PlanCheck) resource.ConfigPlanChecks {
@@ -19,5 +21,8 @@ func importOf(id string) string {
 	return fmt.Sprintf("\nimport {\n  to = %s\n  id = %q\n}\n", harness.Authority, id)
 }
 
-// guideForDestroy ends every refusal.
-const guideForDestroy = `For a destroy or other cases, see the provider's guide "Repair billet's CA"`
+// wantDestroyAdvice checks that a refusal's section leads to the steps for a destroy.
+func wantDestroyAdvice(t *testing.T, refusal string) {
+	t.Helper()
+	harness.Wants(t, printed.Parse(refusal).Section(t).Text, "#if-the-run-was-a-destroy")
+}

@@ -111,18 +111,15 @@ func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
 			onHost := []string{p.onHost(p.controller, "status"), p.onHost(p.controller, "adopt"),
 				p.onHost(p.controller, "publish", "--allow-replacing-published", staging.Info().Fingerprint)}
 			wantAdvice(t, onHost, []string{"Nothing was written", "status 1"})
-			named := []string{stagingID, wirecerttest.Deployment, p.fingerprint, staging.Info().Fingerprint}
-			const guide = "If another deployment has overwritten the store"
-			wantAdvice(t, []string{refusal}, append(named, "First check that this run uses the right", "its own copy",
-				"correct", guide), "separate store")
-			// A host's own authority does not show that this store was ever the deployment's store.
-			wantAdvice(t, append(onHost, errorOf(withHost.Plan(harness.Refused))),
-				append(named, "the store is the odd one out", "separate store", "Only if this store has held", guide))
-			// Nothing shows a new state or a new host that this store was ever the deployment's store.
+			const section = "#if-another-deployment-has-overwritten-the-store"
+			named := []string{wirecerttest.Deployment, stagingID, p.fingerprint, staging.Info().Fingerprint, section}
+			wantAdvice(t, []string{refusal}, named)
+			// Only a state shows that this store was ever the deployment's store.
+			wantAdvice(t, append(onHost, errorOf(withHost.Plan(harness.Refused))), named, "OTHER_STORE")
 			wantAdvice(t, []string{p.onHost(t.TempDir(), "adopt"), harness.NewSession(t, p.config("")).Plan(harness.Refused)},
-				[]string{"Check", "deployment", "then", "store", "separate store"}, "overwritten")
+				[]string{stagingID, section}, "OTHER_STORE")
 
-			harness.Wants(t, refusal, "For a destroy")
+			wantDestroyAdvice(t, refusal)
 			check := strings.NewReplacer(wireshare.DefaultStateDir, stagingHost, "OTHER_STORE", p.store).
 				Replace(harness.Pasted(t, refusal, " status "))
 			harness.Wants(t, runPasted(t, p.Proxy.URL, check), staging.Info().Fingerprint)
@@ -144,7 +141,7 @@ func TestAccOtherDeployment_IsNamedByADestroyWithoutARefresh(t *testing.T) {
 	prepare(t, os.WriteFile(f.Store, document, 0o600))
 	defer harness.Untouched(t, f.Store)()
 	wantAdvice(t, []string{errorOf(s.Apply(1, "-destroy", "-refresh=false"))},
-		[]string{stagingID, own, staging.Info().Fingerprint, "its own copy"}, "separate store")
+		[]string{stagingID, own, staging.Info().Fingerprint, "OTHER_STORE"})
 }
 
 func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing.T) {
@@ -180,16 +177,26 @@ func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing
 	s.Plan(harness.Empty)
 }
 
-func TestAccConflict_OnlyTheOtherCommandsAdviseStatus(t *testing.T) {
+func TestAccReplacement_OfAnotherWorkspacesStateHasOneWarning(t *testing.T) {
 	t.Parallel()
-	const advice = "terraform-provider-billet status"
-	p := newProduction(t, "file")
-	unrelated := p.Host()
-	p.Mint(unrelated, wirecerttest.Options{})
-	p.Rotate(p.controller)
-	for _, dir := range []string{unrelated, p.controller} {
-		harness.Wants(t, p.onHost(dir, "adopt"), advice)
-		wantAdvice(t, []string{p.onHost(dir, "status")},
-			[]string{"the controller that serves", paste.Indent + "terraform plan", "--allow-replacing", "status 2"}, advice)
+	for policy, fate := range map[string]string{
+		"retain": "is only removed from state", "delete_published": "deletes the published copy",
+	} {
+		t.Run(policy, func(t *testing.T) {
+			t.Parallel()
+			staging, document := mintStaging(t)
+			production, other, argument := harness.NewFleet(t), harness.NewFleet(t), fmt.Sprintf("deletion_policy = %q", policy)
+			prepare(t, os.WriteFile(other.Store, document, 0o600))
+			s := harness.NewSession(t, omitStateDir(production.Config("", argument)))
+			s.Apply(0)
+			s.Configure(strings.Replace(omitStateDir(other.Config("", argument)), wirecerttest.Deployment, stagingID, 1))
+			plan := s.Plan(harness.Changes)
+			harness.Wants(t, plan, "Warning: Replacement changes deployment", wirecerttest.Deployment, production.Store,
+				stagingID, other.Store, "right workspace", fmt.Sprint("Old authority: ", s.Attributes(harness.Authority)["fingerprint"]),
+				"New authority: "+staging.Info().Fingerprint, fate)
+			if count := strings.Count(plan, "Warning: "); count != 1 {
+				t.Errorf("the plan has %d warnings:\n%s", count, plan)
+			}
+		})
 	}
 }

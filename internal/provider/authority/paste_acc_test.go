@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -138,13 +139,42 @@ func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 				omitStateDir(f.Config(stateDir, fmt.Sprintf("deletion_policy = %q", c.policy))))
 			s.Apply(0)
 			prepare(t, c.damage(f.Store, dir))
-			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), guideForDestroy)
+			wantDestroyAdvice(t, s.Run(harness.Refused, "destroy", "-auto-approve"))
 			harness.Wants(t, guide, c.command)
 			fill := strings.NewReplacer("state rm", "state rm "+harness.Authority, "destroy", "destroy -auto-approve")
 			s.Run(0, strings.Fields(fill.Replace(c.command))[1:]...)
 			if s.Attributes(harness.Authority) != nil {
 				t.Error("the resource is still in state")
 			}
+		})
+	}
+}
+
+func TestAccConsent_SaysThatIgnoreChangesHidesIt(t *testing.T) {
+	t.Parallel()
+	const ignoreAll = "\nlifecycle {\n ignore_changes = all\n}"
+	for consent, given := range map[string]situation{
+		"allow_replacing_local":     {serving: "NEW", store: "NEW"},
+		"allow_replacing_published": {serving: "NEW+OLD", standby: "NEW+OLD", store: "OLD"},
+		"publish_rotations":         {serving: "NEW+OLD", standby: "NEW+OLD", store: "OLD"},
+	} {
+		t.Run(consent, func(t *testing.T) {
+			t.Parallel()
+			s := newScene(t, given)
+			configure := func(arguments string) {
+				if given.standby == "" {
+					s.Configure(omitStateDir(s.fleet.Config("", arguments)))
+				} else {
+					s.Configure(s.fleet.Config(s.standby, arguments))
+				}
+			}
+			line := printed.Parse(s.Plan(harness.Refused)).Line(t, consent)
+			configure(line + ignoreAll)
+			harness.Wants(t, printed.Parse(s.Plan(harness.Refused)).Section(t).Text, "ignore_changes")
+			configure(line)
+			s.Apply(0)
+			configure(ignoreAll)
+			s.Plan(harness.Empty)
 		})
 	}
 }

@@ -128,8 +128,8 @@ func (r *refusalRecord) recordWithHost() {
 	r.plan(situation.StoreOverwritten, same, sideOld, sideOther)
 	r.plan(situation.HostAhead, same, sideRotating, sideOld)
 	r.plan(situation.HostAhead, same, successor, sideOld)
-	r.plan(situation.HostBehind, moved, sideOld, sideRotating)
-	r.plan(situation.StoreRotated, same, sideAbsent, sideRotating)
+	r.plan(situation.StoreAhead, moved, sideOld, sideRotating)
+	r.plan(situation.StoreAhead, same, sideAbsent, sideRotating)
 	r.plan(situation.RetirementUnpublished, same, sideOld, sideWith(oldPrint, otherPrint))
 	r.plan(situation.RetirementMissed, same, sideRotating, sideRetired)
 	r.plan(situation.RetiredIsBack, same, sideAbsent, sideWith(oldPrint, otherPrint))
@@ -169,7 +169,7 @@ func (r *refusalRecord) recordDamage() {
 		damaged(wirecert.ConvertKey, "ca/ca.key: "+wirecert.ErrKeyFormat.Error()),
 		damaged(wirecert.RestartRotation, "ca/ca-previous.crt: "+wirecert.ErrNotAuthority.Error(), newPrint),
 	} {
-		r.plan(situation.DamagedWithoutStore, same, host, sideAbsent)
+		r.plan(situation.DamagedWithoutCopy, same, host, sideAbsent)
 	}
 }
 
@@ -189,12 +189,12 @@ func (r *refusalRecord) recordCommands() {
 	r.command(situation.Undecided, plain, refusalOf(observing(sideOld, sideOther), "", wireshare.Settings{AllowReplacingLocal: newPrint}))
 	r.command(situation.FingerprintDiffers, pinned, observing(sideOther, sideOther).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.HostAhead, plain, status(sideRotating, sideOld))
-	r.command(situation.HostBehind, pinned, observing(sideOld, sideRotating).Refuse(wireshare.ErrUnexpected))
+	r.command(situation.StoreAhead, pinned, observing(sideOld, sideRotating).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.PipeBehind, piped, status(sideRotating, sideOld))
 	r.command(situation.PipeInvalid, piped, status(sideOld, sideInvalid))
 	r.command(situation.ExpectedNotPublished, pinned, observing(sideAbsent, sideAbsent).Refuse(wireshare.ErrNoAuthority))
 	r.command(situation.OnlyOnHost, plain, observing(sideOld, sideAbsent).Refuse(wireshare.ErrNoAuthority))
-	r.command(situation.UnexpectedOnlyOnHost, pinned, observing(sideRotating, sideAbsent).Refuse(wireshare.ErrPredecessorMissing))
+	r.command(situation.OnlyOnHost, pinned, observing(sideRotating, sideAbsent).Refuse(wireshare.ErrPredecessorMissing))
 	r.command(situation.HostEmpty, plain, observing(sideAbsent, sideOld).Refuse(wireshare.ErrNothingToPublish))
 	r.command(situation.WrongID, plain, status(sideForeign, sideForeign))
 	r.command(situation.IDFromHost, withoutID, status(sideOld, sideForeign))

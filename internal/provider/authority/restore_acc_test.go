@@ -103,7 +103,7 @@ func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) 
 		const damaged = `{"deployment":"0123`
 		overwrite(t, c, p, damaged)
 		output := s.Plan(harness.Refused)
-		harness.Wants(t, output, "Restore a damaged store")
+		harness.Wants(t, output, "#restore-a-damaged-store")
 		harness.WantsNot(t, output, "aws ")
 
 		restore, name, current := storesGuide(t, "put-parameter"), c.Prefix+"/node-wire-authority", ""

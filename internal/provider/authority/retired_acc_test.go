@@ -25,7 +25,7 @@ func TestAccWireAuthority_RetiredControllerGetsNoKeys(t *testing.T) {
 	}
 	defer harness.Untouched(t, root)()
 	harness.Wants(t, s.ApplySaved(harness.Refused), "This controller is retired")
-	harness.Wants(t, s.Plan(harness.Refused), "Error: This controller is retired", guideForDestroy)
+	harness.Wants(t, s.Plan(harness.Refused), "Error: This controller is retired", "#decommission-a-host")
 	s.Run(0, "destroy", "-auto-approve", "-refresh=false")
 	harness.Wants(t, s.Plan(harness.Refused), "This controller is retired")
 }

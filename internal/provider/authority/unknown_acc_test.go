@@ -206,3 +206,45 @@ func TestAccWireAuthority_SecondHostPlansIdenticallyInEitherOrder(t *testing.T) 
 	}
 	harness.Run(t, steps...)
 }
+
+func TestAccUnknownStore_OfAModuleWithDependsOnThreatensNoDeletion(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	root := func(revision int) string {
+		return c.Provider("") + fmt.Sprintf(`
+resource "terraform_data" "network" { input = %d }
+module "authority" {
+  source     = "./authority"
+  depends_on = [terraform_data.network]
+}`, revision)
+	}
+	s := harness.NewSession(t, "")
+	prepare(t, os.Mkdir(s.Path("authority"), 0o700))
+	s.Write("region.json", fmt.Sprintf(`{"version": 4, "outputs": {"region": {"value": %q, "type": "string"}}}`, harness.TestRegion))
+	s.Write("authority/main.tf", fmt.Sprintf(`
+terraform {
+  required_providers { billet = { source = "billetdev/billet" } }
+}
+data "terraform_remote_state" "account" {
+  backend = "local"
+  config  = { path = "region.json" }
+}
+resource "billet_wire_authority" "test" {
+  deployment = %q
+  store = { secrets_manager = { secret_id = %q, region = data.terraform_remote_state.account.outputs.region } }
+}`, wirecerttest.Deployment, c.Name))
+	s.Configure(root(1))
+	s.Run(0, "get")
+	s.Apply(0)
+	minted := c.PublishedFingerprint(c.Secret())
+
+	s.Configure(root(2))
+	plan := s.Plan(harness.Changes)
+	harness.Wants(t, plan, "0 to destroy", "Warning: The store is unknown until apply", "no action is needed", onlyCopyWarning)
+	harness.WantsNot(t, plan, "Warning: Plan may delete")
+	s.ApplySaved(0)
+	s.Plan(harness.Empty)
+	if got := c.PublishedFingerprint(c.Secret()); got != minted {
+		t.Errorf("the store holds %s, want %s", got, minted)
+	}
+}

@@ -102,16 +102,9 @@ func (i incident) message(situation Situation) advice.Message {
 			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
 			Section: followRotation,
 		}
-	case HostBehind:
+	case StoreAhead:
 		return advice.Message{
-			Finding: "This host missed a rotation that is in the store. " + written,
-			First:   step("Adopting keeps the old files. Unless you are undoing the rotation, "+use, keepStore),
-			Section: followRotation,
-		}
-	case StoreRotated:
-		return advice.Message{
-			Finding: "The store holds the accepted authority or its successor, with a rotation that no apply has " +
-				"accepted. " + written,
+			Finding: "The store holds a rotation that was missed here. " + written,
 			First:   step("Unless you are undoing the rotation, "+use, keepStore),
 			Section: followRotation,
 		}
@@ -196,18 +189,10 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case OnlyOnHost:
 		return advice.Message{
-			Finding: written + " Check " + store + "." + i.lag(),
-			First: step("If the store is right, and the nodes have certificates from this host's authority, "+use,
-				"publish --fingerprint "+i.Local),
-			More: checkNode, Section: lostStore,
-		}
-	case UnexpectedOnlyOnHost:
-		return advice.Message{
-			Finding: "The store is empty, and this host does not match --fingerprint. " + written + " Check the " +
-				"host and --state-dir, then " + store + ".",
+			Finding: "The store is empty. " + written + " Check " + store + ", then the host and --state-dir." + i.lag(),
 			First: step("If they are right, and the nodes have certificates from this host's current or previous "+
 				"authority, "+use, "publish --fingerprint "+i.Local),
-			More: checkNode, Section: lostStore,
+			Section: lostStore,
 		}
 	case UnacceptedOnlyOnHost:
 		return advice.Message{
@@ -336,13 +321,7 @@ func (i incident) message(situation Situation) advice.Message {
 		return advice.Message{
 			Finding: i.cause() + "This host may hold a key that the store lacks. " + written,
 			First:   i.repairInPlace(),
-			More:    "If the nodes have certificates from the published authority", Section: damagedHost,
-		}
-	case DamagedWithoutStore:
-		return advice.Message{
-			Finding: i.cause() + "The store has no usable authority, so this host may hold the only copy. " + written,
-			First:   i.repairInPlace(),
-			Section: damagedHost,
+			More:    "Without a backup, and for other cases", Section: damagedHost,
 		}
 	case StoreDamaged:
 		return advice.Message{
@@ -387,18 +366,6 @@ func (i incident) message(situation Situation) advice.Message {
 	return i.run.Failure(i.cause(), i.Refusal)
 }
 
-// Failure returns the message for an error that has its own remedy. cause quotes the error as a
-// paragraph, or is "". A cause that ends with a link ends the message.
-func (r Run) Failure(cause string, err error) advice.Message {
-	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy)}
-	if strings.Contains(cause, advice.Guides) {
-		message.Finding, message.Second = r.Written, say(cause)
-	} else {
-		message.Section = SectionOf(err)
-	}
-	return message
-}
-
 func say(text string) advice.Option { return advice.Option{Text: strings.TrimSpace(text)} }
 
 // step returns no option if this run has no such line.
@@ -415,7 +382,7 @@ func (i incident) checkStore() string {
 	case i.run.History == Confirmed:
 		return " The store is the same as at the last apply."
 	case i.run.History == Changed:
-		return " This run names a different store, so check the workspace and the variables."
+		return " This is not the last apply's store. Check " + i.run.stores[i.run.Medium] + ", and the workspace."
 	case i.run.History == SameName && i.run.Medium == File:
 		return " Check the store's mount."
 	case i.run.History == SameName:

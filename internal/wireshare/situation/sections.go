@@ -3,6 +3,7 @@ package situation
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -30,6 +31,18 @@ const (
 	differentKey    advice.Section = "stores.md#change-the-kms-key"
 	fileStore       advice.Section = "stores.md#file"
 )
+
+// Failure returns the message for an error that has its own remedy. cause quotes the error as a
+// paragraph, or is "". A cause that ends with a link ends the message.
+func (r Run) Failure(cause string, err error) advice.Message {
+	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy)}
+	if strings.Contains(cause, advice.Guides) {
+		message.Finding, message.Second = r.Written, say(cause)
+	} else {
+		message.Section = SectionOf(err)
+	}
+	return message
+}
 
 // documented is an error that may know its own section.
 type documented interface {

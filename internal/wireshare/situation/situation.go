@@ -32,8 +32,7 @@ const (
 
 	// A rotation.
 	HostAhead
-	HostBehind
-	StoreRotated
+	StoreAhead
 	PipeBehind
 	RetirementUnpublished
 	RetirementMissed
@@ -47,7 +46,6 @@ const (
 	ExpectedNotPublished
 	NothingPublished
 	OnlyOnHost
-	UnexpectedOnlyOnHost
 	UnacceptedOnlyOnHost
 	Overtaken
 	BothLost
@@ -69,7 +67,6 @@ const (
 	DamagedBeforeRetirement
 	DamagedBeforeRotation
 	DamagedWithoutCopy
-	DamagedWithoutStore
 	StoreDamaged
 	StoreInvalid
 	PipeInvalid
@@ -119,7 +116,7 @@ func (i incident) ofReason(reason error) Situation {
 	case wireshare.ErrPublishedPresents:
 		return i.unlessPiped(RetirementUnpublished, PipeBehind)
 	case wireshare.ErrLocalBehind:
-		return HostBehind
+		return StoreAhead
 	case wireshare.ErrRetiredElsewhere:
 		return RetirementMissed
 	case wireshare.ErrOlderCopy:
@@ -169,7 +166,7 @@ func (i incident) ofUnrelated() Situation {
 func (i incident) ofUnexpected() Situation {
 	switch {
 	case i.store.State == wireshare.Absent:
-		return UnexpectedOnlyOnHost
+		return OnlyOnHost
 	case i.host.Other.Deployment != "", i.store.Other.Deployment != "":
 		return i.ofUnreadable()
 	case i.Local == "", i.Published == "", i.Local == i.Published:
@@ -185,7 +182,7 @@ func (i incident) ofAcceptedGone() Situation {
 	case i.store.State == wireshare.Absent:
 		return UnacceptedOnlyOnHost
 	case i.isExpected(i.store):
-		return StoreRotated
+		return StoreAhead
 	case i.run.isStateStore():
 		return AcceptedReplaced
 	default:
@@ -199,8 +196,6 @@ func (i incident) ofEmpty() Situation {
 	switch {
 	case i.store.State != wireshare.Absent:
 		return HostEmpty
-	case i.host.State == wireshare.Whole && i.run.Expected != "" && i.run.Expected != i.Local:
-		return UnexpectedOnlyOnHost
 	case i.host.State == wireshare.Whole:
 		return OnlyOnHost
 	case i.host.Interrupted:
@@ -258,9 +253,7 @@ func (i incident) ofDamage() Situation {
 		return fingerprint != i.Published && fingerprint != i.PublishedPrevious
 	}
 	switch lacksPrevious := slices.ContainsFunc(previous, unpublished); {
-	case i.store.State != wireshare.Whole:
-		return DamagedWithoutStore
-	case slices.ContainsFunc(current, unpublished):
+	case i.store.State != wireshare.Whole, slices.ContainsFunc(current, unpublished):
 		return DamagedWithoutCopy
 	case slices.Contains(current, i.PublishedPrevious):
 		return DamagedBeforeRotation
