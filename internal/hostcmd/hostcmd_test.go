@@ -32,7 +32,7 @@ func TestAdopt_BadInputExitsWith1AndWritesNothing(t *testing.T) {
 		"--deployment=":               "required",
 		"--fingerprint=":              "--fingerprint:",
 		"--allow-replacing-local=yes": "--allow-replacing-local:",
-		"--deployment=" + strings.Repeat("ab", 16):     "Check --deployment, then --store",
+		"--deployment=" + strings.Repeat("ab", 16):     "check --deployment",
 		"--store=file=" + f.Store + ".typo":            "Check --deployment, then --store",
 		"--timeout=0":                                  "--timeout:",
 		"--store=s3=bucket":                            "file=PATH",

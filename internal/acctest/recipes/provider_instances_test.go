@@ -111,7 +111,7 @@ resource "billet_wire_authority" "this" {
 		return x.Forward()
 	}})
 	harness.Wants(t, w.run(0, "plan"), "will be deleted", "If this is a rename, add a moved block")
-	harness.Wants(t, strings.ToLower(w.run(1, "apply", "-auto-approve")), "restore th", "authority before applying")
+	harness.Wants(t, w.run(1, "apply", "-auto-approve"), "#a-lost-store")
 	if c.PublishedDocument(store) != "" {
 		t.Fatal("the parameter was not deleted, or was written again")
 	}

@@ -205,11 +205,10 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case Overtaken:
 		return advice.Message{
-			Finding: "The store is empty, and this host lacks the authority that was last published. " + written +
-				i.checkStore(),
-			First:  say("If any node needs the last published authority, publish from a host that holds it."),
-			Second: step("If the store is right, and no node needs that authority, "+use, keepHost),
-			More:   checkNode, Section: lostStore,
+			Finding: "The store is empty, and a different authority was last published. " + written + i.checkStore(),
+			First:   say("If any node needs the last published authority, publish from a host that holds it."),
+			Second:  step("If the store is right, and no node needs that authority, "+use, keepHost),
+			More:    checkNode, Section: lostStore,
 		}
 	case BothLost:
 		return advice.Message{

@@ -200,6 +200,8 @@ func (i incident) ofEmpty() Situation {
 		return OnlyOnHost
 	case i.host.Interrupted:
 		return InstallationUnfinished
+	case missing && !slices.Contains([]string{"", i.run.Expected}, i.Observed.Earlier.Fingerprint):
+		return Overtaken // a standby that missed the rotation could publish the accepted authority
 	case missing && i.run.History == Changed:
 		return NewStoreEmpty
 	case missing:

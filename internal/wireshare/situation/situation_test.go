@@ -197,8 +197,8 @@ func withheld(r *wireshare.Refusal, run situation.Run, message advice.Message) s
 		return "the store is not repaired first"
 	case r.Err == wireshare.ErrPublishedForeign && isStateStore(run) && !adopts:
 		return "the live authority cannot be accepted"
-	case r.Err == wireshare.ErrPublishedMissing && !strings.Contains(lines, "publish"):
-		return "the empty store is not filled"
+	case r.Err == wireshare.ErrPublishedMissing && strings.Contains(lines, "publish") != (r.Observed.Earlier.Fingerprint == ""):
+		return "the empty store must be filled, unless it last held a different authority"
 	case situation.Of(r, run) == situation.Failed && r.Cause == nil:
 		return "the reason has no situation"
 	}
