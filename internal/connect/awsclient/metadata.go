@@ -41,7 +41,7 @@ func (e *metadataTokenError) Error() string {
 	if e.status == 0 {
 		return problem + "no token arrived. In a container, the instance's hop limit drops that " +
 			`token. Use the host's network, or raise the hop limit to 2 with "aws ec2 ` +
-			`modify-instance-metadata-options --http-put-response-hop-limit 2 --instance-id ID"`
+			`modify-instance-metadata-options --http-put-response-hop-limit 2 --instance-id ID --region REGION"`
 	}
 	return fmt.Sprintf(problem+"the request for that token failed with HTTP %d %s. Try again, and "+
 		"check whether anything on this machine floods the service or blocks PUT requests to it",

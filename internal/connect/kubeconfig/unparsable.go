@@ -87,13 +87,11 @@ func isEncoded(text string) bool {
 func findDuplicate(data []byte) *duplicateError {
 	type entry struct{ Name string }
 	var config struct{ Clusters, Users, Contexts, Extensions []entry }
-	if yaml.Unmarshal(data, &config) != nil {
-		return nil
-	}
+	_ = yaml.Unmarshal(data, &config) // the caller reports every other fault of the file
 	find := func(list string, entries []entry) *duplicateError {
 		seen := map[string]int{}
 		for i, entry := range entries {
-			if first, repeated := seen[entry.Name]; repeated {
+			if first, repeated := seen[entry.Name]; repeated && entry.Name != "" {
 				return &duplicateError{list: list, first: first, second: i}
 			}
 			seen[entry.Name] = i
