@@ -2,7 +2,6 @@ package keys
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -59,8 +58,8 @@ type Deleted struct {
 
 // NotAcceptedError refuses to delete a Secret with a different UID or a different primary key.
 type NotAcceptedError struct {
-	Identity
-	Namespace, Name string
+	// Recreated is true if the Secret has a different UID.
+	Recreated bool
 	// Accepted is the accepted primary key. Live is the Secret's primary key, or "" if there is none.
 	Accepted, Live string
 	// By is the field manager that wrote the keys last, at the time At. Both are zero if managedFields
@@ -70,20 +69,7 @@ type NotAcceptedError struct {
 }
 
 func (e *NotAcceptedError) Error() string {
-	found := "holds no key"
-	if e.Live != "" {
-		found = "holds " + e.Live
-	}
-	text := fmt.Sprintf("the accepted primary key of the Secret %s/%s is %s, and it %s",
-		e.Namespace, e.Name, e.Accepted, found)
-	if e.Recreated() {
-		text += fmt.Sprintf(". The Secret has UID %s instead of %s: it was recreated, "+
-			"or this is another cluster", e.LiveUID, e.AcceptedUID)
-	}
-	if e.By != "" {
-		text += fmt.Sprintf(". The field manager %q wrote its keys on %s", e.By, e.At.UTC().Format(time.RFC3339))
-	}
-	return text
+	return "the Secret has a different UID, or its primary key is not " + e.Accepted
 }
 
 // DeleteAccepted deletes the Secret if it has the given UID and the accepted primary key, and
@@ -164,9 +150,7 @@ func pendingDeletion(secret *corev1.Secret) Deleted {
 func (d *removal) notAccepted(secret *corev1.Secret, found *Keyring) error {
 	owner := keyOwner(secret)
 	refusal := &NotAcceptedError{
-		Identity:  Identity{AcceptedUID: d.UID, LiveUID: secret.UID},
-		Namespace: secret.Namespace, Name: secret.Name, Accepted: d.Accepted, Live: found.Primary(),
-		By: owner.Manager,
+		Recreated: secret.UID != d.UID, Accepted: d.Accepted, Live: found.Primary(), By: owner.Manager,
 	}
 	if owner.Time != nil {
 		refusal.At = owner.Time.Time

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -79,14 +78,9 @@ func TestDeleteAccepted_RefusesADifferentSecretOrKey(t *testing.T) {
 			if !errors.As(err, &refusal) || !slices.Equal(f.verbs(), []string{"get"}) {
 				t.Fatalf("%v after %v", err, f.verbs())
 			}
-			if refusal.Live != test.live || refusal.By != test.by || refusal.Recreated() != test.anew ||
+			if refusal.Live != test.live || refusal.By != test.by || refusal.Recreated != test.anew ||
 				refusal.Accepted != Fingerprint(keyW) || test.by != "" && !refusal.At.Equal(at.Time) {
 				t.Errorf("%+v", refusal)
-			}
-			for _, part := range []string{test.live, test.by, Fingerprint(keyW)} {
-				if !strings.Contains(err.Error(), part) {
-					t.Errorf("%q does not name %q", err, part)
-				}
 			}
 		})
 	}

@@ -163,7 +163,7 @@ func TestDeleteAccepted_HonorsRealPreconditionsAndFinalizers(t *testing.T) {
 	if err != nil || back.Action != keys.Restore || back.Observation.Primary() != deletion.Accepted || back.Observation.UID == made.Observation.UID {
 		t.Errorf("put back: %+v, %v", back, err)
 	}
-	if _, err := remove(); !errors.As(err, &refusal) || !refusal.Recreated() {
+	if _, err := remove(); !errors.As(err, &refusal) || !refusal.Recreated {
 		t.Errorf("another Secret: %v", err)
 	}
 	deletion.UID = back.Observation.UID

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"time"
-
-	"k8s.io/apimachinery/pkg/types"
 )
 
 // ObservedError adds to a refusal what the refusal was decided from.
@@ -20,20 +18,6 @@ func (e *ObservedError) Error() string { return e.Err.Error() }
 
 func (e *ObservedError) Unwrap() error { return e.Err }
 
-// Identity compares the Secret that was found with the Secret whose key was accepted. If the UIDs
-// differ, the key was not rotated: the Secret was recreated, or this is a different cluster.
-type Identity struct {
-	// AcceptedUID is "" if it is not known.
-	AcceptedUID types.UID
-	// LiveUID is "" if the Secret does not exist.
-	LiveUID types.UID
-}
-
-// Recreated reports whether both UIDs are known and differ.
-func (i Identity) Recreated() bool {
-	return i.LiveUID != "" && i.AcceptedUID != "" && i.LiveUID != i.AcceptedUID
-}
-
 // PinnedError refuses a primary key that is not the pinned key.
 type PinnedError struct {
 	Pinned string
@@ -46,16 +30,7 @@ type PinnedError struct {
 }
 
 func (e *PinnedError) Error() string {
-	switch {
-	case e.Rotation:
-		return fmt.Sprintf("the primary key is pinned to %s, and a rotation would replace it", e.Pinned)
-	case e.Promote != "":
-		return fmt.Sprintf("the primary key is pinned to %s, and %s is to be promoted", e.Pinned, e.Promote)
-	case e.Live == "":
-		return fmt.Sprintf("the primary key is pinned to %s, the Secret holds no key, "+
-			"and a different key would be written", e.Pinned)
-	}
-	return fmt.Sprintf("the primary key is pinned to %s, and the Secret holds %s", e.Pinned, e.Live)
+	return "the primary key is pinned to " + e.Pinned
 }
 
 // GoneError refuses to write a new key in place of a lost key, which agents still use.
@@ -88,16 +63,7 @@ type PromoteError struct {
 	Rotation bool
 }
 
-func (e *PromoteError) Error() string {
-	if e.Rotation {
-		return fmt.Sprintf("cannot both rotate and promote %s", e.Promote)
-	}
-	if len(e.Live) == 0 {
-		return fmt.Sprintf("there is no key %s to promote: the Secret holds none", e.Promote)
-	}
-	return fmt.Sprintf("there is no key %s to promote: the Secret holds %s",
-		e.Promote, strings.Join(e.Live, ", "))
-}
+func (e *PromoteError) Error() string { return "cannot promote " + e.Promote }
 
 // ChangedError stops an apply whose reviewed plan is no longer what would happen.
 type ChangedError struct {

@@ -1,9 +1,9 @@
 package slips_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
@@ -12,72 +12,163 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// gossipSlip gives production one wrong input.
-type gossipSlip struct {
+// gossipCase is one slip or one kind of damage in production.
+type gossipCase struct {
 	name string
-	make func(in *gossipInputs, staging gossipInputs)
-	// input is what the message must tell the user to check.
-	input string
-	// damage is set if the facts cannot tell the slip from damage or from an intended change. The
-	// message must then name the damage too, after the input.
-	damage string
-	// layouts are the layouts in which the slip is tried.
+	// layouts defaults to twoNamespaces, and guards defaults to pinned.
 	layouts []gossipLayout
-	// needsPin is true if nothing contradicts the slip unless the key is pinned.
-	needsPin bool
+	guards  []gossipGuards
+	arrange func(w *gossipWorld)
+	// destroys is true if the run is a destroy.
+	destroys bool
+	// summary is the summary of the error under a pin, and defaults to pinMismatch.
+	summary string
+	// shows and hides are values, arguments or commands that the first diagnostic has and lacks.
+	shows, hides string
+	// follow takes the option whose condition is true, or else the steps of the linked section.
+	follow gossipStep
+	// ends is the primary key afterwards, and defaults to productionKey.
+	ends string
 }
 
-var gossipSlips = []gossipSlip{
-	{name: "staging's pin", input: "the pin is what changed", layouts: []gossipLayout{twoClusters}, needsPin: true,
-		make: func(in *gossipInputs, staging gossipInputs) { in.pin = staging.pin }},
-	{name: "pin of the secondary key", input: "the pin is what changed", layouts: []gossipLayout{twoNamespaces}, needsPin: true,
-		make: func(in *gossipInputs, _ gossipInputs) { in.pin = harness.Fingerprint(retiredKey) }},
-	{name: "staging's pin and generation", input: "the pin is what changed", layouts: []gossipLayout{twoClusters}, needsPin: true,
-		make: func(in *gossipInputs, staging gossipInputs) { in.pin, in.generation = staging.pin, staging.generation }},
-	{name: "variables from before a rotation", input: "the pin is what changed", layouts: []gossipLayout{twoNames}, needsPin: true,
-		make: func(in *gossipInputs, _ gossipInputs) { in.pin, in.generation = harness.Fingerprint(retiredKey), 0 }},
-	{name: "staging's namespace", input: "namespace or the name", layouts: []gossipLayout{twoNamespaces},
-		make: func(in *gossipInputs, staging gossipInputs) { in.namespace = staging.namespace }},
-	{name: "staging's name", input: "namespace or the name", layouts: []gossipLayout{twoNames},
-		make: func(in *gossipInputs, staging gossipInputs) { in.name = staging.name }},
-	{name: "mistyped namespace", input: "namespace or the name", layouts: []gossipLayout{twoNamespaces},
-		make: func(in *gossipInputs, _ gossipInputs) { in.namespace += "x" }},
-	{name: "mistyped name", input: "namespace or the name", layouts: []gossipLayout{twoNames},
-		make: func(in *gossipInputs, _ gossipInputs) { in.name += "x" }},
-	{name: "name of another program's Secret", input: "the name is what changed", layouts: []gossipLayout{twoNames},
-		make: func(in *gossipInputs, _ gossipInputs) { in.name = foreignSecret }},
-	{name: "staging's variables", input: "variables", layouts: everyLayout,
-		make: func(in *gossipInputs, staging gossipInputs) { staging.state = in.state; *in = staging }},
-	{name: "staging's state", input: "workspace", layouts: everyLayout,
-		make: func(in *gossipInputs, staging gossipInputs) { in.state = staging.state }},
+const (
+	pinMismatch   = "Primary key does not match primary_key_fingerprint"
+	secretMissing = "Memberlist Secret is missing"
+	secretEmptied = "Memberlist Secret has lost its key"
+	invalidKeys   = "Secret has invalid keys"
+	onlyWarns     = "no error"
 
-	// In the remaining cases, the facts cannot tell the slip from damage or from an intended change.
-	{name: "staging's context", input: "the context", damage: "after a rotation or an undo", layouts: []gossipLayout{twoClusters},
-		make: func(in *gossipInputs, staging gossipInputs) { in.cluster = staging.cluster }},
-	{name: "staging's context during a rotation", input: "the context", damage: "rotation", layouts: []gossipLayout{twoClusters},
-		make: func(in *gossipInputs, staging gossipInputs) {
-			in.cluster, in.generation = staging.cluster, in.generation+1
+	// generatedKey stands for a key that no system has held.
+	generatedKey = "generated"
+	// noKey means that Terraform no longer manages the Secret.
+	noKey = "none"
+)
+
+var (
+	inClusters, inNames = []gossipLayout{twoClusters}, []gossipLayout{twoNames}
+	anyPin              = []gossipGuards{unguarded, pinned}
+	everyGuard          = []gossipGuards{unguarded, pinned, pinnedWithClusterUID}
+	retiredPin, newPin  = harness.Fingerprint(retiredKey), harness.Fingerprint(newKey)
+)
+
+var gossipCases = []gossipCase{
+	// An input is wrong, and production is healthy.
+	{name: "staging's pin", layouts: inClusters, follow: corrects("pin"),
+		arrange: func(w *gossipWorld) { w.in.pin = w.staging.pin }},
+	{name: "destroy with staging's pin", layouts: inClusters, destroys: true, hides: "-refresh=false", follow: corrects("pin"),
+		arrange: func(w *gossipWorld) { w.in.pin = w.staging.pin }},
+	{name: "pin of the secondary key", follow: corrects("pin"),
+		arrange: func(w *gossipWorld) { w.in.pin = retiredPin }},
+	{name: "staging's pin and generation", layouts: inClusters, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.pin, w.in.generation = w.staging.pin, w.staging.generation }},
+	{name: "variables from before a rotation", layouts: inNames, hides: "promote_key", follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.pin, w.in.generation = retiredPin, 0 }},
+	{name: "staging's namespace", guards: anyPin, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.namespace = w.staging.namespace }},
+	{name: "staging's name", layouts: inNames, guards: anyPin, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.name = w.staging.name }},
+	{name: "mistyped namespace", guards: anyPin, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.namespace += "x" }},
+	{name: "mistyped name", layouts: inNames, guards: anyPin, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.name += "x" }},
+	{name: "name of another program's Secret", layouts: inNames, guards: anyPin, summary: invalidKeys, follow: corrects("the name"),
+		arrange: func(w *gossipWorld) { w.in.name = foreignSecret }},
+	{name: "staging's variables", layouts: everyLayout, guards: everyGuard, summary: onlyWarns, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) {
+			in := w.staging
+			in.state, in.guards = w.in.state, w.in.guards
+			w.in = in
 		}},
-	{name: "context of a cluster without the Secret", input: "the context", damage: "restores the Secret",
-		layouts: []gossipLayout{twoNamespaces},
-		make:    func(in *gossipInputs, _ gossipInputs) { in.cluster = otherCluster }},
-	{name: "staging's generation", input: "variables", damage: "If this change is intended", needsPin: true,
-		layouts: []gossipLayout{twoNames},
-		make:    func(in *gossipInputs, staging gossipInputs) { in.generation = staging.generation }},
-	{name: "outdated state", input: "this state is out of date", layouts: []gossipLayout{twoNamespaces},
-		make: func(in *gossipInputs, _ gossipInputs) { in.state = in.outdatedState }},
-	{name: "checkout from before a rotation", input: "may be out of date", damage: "by mistake", needsPin: true,
-		layouts: []gossipLayout{twoNamespaces},
-		make: func(in *gossipInputs, _ gossipInputs) {
-			in.state, in.pin, in.generation = in.outdatedState, harness.Fingerprint(retiredKey), 0
-		}},
-	{name: "empty workspace and staging's context", input: "the context", damage: "the key may have changed", needsPin: true,
-		layouts: []gossipLayout{twoClusters},
-		make:    func(in *gossipInputs, staging gossipInputs) { in.state, in.cluster = "", staging.cluster }},
-	{name: "empty workspace and mistyped name", input: "the name", damage: "restore", layouts: []gossipLayout{twoNames},
-		make: func(in *gossipInputs, _ gossipInputs) { in.state, in.name = "", in.name+"x" }},
-	{name: "empty workspace and another program's Secret", input: "the name", damage: "restore", layouts: []gossipLayout{twoNames},
-		make: func(in *gossipInputs, _ gossipInputs) { in.state, in.name = "", foreignSecret }},
+	{name: "staging's state", layouts: everyLayout, guards: everyGuard, summary: onlyWarns, follow: corrects("workspace"),
+		arrange: func(w *gossipWorld) { w.in.state = w.staging.state }},
+	{name: "staging's context", layouts: inClusters, guards: everyGuard, hides: "primary_key_fingerprint =", follow: corrects("the context"),
+		arrange: func(w *gossipWorld) { w.in.cluster = otherCluster }},
+	{name: "staging's context and pin", layouts: inClusters, summary: onlyWarns, follow: corrects("the context"),
+		arrange: func(w *gossipWorld) { w.in.cluster, w.in.pin = otherCluster, w.staging.pin }},
+	{name: "staging's context during a rotation", layouts: inClusters, guards: everyGuard, follow: corrects("the context"),
+		arrange: func(w *gossipWorld) { w.in.cluster, w.in.generation = otherCluster, 2 }},
+	{name: "context of a garbled staging", layouts: inClusters, summary: invalidKeys, hides: "restore-key.sh", follow: corrects("the context"),
+		arrange: func(w *gossipWorld) { w.in.cluster = otherCluster; w.garble() }},
+	{name: "context of a cluster without the Secret", guards: everyGuard, summary: secretMissing, hides: "-refresh=false",
+		follow: corrects("the context"), arrange: func(w *gossipWorld) { w.in.cluster = otherCluster }},
+	{name: "staging's generation", layouts: inNames, follow: corrects("variables"),
+		arrange: func(w *gossipWorld) { w.in.generation = w.staging.generation }},
+	{name: "staging's backup during a rotation", layouts: inNames, guards: anyPin, shows: harness.Fingerprint(stagingKey),
+		follow: corrects("keys_wo"), arrange: func(w *gossipWorld) { w.supply(stagingKey); w.in.generation++ }},
+	{name: "outdated state", guards: anyPin, summary: onlyWarns, follow: corrects("state"),
+		arrange: func(w *gossipWorld) { w.in.state = w.in.outdatedState }},
+	{name: "checkout from before a rotation", follow: corrects("pin"),
+		arrange: func(w *gossipWorld) { w.in.state, w.in.pin, w.in.generation = w.in.outdatedState, retiredPin, 0 }},
+	{name: "empty workspace and staging's context", layouts: inClusters, guards: everyGuard[1:], follow: corrects("the context"),
+		arrange: func(w *gossipWorld) { w.in.state, w.in.cluster = "", otherCluster }},
+	{name: "empty workspace and mistyped name", layouts: inNames, guards: anyPin, follow: corrects("the name"),
+		arrange: func(w *gossipWorld) { w.in.state, w.in.name = "", w.in.name+"x" }},
+	{name: "empty workspace and another program's Secret", layouts: inNames, guards: anyPin, summary: invalidKeys,
+		follow: corrects("the name"), arrange: func(w *gossipWorld) { w.in.state, w.in.name = "", foreignSecret }},
+	{name: "take-over in the wrong namespace", shows: "--all-namespaces", follow: corrects("the namespace"),
+		arrange: func(w *gossipWorld) { w.in.state, w.in.namespace = "", w.in.namespace+"x" }},
+
+	// The key is lost.
+	{name: "deleted", guards: anyPin, summary: secretMissing, follow: pastes("keys_wo"),
+		arrange: (*gossipWorld).remove},
+	{name: "deleted in the recorded cluster", summary: secretMissing, hides: "the context", follow: pastes("keys_wo"),
+		arrange: func(w *gossipWorld) { w.in.settings = "allow_new_cluster = true\n"; w.apply(); w.remove() }},
+	{name: "deleted in the only allowed cluster", summary: secretMissing, hides: "the context", follow: pastes("keys_wo"),
+		arrange: func(w *gossipWorld) { w.in.guards, w.in.state = pinnedWithClusterUID, ""; w.apply(); w.remove() }},
+	{name: "deleted with the state", follow: pastes("keys_wo"),
+		arrange: func(w *gossipWorld) { w.in.state = ""; w.remove() }},
+	{name: "restored under the file's name", summary: secretEmptied, shows: "gossip.key", follow: pastes("keys_wo"),
+		arrange: (*gossipWorld).restoreWithKubectl},
+	{name: "created under the file's name", guards: anyPin, shows: "gossip.key", follow: withBackup(pastes()),
+		arrange: func(w *gossipWorld) { w.in.state = ""; w.restoreWithKubectl() }},
+	{name: "deleted after a colleague moved the pin", summary: secretMissing, ends: newKey,
+		follow: withBackup(pastes("allow_replacing_key")), arrange: func(w *gossipWorld) { w.in.pin = newPin; w.remove() }},
+	{name: "deleted under an outdated pin", summary: secretMissing, ends: newKey, follow: withBackup(pastes("primary_key_fingerprint")),
+		arrange: func(w *gossipWorld) { w.put(newKey); w.apply("-refresh-only"); w.remove() }},
+	{name: "rebuilt cluster", summary: secretMissing, ends: generatedKey, follow: withoutPin(pastes("allow_replacing_key")),
+		arrange: (*gossipWorld).remove},
+	{name: "new cluster with a copied pin", ends: generatedKey, follow: withoutPin(pastes("kubectl")),
+		arrange: func(w *gossipWorld) { w.in.state, w.in.pin = "", w.staging.pin; w.remove() }},
+
+	// The Secret holds a different key.
+	{name: "rotated by a colleague", layouts: inClusters, ends: newKey, follow: pastes("kubectl", "primary_key_fingerprint"),
+		arrange: func(w *gossipWorld) { w.put(newKey) }},
+	{name: "replaced by antrea-controller during a restore", layouts: inClusters, ends: newKey, follow: pastes("primary_key_fingerprint"),
+		arrange: func(w *gossipWorld) { w.remove(); w.put(newKey); w.supply(productionKey) }},
+	{name: "restored with etcd", layouts: inClusters, ends: retiredKey, follow: pastes("primary_key_fingerprint"),
+		arrange: func(w *gossipWorld) { w.put(retiredKey) }},
+	{name: "overwritten", layouts: inClusters, hides: "restore-key.sh", follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.put(newKey) }},
+	{name: "overwritten without a state", layouts: inClusters, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.put(newKey); w.in.state = "" }},
+	{name: "overwritten, accepted and then pinned", layouts: inClusters, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.put(newKey); w.in.guards = unguarded; w.apply(); w.in.guards = pinned }},
+	{name: "recreated with a different key", layouts: inClusters, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.remove(); w.put(newKey) }},
+	{name: "recreated with the key in second place", layouts: inClusters, follow: pastes("promote_key"),
+		arrange: func(w *gossipWorld) { w.remove(); w.put(newKey + productionKey) }},
+	{name: "undo by the pin", layouts: inClusters, ends: retiredKey, follow: pastes("promote_key"),
+		arrange: func(w *gossipWorld) { w.in.pin = retiredPin }},
+	{name: "undo by a revert", layouts: inClusters, ends: retiredKey, follow: undoesBySection,
+		arrange: func(w *gossipWorld) { w.in.pin, w.in.generation = retiredPin, 0 }},
+
+	// The keys are invalid.
+	{name: "garbled", layouts: inNames, summary: invalidKeys, follow: pastes("restore-key.sh"),
+		arrange: (*gossipWorld).garble},
+	{name: "garbled after a colleague moved the pin", layouts: inNames, summary: invalidKeys, ends: newKey, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.in.pin = newPin; w.garble() }},
+	{name: "garbled before a destroy", layouts: inNames, destroys: true, summary: invalidKeys, ends: noKey, follow: forgetsBySection,
+		arrange: (*gossipWorld).garble},
+
+	// The resource moves on purpose.
+	{name: "move to an empty place", layouts: inNames, follow: pastes("keys_wo"),
+		arrange: func(w *gossipWorld) { w.in.name = "empty" }},
+	{name: "move onto a different key", layouts: inNames, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.in.name = "occupied"; w.put(newKey) }},
+	{name: "move onto a garbled key", layouts: inNames, summary: invalidKeys, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.in.name = "garbled"; w.garble() }},
+	{name: "move to a cluster with a different key", layouts: inNames, follow: runsSectionScript,
+		arrange: func(w *gossipWorld) { w.in.cluster = otherCluster; w.put(newKey) }},
 }
 
 func testMemberlistSlips(t *testing.T) {
@@ -97,11 +188,15 @@ func testMemberlistSlips(t *testing.T) {
 		t.Run(string(layout), func(t *testing.T) {
 			t.Parallel()
 			w := newGossipWorld(t, clusters, layout)
-			for _, slip := range gossipSlips {
-				for _, guards := range []gossipGuards{unguarded, pinned, pinnedWithClusterUID} {
-					if slices.Contains(slip.layouts, layout) && (guards != unguarded || !slip.needsPin) {
-						w.try(t, slip, guards)
-					}
+			for _, c := range gossipCases {
+				if !slices.Contains(c.layouts, layout) && (c.layouts != nil || layout != twoNamespaces) {
+					continue
+				}
+				if c.guards == nil {
+					c.guards = []gossipGuards{pinned}
+				}
+				for _, guards := range c.guards {
+					t.Run(fmt.Sprintf("%s/%s", c.name, guards), func(t *testing.T) { w.try(t, c, guards) })
 				}
 			}
 			if layout == twoClusters {
@@ -111,39 +206,55 @@ func testMemberlistSlips(t *testing.T) {
 	}
 }
 
-func (w *gossipWorld) try(t *testing.T, slip gossipSlip, guards gossipGuards) {
-	in := w.production
-	slip.make(&in, w.staging)
-	if guards == pinnedWithClusterUID && in.cluster == w.production.cluster && in.state != w.staging.state {
-		return // that guard passes, so the case is the same as with the pin alone
+func (w *gossipWorld) try(t *testing.T, c gossipCase, guards gossipGuards) {
+	w.T = t
+	w.heal()
+	w.in = w.production
+	w.in.guards = guards
+	ends := cmp.Or(c.ends, productionKey)
+	w.Write(backupName, keyLines(ends))
+	c.arrange(w)
+	staging := w.at(w.staging).SecretNamed(w.staging.name)
+
+	w.configure()
+	found := w.diagnostics("plan", fmt.Sprintf("-destroy=%t", c.destroys))
+	if len(found) == 0 {
+		t.Fatal("the plan has no diagnostic")
 	}
-	t.Run(fmt.Sprintf("%s/%s", slip.name, guards), func(t *testing.T) {
-		w.T = t
-		before := w.secrets()
-		found := w.run(in, guards, "", "plan")
-		message := found[0]
-		if message.Summary == "Cluster is not in allowed_cluster_uids" {
-			slip.damage = "" // the guard tells the slip from damage
+	message, summary := found[0], onlyWarns
+	if message.Severity == "error" {
+		summary = message.Summary
+	}
+	if want := cmp.Or(c.summary, pinMismatch); guards == pinned && summary != want {
+		t.Fatalf("got %+v, want %q", message, want)
+	}
+	if harness.Wants(t, message.Detail, c.shows); c.hides != "" {
+		harness.WantsNot(t, message.Detail, c.hides)
+	}
+	w.wantBothSecretsNamed(w.in, found)
+	c.follow(w, message.Detail)
+
+	if w.at(w.staging).SecretNamed(w.staging.name).ResourceVersion != staging.ResourceVersion {
+		t.Error("staging's Secret was written")
+	}
+	w.configure()
+	if w.Plan(harness.Empty, fmt.Sprintf("-destroy=%t", c.ends == noKey)); c.ends != noKey {
+		w.wantPrimary(ends)
+	}
+}
+
+func (w *gossipWorld) wantPrimary(want string) {
+	live, err := keys.ParseKeys(w.at(w.in).SecretNamed(w.in.name).Data["keys"])
+	w.must(err)
+	got := generatedKey
+	for _, letter := range []string{productionKey, stagingKey, retiredKey, newKey} {
+		if harness.Fingerprint(letter) == keys.Fingerprint(live[0]) {
+			got = letter
 		}
-		detail := strings.ToLower(message.Detail)
-		_, advice, _ := strings.Cut(detail, "written.")
-		if message.Severity != "error" {
-			advice = detail
-		}
-		harness.Wants(t, advice, strings.ToLower(slip.input), strings.ToLower(slip.damage))
-		if in.state != "" && in.state != in.outdatedState { // the facts point to a wrong input
-			harness.WantsNot(t, message.Detail, "restore-key.sh")
-			harness.WantsNot(t, message.Detail, "--cascade")
-			harness.WantsNot(t, message.Detail, "change rotate_when_changed again")
-		}
-		w.wantBothSecretsNamed(in, found)
-		if message.Severity == "error" {
-			w.follow(in, guards, message)
-		}
-		if after := w.secrets(); after != before {
-			t.Fatalf("following this message changed a Secret:\n%s\n\nbefore:\n%s\nafter:\n%s", message.Detail, before, after)
-		}
-	})
+	}
+	if got != want {
+		w.T.Errorf("the primary key is %q, want %q", got, want)
+	}
 }
 
 // wantBothSecretsNamed checks the plan of a replacement that changes the Secret.
@@ -168,92 +279,7 @@ func (w *gossipWorld) wantBothSecretsNamed(in gossipInputs, found []acctest.Diag
 	harness.Wants(w.T, warnings[0].Detail, old.secret(), old.pin, in.secret(), newKey, "workspace", "deletes the old Secret")
 	if found[0].Severity == "error" {
 		harness.Wants(w.T, found[0].Detail, in.secret(), old.secret())
-		harness.WantsNot(w.T, found[0].Detail, "recreated")
-	}
-}
-
-// gossipConditions are the conditions that excuse a step, each with a check that the condition is
-// false. A step with any other condition is followed.
-var gossipConditions = map[string]func(w *gossipWorld, in gossipInputs) (holds bool){
-	"If this change is intended": func(*gossipWorld, gossipInputs) bool { return false },
-	"Continue only if this state belongs to this cluster": func(w *gossipWorld, in gossipInputs) bool {
-		return in.state == w.production.state && in.cluster == w.production.cluster ||
-			in.state == w.staging.state && in.cluster == w.staging.cluster
-	},
-	"Only if this is a new cluster": func(w *gossipWorld, in gossipInputs) bool {
-		return in.cluster != w.production.cluster && in.cluster != w.staging.cluster
-	},
-	"Only if this Secret held the pinned key":                 (*gossipWorld).heldPinnedKey,
-	"Only if this cluster's agents used the pinned key until": (*gossipWorld).heldPinnedKey,
-	"Only if that writer changed the key by mistake":          (*gossipWorld).writtenByOthers,
-	// This condition follows a restore, whose own condition the test has checked.
-	"Only for that restore": func(*gossipWorld, gossipInputs) bool { return false },
-	"Only if Antrea's agents read this Secret": func(w *gossipWorld, in gossipInputs) bool {
-		return in.secret() == w.production.secret() || in.secret() == w.staging.secret()
-	},
-}
-
-func (w *gossipWorld) heldPinnedKey(in gossipInputs) bool {
-	return slices.ContainsFunc([]gossipInputs{w.production, w.staging}, func(system gossipInputs) bool {
-		return system.cluster == in.cluster && system.secret() == in.secret() && system.pin == in.pin
-	})
-}
-
-// unexcused returns the prose before its first false condition, and whether there is such a condition.
-func (w *gossipWorld) unexcused(in gossipInputs, prose string) (rest string, excused bool) {
-	for condition, holds := range gossipConditions {
-		if before, _, found := strings.Cut(prose, condition); found && !holds(w, in) {
-			prose, excused = before, true
-		}
-	}
-	return prose, excused
-}
-
-// follow takes each step of the message on its own, as a user who has every backup at hand. A
-// condition covers the rest of its paragraph and the block after it, or, if it begins with
-// "Continue", the rest of the message.
-func (w *gossipWorld) follow(in gossipInputs, guards gossipGuards, message acctest.Diagnostic) {
-	excused := false
-	for paragraph := range strings.SplitSeq(message.Detail, "\n\n") {
-		text := strings.TrimSpace(paragraph)
-		switch isBlock := strings.HasPrefix(paragraph, " "); {
-		case !isBlock:
-			var prose string
-			prose, excused = w.unexcused(in, paragraph)
-			w.followProse(in, guards, prose)
-			if excused && strings.Contains(paragraph, "Continue only if") {
-				return
-			}
-		case excused:
-		case strings.HasPrefix(text, "primary_key_fingerprint = "):
-			repinned := in
-			repinned.pin = strings.Split(text, `"`)[1]
-			w.run(repinned, guards, "", "apply", "-auto-approve")
-		case strings.HasPrefix(text, "kubectl "), strings.HasPrefix(text, "bash "):
-			w.shell(in, text)
-		case strings.HasPrefix(text, "terraform "):
-			w.run(in, guards, "", strings.Fields(text)[1:]...)
-		default:
-			w.run(in, guards, text, "apply", "-auto-approve")
-		}
-	}
-}
-
-// followProse takes the steps that a message gives in words.
-func (w *gossipWorld) followProse(in gossipInputs, guards gossipGuards, prose string) {
-	if strings.Contains(prose, "remove primary_key_fingerprint") {
-		w.run(in, unguarded, "", "apply", "-auto-approve")
-	}
-	if strings.Contains(prose, "give keys_wo") {
-		w.run(in, guards, `keys_wo = [file("`+backupName+`")]`, "apply", "-auto-approve")
-	}
-	if strings.Contains(prose, "add this UID") {
-		w.run(in, pinned, "", "apply", "-auto-approve")
-	}
-	for _, step := range []string{"end that control", "delete the owner", `follow "`} {
-		if strings.Contains(prose, step) {
-			w.T.Errorf("no false condition excuses the step %q in: %s", step, prose)
-		}
+		harness.Wants(w.T, warnings[0].Detail, "refused")
 	}
 }
 
@@ -263,8 +289,8 @@ func (w *gossipWorld) tryReaders(t *testing.T) {
 	for _, block := range []string{`data "billet_memberlist_secret"`, `ephemeral "billet_memberlist_keys"`} {
 		in := w.production
 		w.useState("")
-		w.Configure(w.provider(in, unguarded) + fmt.Sprintf("%s \"test\" {\n  namespace = %q\n  name = %q\n  wait_for = \"1ms\"\n}\n",
+		w.Configure(w.provider(in) + fmt.Sprintf("%s \"test\" {\n  namespace = %q\n  name = %q\n  wait_for = \"1ms\"\n}\n",
 			block, in.namespace, keys.DefaultName+"x"))
-		harness.Wants(t, w.diagnostics("plan")[0].Detail, "Check the context, the namespace and the name")
+		harness.Wants(t, w.diagnostics("plan")[0].Detail, "context", "namespace", "the name")
 	}
 }

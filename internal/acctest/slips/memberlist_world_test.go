@@ -45,7 +45,7 @@ const (
 )
 
 // Each letter names a key. Both systems have rotated away from retiredKey, which is now a secondary key.
-const productionKey, stagingKey, retiredKey = "p", "s", "r"
+const productionKey, stagingKey, retiredKey, newKey = "p", "s", "r", "x"
 
 const (
 	backupName = "keys.backup"
@@ -58,6 +58,9 @@ type gossipInputs struct {
 	cluster, allowedCluster int
 	namespace, name, pin    string
 	generation              int
+	guards                  gossipGuards
+	// settings are further arguments of the resource.
+	settings string
 	// state is the content of the state file, or "" for an empty workspace.
 	state string
 	// outdatedState is the state from before the last rotation.
@@ -74,6 +77,10 @@ type gossipWorld struct {
 	clusters            [2]*acctest.Cluster
 	kubeconfigs         [2]string
 	production, staging gossipInputs
+	// in holds the inputs of the next run.
+	in gossipInputs
+	// healthy holds the value of secrets while no case has changed a Secret.
+	healthy string
 }
 
 func newGossipWorld(t *testing.T, clusters [2]*acctest.Cluster, layout gossipLayout) *gossipWorld {
@@ -81,7 +88,8 @@ func newGossipWorld(t *testing.T, clusters [2]*acctest.Cluster, layout gossipLay
 	w.SkipBelow(tfversion.Version1_11_0, "write-only arguments")
 	w.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
 	w.production = gossipInputs{
-		namespace: clusters[homeCluster].Namespace(t), name: keys.DefaultName, pin: harness.Fingerprint(productionKey), generation: 1}
+		namespace: clusters[homeCluster].Namespace(t), name: keys.DefaultName, pin: harness.Fingerprint(productionKey), generation: 1,
+		guards: pinned}
 	w.staging = w.production
 	w.staging.pin, w.staging.generation = harness.Fingerprint(stagingKey), 2
 	switch layout {
@@ -99,9 +107,20 @@ func newGossipWorld(t *testing.T, clusters [2]*acctest.Cluster, layout gossipLay
 		w.kubeconfigs[i] = cluster.Kubeconfig(t)
 	}
 	harness.EnvironmentAt(t, clusters[homeCluster], w.production.namespace).PutNamed(foreignSecret, "not gossip keys")
-	w.create(&w.production)
-	w.create(&w.staging)
+	w.create(&w.staging, stagingKey)
 	return w
+}
+
+// heal undoes the last case.
+func (w *gossipWorld) heal() {
+	if w.secrets() == w.healthy {
+		return
+	}
+	staging := w.at(w.staging).SecretNamed(w.staging.name)
+	staging.Data["keys"] = []byte(keyLines(stagingKey + retiredKey))
+	w.at(w.staging).Update(staging)
+	w.create(&w.production, productionKey)
+	w.healthy = w.secrets()
 }
 
 func (w *gossipWorld) must(err error) {
@@ -111,19 +130,56 @@ func (w *gossipWorld) must(err error) {
 	}
 }
 
-func (w *gossipWorld) create(system *gossipInputs) {
-	supply := fmt.Sprintf(`keys_wo = [file(%q)]`, backupName)
-	first := *system
-	first.pin, first.generation = harness.Fingerprint(retiredKey), 0
-	w.run(first, pinned, supply, "apply", "-auto-approve")
-	system.state, system.outdatedState = w.State(), w.State()
-	w.run(*system, pinned, fmt.Sprintf(`keys_wo = [file(%q), %q]`, backupName, harness.KeyLine(retiredKey)), "apply", "-auto-approve")
-	system.state = w.State()
-	env := harness.EnvironmentAt(w.T, w.clusters[system.cluster], system.namespace)
-	secret := env.SecretNamed(system.name)
+// create gives the system a new Secret and a new state.
+func (w *gossipWorld) create(system *gossipInputs, key string) {
+	w.in = *system
+	w.put(key) // the Secret may be missing
+	w.remove()
+	w.in.state, w.in.pin, w.in.generation = "", harness.Fingerprint(retiredKey), 0
+	w.supply(retiredKey)
+	w.apply()
+	system.outdatedState = w.in.state
+	w.in.pin, w.in.generation = system.pin, system.generation
+	w.supply(key + retiredKey)
+	w.apply()
+	system.state = w.in.state
+	secret := w.at(w.in).SecretNamed(system.name)
 	secret.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion: "external-secrets.io/v1", Kind: "ExternalSecret", Name: "gossip", UID: "owner", Controller: new(true)}}
-	env.Update(secret)
+	w.at(w.in).Update(secret)
+}
+
+func (w *gossipWorld) at(in gossipInputs) *harness.Environment {
+	return harness.EnvironmentAt(w.T, w.clusters[in.cluster], in.namespace)
+}
+
+func keyLines(letters string) (lines string) {
+	for _, letter := range letters {
+		lines += harness.KeyLine(string(letter))
+	}
+	return lines
+}
+
+// put, garble and remove change the Secret that the inputs name, outside Terraform.
+func (w *gossipWorld) put(letters string) { w.at(w.in).PutNamed(w.in.name, keyLines(letters)) }
+
+func (w *gossipWorld) garble() { w.at(w.in).PutNamed(w.in.name, "damaged") }
+
+func (w *gossipWorld) remove() {
+	secrets := w.clusters[w.in.cluster].Admin.CoreV1().Secrets(w.in.namespace)
+	w.must(secrets.Delete(w.T.Context(), w.in.name, metav1.DeleteOptions{}))
+}
+
+// restoreWithKubectl leaves the keys in an entry that is named after their file.
+func (w *gossipWorld) restoreWithKubectl() {
+	w.remove()
+	w.Write("gossip.key", keyLines(productionKey))
+	w.paste(fmt.Sprintf("kubectl -n %s create secret generic %s --from-file=gossip.key", w.in.namespace, w.in.name))
+}
+
+func (w *gossipWorld) supply(letters string) {
+	w.Write(backupName, keyLines(letters))
+	w.in.settings = fmt.Sprintf("keys_wo = [file(%q)]\n", backupName)
 }
 
 // secrets lists every Secret of both systems' namespaces with its version, which any write changes.
@@ -136,17 +192,9 @@ func (w *gossipWorld) secrets() (all string) {
 	return all
 }
 
-// writtenByOthers reports whether a program other than the provider wrote the Secret's keys last.
-func (w *gossipWorld) writtenByOthers(in gossipInputs) bool {
-	secret := harness.EnvironmentAt(w.T, w.clusters[in.cluster], in.namespace).SecretNamed(in.name)
-	return slices.ContainsFunc(secret.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
-		return strings.Contains(string(entry.FieldsV1.GetRawBytes()), `"f:keys"`) && !strings.Contains(entry.Manager, "billet")
-	})
-}
-
-func (w *gossipWorld) provider(in gossipInputs, guards gossipGuards) string {
+func (w *gossipWorld) provider(in gossipInputs) string {
 	allowed := "null"
-	if guards == pinnedWithClusterUID {
+	if in.guards == pinnedWithClusterUID {
 		system, err := w.clusters[in.allowedCluster].Admin.CoreV1().Namespaces().Get(w.T.Context(), metav1.NamespaceSystem, metav1.GetOptions{})
 		w.must(err)
 		allowed = fmt.Sprintf("[%q]", system.UID)
@@ -164,30 +212,25 @@ func (w *gossipWorld) useState(state string) {
 	}
 }
 
-// decryptBackup provides the backup that a message asks for: that of the pinned key.
-func (w *gossipWorld) decryptBackup(in gossipInputs) {
-	for _, letter := range []string{productionKey, stagingKey, retiredKey} {
-		if harness.Fingerprint(letter) == in.pin {
-			w.Write(backupName, harness.KeyLine(letter))
-		}
-	}
-}
-
-// run starts from the state in the inputs, and adds the settings to the resource.
-func (w *gossipWorld) run(in gossipInputs, guards gossipGuards, settings string, arguments ...string) []acctest.Diagnostic {
-	if guards != unguarded {
-		settings += fmt.Sprintf("\n  primary_key_fingerprint = %q", in.pin)
+func (w *gossipWorld) configure() {
+	in := w.in
+	if in.guards != unguarded {
+		in.settings += fmt.Sprintf("\n  primary_key_fingerprint = %q", in.pin)
 	}
 	w.useState(in.state)
-	w.decryptBackup(in)
-	w.Configure(w.provider(in, guards) + fmt.Sprintf(`resource "billet_memberlist_secret" "test" {
+	w.Configure(w.provider(in) + fmt.Sprintf(`resource "billet_memberlist_secret" "test" {
   namespace           = %q
   name                = %q
   deletion_policy     = "delete"
   rotate_when_changed = { generation = %d }
   %s
-}`, in.namespace, in.name, in.generation, settings))
-	return w.diagnostics(arguments...)
+}`, in.namespace, in.name, in.generation, in.settings))
+}
+
+func (w *gossipWorld) apply(flags ...string) {
+	w.configure()
+	w.Apply(0, flags...)
+	w.in.state = w.State()
 }
 
 // diagnostics runs Terraform, which may fail. An error comes first, and then any warning about a key.
@@ -205,9 +248,6 @@ func (w *gossipWorld) diagnostics(arguments ...string) []acctest.Diagnostic {
 		return 1
 	}
 	slices.SortStableFunc(found, func(a, b acctest.Diagnostic) int { return cmp.Compare(rank(a), rank(b)) })
-	if len(found) == 0 && arguments[0] == "plan" {
-		w.T.Fatalf("the plan has no diagnostic:\n%s", run.Output())
-	}
 	for _, d := range found {
 		if d.Severity == "error" && !strings.Contains(d.Detail, "Secret") && !strings.Contains(d.Detail, "cluster") {
 			w.T.Fatalf("the error is not the provider's: %+v", d)
@@ -216,13 +256,25 @@ func (w *gossipWorld) diagnostics(arguments ...string) []acctest.Diagnostic {
 	return found
 }
 
-// shell pastes a command, which may fail, while kubectl points at the cluster in the inputs.
-func (w *gossipWorld) shell(in gossipInputs, command string) {
-	w.decryptBackup(in)
-	shell := programs.Command(w.T, "bash", "-c", command)
-	shell.Dir = w.Path(".")
-	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.Path("."), "KUBECONFIG=" + w.kubeconfigs[in.cluster]}
-	if _, err := shell.CombinedOutput(); shell.ProcessState == nil {
-		w.T.Fatal(err)
+// paste puts printed lines where they belong: in the resource, or in a shell whose kubectl points at
+// the cluster in the inputs. The backup is already decrypted, so cat stands in for gpg.
+func (w *gossipWorld) paste(lines string) {
+	for line := range strings.Lines(lines) {
+		switch words := strings.Fields(line); {
+		case words[0] == "primary_key_fingerprint":
+			w.in.pin = strings.Trim(words[2], `"`)
+		case words[1] == "=":
+			w.in.settings += line + "\n"
+		case words[0] == "terraform":
+			w.Run(0, words[1:]...)
+			w.in.state = w.State()
+		default:
+			shell := programs.Command(w.T, "bash", "-c", "gpg() { cat "+backupName+"; }; "+line)
+			shell.Dir = w.Path(".")
+			shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.Path("."), "KUBECONFIG=" + w.kubeconfigs[w.in.cluster]}
+			if output, err := shell.CombinedOutput(); err != nil {
+				w.T.Fatalf("%s: %v\n%s", line, err, output)
+			}
+		}
 	}
 }

@@ -38,8 +38,8 @@ func (f facts) agentRows() []advice.Fact {
 	silent := as[*agents.SilentError](f.err)
 	named := silent.Silent
 	named.Names = named.Names[:min(2, len(named.Names))]
-	rows := f.rows(
-		row("Silent", fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named)))
+	rows := []advice.Fact{
+		row("Silent", fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named))}
 	if written := as[*unconfirmedError](f.err); written != nil {
 		return append(rows, row("Waited until", written.ending), row("Old key", written.change.Before),
 			row("New key", written.change.After))

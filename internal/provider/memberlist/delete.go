@@ -97,6 +97,5 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 // changedBeforeDestroy predicts the refusal that the delete would meet.
 func changedBeforeDestroy(state model, found keys.Observation) error {
 	return &keys.ObservedError{Found: found, Err: &keys.NotAcceptedError{
-		Identity: keys.Identity{AcceptedUID: state.uid(), LiveUID: found.UID},
-		Accepted: state.accepted(), Live: found.Primary()}}
+		Accepted: state.accepted(), Live: found.Primary(), Recreated: found.UID != state.uid()}}
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
-	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
@@ -64,9 +63,9 @@ func isUnreadable(err error) bool {
 func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
-			"argument, or grant this role:%s%s %s\n\nCause: %s",
+			"argument, or grant this role:%s%s %s\n\nCause: %s\n\nSteps: %s",
 		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, connection.NewClusterRemedy,
-		request)
+		request, report.GrantSection)
 }
 
 // diagnostics explains an error about the Secret.
@@ -117,14 +116,6 @@ func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
 	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
 }
 
-// refuse reports the message at the argument, or at the whole resource if the argument is "".
-func refuse(summary, argument string, m advice.Message) diag.Diagnostic {
-	if argument == "" {
-		return errorf(summary, "%s", m)
-	}
-	return errorAt(argument, summary, "%s", m)
-}
-
 // outcome says whether the failed call wrote anything.
 func outcome(err error) string {
 	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
@@ -167,8 +158,8 @@ func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagno
 	case request.Verb != "get":
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
-	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s",
-		a, report.Cause(err, "the API server")+connection.IfNewCluster(err), outcome(err), next, request)
+	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s%s",
+		a, report.Cause(err, "the API server"), outcome(err), next, request, connection.IfNewCluster(err))
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {

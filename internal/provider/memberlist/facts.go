@@ -6,10 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
 // facts is all that a refusal's situation and message depend on.
@@ -99,29 +102,32 @@ func splitAddress(id string) (server, clusterUID string) {
 	return server, clusterUID
 }
 
-// rows returns the rows that say where the run looked, followed by the given rows.
-func (f facts) rows(more ...advice.Fact) []advice.Fact {
-	return append([]advice.Fact{
+// refuse adds where the run looked to the facts. It reports the message at the argument, or at the
+// whole resource if the argument is "".
+func (f facts) refuse(summary, argument string, m advice.Message) diag.Diagnostic {
+	m.Facts = append([]advice.Fact{
 		row("Cluster", f.target), row("Last apply", f.lastServer), row("State's Secret", f.stateSecret),
 		row("Owner", f.found.Controller), row("Other entries", otherEntries(f.found)),
-	}, more...)
+	}, m.Facts...)
+	if argument == "" {
+		return report.Refusal(summary, m)
+	}
+	return errorAt(argument, summary, "%s", m)
 }
 
-// keyRows also compares the keys, and has every value that restore-key.sh needs.
+// keyRows compares the keys, and has every value that restore-key.sh needs.
 func (f facts) keyRows(more ...advice.Fact) []advice.Fact {
-	if errors.Is(f.err, keys.ErrInvalidSecret) {
+	switch {
+	case errors.Is(f.err, keys.ErrInvalidSecret):
 		more = append(more,
 			row("Problem", strings.TrimPrefix(f.err.Error(), keys.ErrInvalidSecret.Error()+": ")))
+	case is[*keys.GoneError](f.err):
+		more = append(more, row(consentAttribute, whyIneffective(f.allow, f.stateKey)),
+			row("allow_new_cluster", f.whyNotRebuilt))
 	}
-	return append(f.rows(row("UID", string(f.found.UID)),
+	return append([]advice.Fact{row("UID", string(f.found.UID)),
 		row("Live keys", strings.Join(f.found.Fingerprints, ", ")), row("State's key", f.stateKey),
-		row("Pin", f.pin), row("keys_wo", strings.Join(f.supplied, ", "))), more...)
-}
-
-// lossRows also say why a configured consent does not cover the lost key.
-func (f facts) lossRows() []advice.Fact {
-	return f.keyRows(row(consentAttribute, whyIneffective(f.allow, f.stateKey)),
-		row("allow_new_cluster", f.whyNotRebuilt))
+		row("Pin", f.pin), row("keys_wo", strings.Join(f.supplied, ", "))}, more...)
 }
 
 func whyIneffective(consent lifecycle.ConsentArgument, key string) string {
@@ -139,8 +145,8 @@ func (f facts) deleteRows() []advice.Fact {
 	if refused.By != "" {
 		writer = refused.By + " at " + timestamp(refused.At)
 	}
-	return f.rows(row("Live key", refused.Live), row("State's key", refused.Accepted),
-		row("Written by", writer))
+	return []advice.Fact{row("Live key", f.primary), row("State's key", refused.Accepted),
+		row("Written by", writer)}
 }
 
 func row(label, value string) advice.Fact { return advice.Fact{Label: label, Value: value} }

@@ -27,7 +27,7 @@ func firstCommand(t *testing.T, output, summary string) string {
 	if !found {
 		t.Fatalf("no error %q:\n%s", summary, output)
 	}
-	return harness.Pasted(t, detail, "")
+	return printed.Parse(detail).Line(t, "") + "\n"
 }
 
 // stored returns the Secret's keys entry, or "" if there is none.
@@ -121,7 +121,7 @@ func TestAccFirstLine_RestoresOnlyKeyInUse(t *testing.T) {
 			}
 			o.Configure(w.Config(labels + test.pin + line))
 			for backup, refusal := range map[string]string{
-				harness.KeyLine("r"): "keys_wo does not", harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
+				harness.KeyLine("r"): "keys_wo: " + harness.Fingerprint("r"), harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
 			} {
 				o.Write("keys.backup", backup)
 				if harness.Wants(t, o.Apply(harness.Refused), refusal); w.Secrets() != before {
@@ -138,22 +138,6 @@ func TestAccFirstLine_RestoresOnlyKeyInUse(t *testing.T) {
 			o.Plan(harness.Empty)
 			o.LeaksNothing([]byte(strings.Repeat(test.inUse, 32)))
 		})
-	}
-}
-
-// keys_wo restores only the key in use, and the pin allows only the earlier key. The two refusals
-// must not lead to each other.
-func TestAccFirstLine_LeadsOutOfOutdatedPin(t *testing.T) {
-	t.Parallel()
-	o, w := newOperator(t, pin("a"))
-	o.rotateElsewhere()
-	w.Remove()
-	o.Write("keys.backup", harness.KeyLine("c"))
-	supply := firstCommand(t, o.Plan(harness.Refused), "Memberlist Secret is missing")
-	o.Configure(w.Config(pin("a") + supply))
-	o.Configure(w.Config(firstCommand(t, o.Plan(harness.Refused), "Primary key does not match") + supply))
-	if o.Apply(0); stored(t, w) != harness.KeyLine("c") {
-		t.Error("the key in use was not restored")
 	}
 }
 
@@ -198,8 +182,8 @@ func TestAccFirstCommand_NoRestoreWithoutFingerprint(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	w.Put("damaged")
 	output := harness.NewSession(t, w.Config("")).Plan(harness.Refused)
-	harness.Wants(t, output, "Secret has invalid keys", "set primary_key_fingerprint")
-	harness.WantsNot(t, output, "kubectl")
+	harness.Wants(t, output, "Secret has invalid keys")
+	harness.WantsNot(t, output, restoreScript)
 }
 
 // The provider cannot tell an undo or a rotation away from a leaked key from an accident.
@@ -234,14 +218,10 @@ func TestAccFirstCommand_LeavesChangedKeyInPlace(t *testing.T) {
 		if writers, _ := o.shell(first); !regexp.MustCompile(`^20\S+Z \S+\n`).MatchString(writers) {
 			t.Errorf("%s: the command lists no writer: %q", situation, writers)
 		}
-		if situation == "recreated" { // a different cluster looks the same, so only the guide has the command
-			harness.WantsNot(t, output, restoreScript)
-			harness.Wants(t, output, strings.TrimSpace(pin("a")), overwriteHeading)
-			restore = o.commandFromGuide(output, "c")
-			continue
-		}
-		beforeRestore, _, _ := strings.Cut(output, harness.Pasted(t, output, restoreScript))
-		harness.Wants(t, beforeRestore, strings.TrimSpace(pin("a")))
+		message := printed.Parse(output)
+		_, restore, _ = strings.Cut(message.Section(t).CodeWith(restoreScript), "|")
+		restore = strings.NewReplacer(" - kube-system", " keys.backup "+w.Namespace,
+			"FINGERPRINT", message.Fact(t, "Pin"), "UID", message.Fact(t, "UID")).Replace(restore)
 	}
 	o.removeBackup()
 	o.restoresOnly("c", restore)

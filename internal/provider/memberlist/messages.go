@@ -49,37 +49,41 @@ func (f facts) message() diag.Diagnostic {
 		checkCluster = " First check the context and the workspace."
 	}
 	accept, giveUp := pinLine(f.primary), f.allow.Assignment(f.stateKey)
-	trigger := row("Trigger", f.triggerChange.String())
-	promoted := row(promoteAttribute, f.promote.Fingerprint)
+	trigger := []advice.Fact{row("Trigger", f.triggerChange.String())}
+	promoted := []advice.Fact{row(promoteAttribute, f.promote.Fingerprint)}
 
 	switch situationOf(f) {
 	case otherSecretHasData:
 		return f.refuseKey(advice.Message{
 			Finding: "This run names " + secret + ", but the state describes a different Secret. " + written,
-			Facts:   f.keyRows(),
 			First:   option{Text: "Correct the namespace, the name, the workspace or the variables."},
 			More:    "If you mean to move the resource", Section: otherPlaceSection})
 	case otherClusterHasData:
 		return f.refuseKey(advice.Message{
 			Finding: "This run found " + secret + " on a different API server than the last apply used. " +
 				written,
-			Facts: f.keyRows(),
 			First: option{Text: "Correct the context, the kubeconfig, the workspace or the variables."},
 			More:  "If the cluster has moved or was rebuilt", Section: otherPlaceSection})
 
 	case secretMissing:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " does not exist. " + written + checkCluster,
-			Facts:   f.lossRows(),
 			First: option{Text: "Do not restart the agents or antrea-controller, which restores the " +
 				"Secret. If the Secret stays missing, decrypt your newest backup and set:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
 			More: "To finish a destroy, add -refresh=false. Steps", Section: restoreSection})
+	case otherClusterIsEmpty:
+		return f.refuseKey(advice.Message{
+			Finding: secret + " holds no key, and this run reaches a different API server than the last " +
+				"apply. " + written + checkCluster,
+			First: option{Text: "Only if the cluster has moved, and its agents use the state's key, " +
+				"decrypt your newest backup and set:", Line: supplyBackup},
+			Second:  option{Text: "Only if the cluster was rebuilt, remove any pin and set:", Line: giveUp},
+			Section: restoreSection})
 	case secretEmptied:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. " + written + checkCluster,
-			Facts:   f.lossRows(),
 			First: option{Text: "Do not restart the agents or antrea-controller, which restores the key. " +
 				"If the key stays lost, decrypt your newest backup and set:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
@@ -89,7 +93,6 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and keys_wo does not contain the lost key. " + written +
 				checkCluster,
-			Facts: f.lossRows(),
 			First: option{Text: "If nobody has rotated since the last apply, give keys_wo a backup that " +
 				"holds the state's key, and run:", Line: planAgain},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
@@ -99,7 +102,6 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and keys_wo does not begin with the pinned key. " + written +
 				checkCluster,
-			Facts: f.keyRows(),
 			First: option{Text: "If this cluster's agents use the pinned key, give keys_wo a backup that " +
 				"begins with that key."},
 			Second: option{Text: "Only if this is a new or rebuilt cluster, remove the pin and any copied " +
@@ -108,7 +110,6 @@ func (f facts) message() diag.Diagnostic {
 	case pinRefusesNewKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the pin refuses a new key. " + written + checkCluster,
-			Facts:   f.keyRows(),
 			First: option{Text: "If this cluster's agents use the pinned key, decrypt its backup and set:",
 				Line: supplyBackup},
 			Second:  option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove the pin."},
@@ -116,7 +117,6 @@ func (f facts) message() diag.Diagnostic {
 	case pinNewerThanState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
-			Facts:   f.lossRows(),
 			First: option{Text: "If someone rotated this cluster's key and moved the pin, give keys_wo " +
 				"your newest backup, keep the pin, and set:", Line: giveUp},
 			Second: option{Text: "If the pin is wrong, give keys_wo a backup of the state's key, and set:",
@@ -125,7 +125,6 @@ func (f facts) message() diag.Diagnostic {
 	case pinOlderThanState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
-			Facts:   f.lossRows(),
 			First: option{Text: "If agents still use the state's key, give keys_wo its backup, and set:",
 				Line: pinLine(f.stateKey)},
 			Second: option{Text: "Only if someone has since made the pinned key the primary key, give " +
@@ -134,7 +133,6 @@ func (f facts) message() diag.Diagnostic {
 	case newClusterOrLoss:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and no state confirms the pin. " + written,
-			Facts:   f.keyRows(),
 			First: option{Text: "Check the workspace, the context, the namespace and the name. To see " +
 				"where agents run:", Line: "kubectl get pods --all-namespaces -l component=antrea-agent"},
 			Second: option{Text: "Only if this Secret held the pinned key, decrypt its backup and set:",
@@ -143,15 +141,13 @@ func (f facts) message() diag.Diagnostic {
 	case otherSecretIsEmpty:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the state describes a different Secret. " + written,
-			Facts:   f.keyRows(),
 			First:   option{Text: "Correct the namespace, the name, the workspace or the variables."},
 			Second: option{Text: "Only if you mean to move the pinned key here, decrypt its backup and set:",
 				Line: supplyBackup},
 			Section: otherPlaceSection})
 	case importIsEmpty:
-		return refuse("No key to import", "", advice.Message{
+		return f.refuse("No key to import", "", advice.Message{
 			Finding: secret + " holds no key. " + written,
-			Facts:   f.rows(),
 			First:   option{Text: "Check the import ID and the context."},
 			Second: option{Text: "Only if no agent uses a key, remove the import block or run terraform " +
 				"state rm. Apply then generates a key."},
@@ -160,7 +156,6 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " was imported or moved, and holds no key in the resource's cluster. " +
 				written,
-			Facts: f.keyRows(),
 			First: option{Text: "Check the context, the namespace and the name."},
 			Second: option{Text: "Only if this Secret has lost the key, point kubectl at this cluster, " +
 				"decrypt the key's backup, and run:", Line: f.restoreCommand(cmp.Or(f.stateKey, f.pin))},
@@ -168,7 +163,6 @@ func (f facts) message() diag.Diagnostic {
 	case unknownKeyLost:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the state has no fingerprint. " + written,
-			Facts:   f.rows(),
 			First:   option{Text: "Check the context, the namespace and the name."},
 			Second: option{Text: "Only if this Secret has lost its key, set primary_key_fingerprint to " +
 				"the key that agents use, and plan again."},
@@ -178,7 +172,6 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: "The primary key of " + secret + " has changed since this state was applied. " +
 				written + checkCluster,
-			Facts: f.keyRows(),
 			First: option{Text: "Point kubectl at this cluster, and find out who changed the key:",
 				Line: f.writersCommand()},
 			Second: option{Text: "After a rotation, an undo or a rebuild of the cluster, accept the live " +
@@ -187,7 +180,6 @@ func (f facts) message() diag.Diagnostic {
 	case previousKeyIsBack:
 		return f.refuseKey(advice.Message{
 			Finding: "The previous key is back in " + secret + ". " + written + checkCluster,
-			Facts:   f.keyRows(),
 			First: option{Text: "Point kubectl at this cluster, and find out who changed the key:",
 				Line: f.writersCommand()},
 			Second: option{Text: "After an undo, or a restore of etcd or Velero, accept the live key:",
@@ -196,31 +188,22 @@ func (f facts) message() diag.Diagnostic {
 	case pinnedKeyIsSecondary:
 		return f.refuseKey(advice.Message{
 			Finding: "The pinned key is a secondary key of " + secret + ". " + written + checkCluster,
-			Facts:   f.keyRows(row(promoteAttribute, whyIneffective(f.promote, f.pin))),
+			Facts:   []advice.Fact{row(promoteAttribute, whyIneffective(f.promote, f.pin))},
 			First: option{Text: "If the pin is out of date after a rotation or an undo, accept the live " +
 				"key:", Line: accept},
 			Second: option{Text: "Only if you mean to undo that change, and the pinned key has not " +
 				"leaked, keep the pin and set:", Line: f.promote.Assignment(f.pin)},
 			Section: otherKeySection})
-	case promotionNeedsAcceptedKey:
-		return f.refuseKey(advice.Message{
-			Finding: "The pinned key is a secondary key of " + secret + ". promote_key cannot demote the " +
-				"live key, which no apply has accepted. " + written + checkCluster,
-			Facts: f.keyRows(),
-			First: option{Text: "After a rotation or an undo, accept the live key:", Line: accept},
-			More:  "To promote the pinned key afterwards", Section: otherKeySection})
 	case pinNamesPreviousKey:
 		return f.refuseKey(advice.Message{
 			Finding: "The pin names the previous key of " + secret + ". An apply has since accepted the " +
 				"live key. " + written,
-			Facts: f.keyRows(),
 			First: option{Text: "If that change was a rotation or an undo, pin the live key:",
 				Line: accept},
 			More: "If the key was overwritten by mistake, put the pinned key back", Section: overwriteSection})
 	case pinNamesUnknownKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds the state's key, and only the pin differs. " + written,
-			Facts:   f.keyRows(),
 			First: option{Text: "Check the pin, the workspace and the variables. If the pin is mistyped, " +
 				"or out of date after a rotation, set:", Line: accept},
 			More: "If this cluster's agents should use the pinned key", Section: otherKeySection})
@@ -228,7 +211,6 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: "The primary key of " + secret + " is not the pinned key, and no state confirms " +
 				"either key. " + written,
-			Facts: f.keyRows(),
 			First: option{Text: "Check the workspace, the context, the namespace and the name."},
 			Second: option{Text: "If these are right, and the key was rotated or the pin is a different " +
 				"cluster's pin, accept the live key:", Line: accept},
@@ -237,7 +219,7 @@ func (f facts) message() diag.Diagnostic {
 	case pinRefusesRotation:
 		return f.refuseKey(advice.Message{
 			Finding: "A rotation would replace the pinned key of " + secret + ". " + written,
-			Facts:   f.keyRows(trigger),
+			Facts:   trigger,
 			First: option{Text: "To keep the key, check the variables, and set rotate_when_changed back " +
 				"to its last applied value."},
 			Second: option{Text: "To rotate, set keep_previous_key = true, remove " +
@@ -247,7 +229,7 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: "A rotation would replace the pinned key of " + secret + " with the first key of " +
 				"keys_wo. " + written,
-			Facts: f.keyRows(trigger),
+			Facts: trigger,
 			First: option{Text: "To keep the key, check the variables, and set rotate_when_changed back " +
 				"to its last applied value."},
 			Second: option{Text: "To rotate, set keep_previous_key = true, and remove " +
@@ -256,7 +238,7 @@ func (f facts) message() diag.Diagnostic {
 	case pinRefusesPromotion:
 		return f.refuseKey(advice.Message{
 			Finding: "promote_key and the pin name different keys for " + secret + ". " + written,
-			Facts:   f.keyRows(promoted),
+			Facts:   promoted,
 			First:   option{Text: "To keep the pinned key, check the variables, and remove promote_key."},
 			Second: option{Text: "If promote_key is right, move the pin too:",
 				Line: pinLine(f.promote.Fingerprint)},
@@ -265,7 +247,7 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: "The pinned key is a secondary key of " + secret + ". Reverting rotate_when_changed " +
 				"rotates again, which would discard the pinned key. " + written,
-			Facts: f.keyRows(trigger),
+			Facts: trigger,
 			First: option{Text: "To keep the live key, check the variables, set rotate_when_changed back " +
 				"to its last applied value, and set:", Line: accept},
 			More: "To return to the pinned key", Section: undoSection})
@@ -273,7 +255,7 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " does not hold the pinned key, and the requested rotation would not make " +
 				"that key the primary key. " + written,
-			Facts: f.keyRows(trigger),
+			Facts: trigger,
 			First: option{Text: "To keep the live key, check the variables, set rotate_when_changed back " +
 				"to its last applied value, and set:", Line: accept},
 			Second: option{Text: "To rotate to the pinned key, give keys_wo a backup that begins with " +
@@ -282,53 +264,50 @@ func (f facts) message() diag.Diagnostic {
 	case rotationHasNoNewKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " already holds the keys of keys_wo. " + written,
-			Facts:   f.keyRows(trigger),
+			Facts:   trigger,
 			First: option{Text: "To keep the key, check the variables, and set rotate_when_changed back " +
 				"to its last applied value."},
 			Second: option{Text: "To rotate, set keep_previous_key = true, and remove keys_wo or give it " +
 				"a new key."},
 			More: "If the rotation is already done", Section: noRotationSection})
 	case promotedKeyAbsent:
-		return refuse("Key to promote is not in the Secret", promoteAttribute, advice.Message{
+		return f.refuse("Key to promote is not in the Secret", promoteAttribute, advice.Message{
 			Finding: secret + " does not hold the key that promote_key names. " + written + checkCluster,
-			Facts:   f.keyRows(promoted),
+			Facts:   f.keyRows(promoted...),
 			First:   option{Text: "Remove promote_key, or name a key that the Secret holds."},
 			More:    "To return to a key from a backup", Section: undoSection})
 	case rotationWithPromotion:
-		return refuse("Cannot rotate and promote in one apply", promoteAttribute, advice.Message{
+		return f.refuse("Cannot rotate and promote in one apply", promoteAttribute, advice.Message{
 			Finding: "rotate_when_changed and promote_key request different primary keys for " + secret +
 				". " + written,
-			Facts: f.keyRows(promoted),
+			Facts: f.keyRows(promoted...),
 			First: option{Text: "To promote, set rotate_when_changed back to its last applied value. To " +
 				"rotate, remove promote_key."},
 			Second: option{Text: "To stage the new key as a secondary key, set keep_previous_key = true " +
 				"and:", Line: f.promote.Assignment(f.primary)},
 			Section: "key-rotation.md#rotate-in-stages"})
 	case rotationInReplacement:
-		return refuse("Cannot rotate and replace in one apply", rotateAttribute, advice.Message{
+		return f.refuse("Cannot rotate and replace in one apply", rotateAttribute, advice.Message{
 			Finding: "rotate_when_changed changed, but a replacement of the resource adopts the key of " +
 				secret + " and never rotates. " + written,
-			Facts:   f.rows(),
 			First:   option{Text: "To rotate, apply without -replace and replace_triggered_by."},
 			Section: noRotationSection})
 	case rotationPending:
-		return refuse("Cannot rotate and replace in one apply", rotateAttribute, advice.Message{
+		return f.refuse("Cannot rotate and replace in one apply", rotateAttribute, advice.Message{
 			Finding: "The replacement of the resource has adopted the key of " + secret + ". The old key " +
 				"is still in use, and the rotation stays pending.",
-			Facts: f.rows(),
 			First: option{Text: "To rotate, run terraform untaint on the resource, and apply without " +
 				"-replace and replace_triggered_by."},
 			Section: noRotationSection})
 	case rotationLost:
-		return refuse("Cannot rotate and replace in one apply", "", advice.Message{
+		return f.refuse("Cannot rotate and replace in one apply", "", advice.Message{
 			Finding: "The replacement of the resource has adopted the key of " + secret + ", and recorded " +
 				"the new rotate_when_changed. The old key is still in use.",
-			Facts: f.rows(),
 			First: option{Text: "To rotate, change rotate_when_changed once more, and apply without " +
 				"-replace and replace_triggered_by."},
 			Section: noRotationSection})
 	case agentsSilent:
-		return refuse("Antrea agents are silent", agentsAttribute, advice.Message{
+		return f.refuse("Antrea agents are silent", agentsAttribute, advice.Message{
 			Finding: "A silent agent may keep the old key of " + secret + ", so Egress IPs could have two " +
 				"owners. " + written + " The change stays pending.",
 			Facts: f.agentRows(),
@@ -336,7 +315,7 @@ func (f facts) message() diag.Diagnostic {
 				Line: f.heartbeatsCommand()},
 			More: "To postpone the change, or to leave out a stopped agent", Section: silentSection})
 	case agentsStaleWithUndo:
-		return refuse(agentsDidNotReport, agentsAttribute, advice.Message{
+		return f.refuse(agentsDidNotReport, agentsAttribute, advice.Message{
 			Finding: secret + " and the state have the new key. While an agent keeps the old key, Egress " +
 				"IPs can have two owners.",
 			Facts: f.agentRows(),
@@ -347,7 +326,7 @@ func (f facts) message() diag.Diagnostic {
 				Line: f.promote.Assignment(as[*unconfirmedError](f.err).change.Before)},
 			Section: staleSection})
 	case agentsStaleWithoutUndo:
-		return refuse(agentsDidNotReport, agentsAttribute, advice.Message{
+		return f.refuse(agentsDidNotReport, agentsAttribute, advice.Message{
 			Finding: secret + " and the state have the new key. While an agent keeps the old key, Egress " +
 				"IPs can have two owners.",
 			Facts: f.agentRows(),
@@ -358,7 +337,6 @@ func (f facts) message() diag.Diagnostic {
 	case invalidWithState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written + checkCluster,
-			Facts:   f.keyRows(),
 			First: option{Text: "Compare any pin with the state's key. If the pin and the state differ, " +
 				"the state's key may be retired, so follow the link."},
 			Second: option{Text: "Otherwise point kubectl at this cluster, decrypt your newest backup, " +
@@ -367,7 +345,6 @@ func (f facts) message() diag.Diagnostic {
 	case invalidWithPin:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,
-			Facts:   f.keyRows(),
 			First:   option{Text: "Check the workspace, the context, the namespace and the name."},
 			Second: option{Text: "Only if this Secret held the pinned key, point kubectl at this cluster, " +
 				"decrypt that key's backup, and run:", Line: f.restoreCommand(f.pin)},
@@ -375,7 +352,6 @@ func (f facts) message() diag.Diagnostic {
 	case invalidWithoutFingerprint:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,
-			Facts:   f.keyRows(),
 			First:   option{Text: "Check the workspace, the context, the namespace and the name."},
 			Second: option{Text: "Only if Antrea's agents read this Secret, restore a backup of the key " +
 				"that they use."},
@@ -384,85 +360,81 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. The pin and the state differ. " + written +
 				checkCluster,
-			Facts: f.keyRows(),
 			First: option{Text: "If someone rotated this cluster's key and moved the pin, restore the " +
 				"pinned key."},
 			Second:  option{Text: "If the pin is wrong, correct the pin, and plan again."},
 			Section: scriptSection})
 	case secretImmutable:
-		return refuse("Secret is immutable", "", advice.Message{
+		return f.refuse("Secret is immutable", "", advice.Message{
 			Finding: secret + " is immutable, so its keys cannot change. " + written,
-			Facts:   f.rows(),
 			First: option{Text: "To keep the keys, check the workspace and the variables, and revert the " +
 				"change."},
 			Second: option{Text: "To save the keys and recreate the Secret as mutable, point kubectl at " +
 				"this cluster, and run:", Line: f.restoreCommand(f.primary)},
 			More: "For the script", Section: scriptSection})
 	case deletingWithKey:
-		return refuse("Secret is being deleted", "", advice.Message{
+		return f.refuse("Secret is being deleted", "", advice.Message{
 			Finding: secret + " was marked for deletion at " + timestamp(f.found.Deleting) + ". " + written,
-			Facts:   f.rows(row("Finalizers", strings.Join(f.found.Finalizers, ", "))),
+			Facts:   []advice.Fact{row("Finalizers", strings.Join(f.found.Finalizers, ", "))},
 			First: option{Text: "If agents use the key, point kubectl at this cluster, and save the keys " +
 				"now. Once the Secret is gone, the same command restores the keys:",
 				Line: f.restoreCommand(f.primary)},
 			More: "For the script", Section: scriptSection})
 	case deletingWithoutKey:
-		return refuse("Secret is being deleted", "", advice.Message{
+		return f.refuse("Secret is being deleted", "", advice.Message{
 			Finding: secret + " was marked for deletion at " + timestamp(f.found.Deleting) + ", and holds " +
 				"no valid key. " + written,
-			Facts:   f.rows(row("Finalizers", strings.Join(f.found.Finalizers, ", "))),
+			Facts:   []advice.Fact{row("Finalizers", strings.Join(f.found.Finalizers, ", "))},
 			First:   option{Text: "Plan again after the deletion."},
 			Section: restoreSection})
 	case namespaceMissing:
-		return refuse("Namespace does not exist", "namespace", advice.Message{
+		return f.refuse("Namespace does not exist", "namespace", advice.Message{
 			Finding: "The namespace of " + secret + " does not exist. " + written,
-			Facts:   f.rows(),
 			First:   option{Text: "Check the namespace and the context."},
 			Second: option{Text: "If both are right, create the namespace, and make this resource depend " +
 				"on it."},
 			Section: planAgainSection})
 	case namespaceTerminating:
-		return refuse("Namespace is being terminated", "namespace", advice.Message{
+		return f.refuse("Namespace is being terminated", "namespace", advice.Message{
 			Finding: "The namespace of " + secret + " is being terminated. " + written,
-			Facts:   f.rows(),
 			First:   option{Text: "Wait until the namespace is gone, then recreate it."},
 			Section: planAgainSection})
 
 	case changedSincePlan:
-		return refuse("Secret changed since the plan", "", advice.Message{
+		return f.refuse("Secret changed since the plan", "", advice.Message{
 			Finding: secret + " is not as the plan showed. " + written + checkCluster,
-			Facts:   f.rows(row("Change", as[*keys.ChangedError](f.err).Error())),
+			Facts:   []advice.Fact{row("Change", as[*keys.ChangedError](f.err).Error())},
 			First: option{Text: "Review a new plan, without -refresh=false or -minimal-refresh:",
 				Line: planAgain},
 			Section: planAgainSection})
 	case otherKeySincePlan:
-		return refuse("Secret changed since the plan", "", advice.Message{
+		return f.refuse("Secret changed since the plan", "", advice.Message{
 			Finding: secret + " is not as the plan showed. " + written + checkCluster,
-			Facts:   f.rows(row("Change", as[*keys.ChangedError](f.err).Error())),
+			Facts:   []advice.Fact{row("Change", as[*keys.ChangedError](f.err).Error())},
 			First: option{Text: "Review a new plan, without -refresh=false or -minimal-refresh:",
 				Line: planAgain},
 			Second: option{Text: "If the cluster is unknown in every plan, and agents should use the live " +
 				"key, accept that key:", Line: accept},
 			Section: planAgainSection})
 	case lostBeforeAdoption:
-		return refuse("Secret changed since the plan", "", advice.Message{
+		return f.refuse("Secret changed since the plan", "", advice.Message{
 			Finding: secret + " has lost the key that the plan was to adopt. A rename without a moved " +
 				"block can delete the Secret. " + written,
-			Facts: f.rows(row("Change", as[*keys.ChangedError](f.err).Error())),
+			Facts: []advice.Fact{row("Change", as[*keys.ChangedError](f.err).Error())},
 			First: option{Text: "Do not apply again, which would generate a new key. Pin the lost key, " +
 				"and then restore that key:", Line: pinLine(as[*keys.ChangedError](f.err).Planned)},
 			Section: restoreSection})
 	case secondWriter:
-		return refuse("Secret changed since the plan", "", advice.Message{
+		return f.refuse("Secret changed since the plan", "", advice.Message{
 			Finding: "A different resource in this apply has a different key for " + secret + " at the " +
 				"same server address. " + written,
-			Facts:   f.rows(row("Change", as[*keys.ChangedError](f.err).Error())),
+			Facts:   []advice.Fact{row("Change", as[*keys.ChangedError](f.err).Error())},
 			First:   option{Text: lifecycle.IfTwoClusters},
 			Second:  option{Text: "Otherwise review a new plan:", Line: planAgain},
 			Section: planAgainSection})
 
 	case deleteFindsOtherKey:
-		return refuse("Cannot delete a Secret whose key changed", "", advice.Message{
+		return f.refuse("Cannot delete a Secret whose key changed", "", advice.Message{
 			Finding: secret + " holds a key that no apply has accepted, and agents may use that key. " +
 				written,
 			Facts: f.deleteRows(),
@@ -472,14 +444,14 @@ func (f facts) message() diag.Diagnostic {
 				"block:", Line: forget},
 			Section: destroySection})
 	case deleteFindsNoKey:
-		return refuse("Cannot delete a Secret whose key changed", "", advice.Message{
+		return f.refuse("Cannot delete a Secret whose key changed", "", advice.Message{
 			Finding: secret + " holds no key. " + written,
 			Facts:   f.deleteRows(),
 			First: option{Text: "To stop managing the Secret, run this before you remove the resource " +
 				"block:", Line: forget},
 			Section: destroySection})
 	case deleteFindsOtherSecret:
-		return refuse("Cannot delete a recreated Secret", "", advice.Message{
+		return f.refuse("Cannot delete a recreated Secret", "", advice.Message{
 			Finding: secret + " is not the Secret that this resource created. " + written + checkCluster,
 			Facts:   f.deleteRows(),
 			First: option{Text: "Run the command again with a refresh, which leaves the Secret in the " +
@@ -488,7 +460,7 @@ func (f facts) message() diag.Diagnostic {
 				"block:", Line: forget},
 			Section: destroySection})
 	case deleteLacksConnection:
-		return refuse(noConnectionToDelete, "kubernetes", advice.Message{
+		return f.refuse(noConnectionToDelete, "kubernetes", advice.Message{
 			Finding: "A destroy uses the last applied connection for " + secret + ", which does " +
 				"not work here. " + written,
 			First: option{Text: "To delete the Secret, apply a working connection first."},
@@ -496,7 +468,7 @@ func (f facts) message() diag.Diagnostic {
 				"block:", Line: forget},
 			Section: destroySection})
 	case deleteLacksCredentials:
-		return refuse(noCredentialsToDelete, "kubernetes", advice.Message{
+		return f.refuse(noCredentialsToDelete, "kubernetes", advice.Message{
 			Finding: "Terraform does not pass the write-only credentials for " + secret +
 				" to a destroy. " + written,
 			First: option{Text: "First apply deletion_policy = \"retain\", or authenticate by config_path " +
@@ -509,21 +481,24 @@ func (f facts) message() diag.Diagnostic {
 	return nil
 }
 
-// refuseKey takes the summary from the error, because several errors can lead to one situation.
+// refuseKey adds the keys to the facts. It takes the summary from the error, because several
+// errors can lead to one situation.
 func (f facts) refuseKey(m advice.Message) diag.Diagnostic {
+	m.Facts = f.keyRows(m.Facts...)
 	switch {
 	case is[*keys.PinnedError](f.err):
-		return refuse("Primary key does not match primary_key_fingerprint", "primary_key_fingerprint", m)
+		return f.refuse("Primary key does not match primary_key_fingerprint",
+			"primary_key_fingerprint", m)
 	case is[*keys.SameKeysError](f.err):
-		return refuse("Rotation has no new key", rotateAttribute, m)
+		return f.refuse("Rotation has no new key", rotateAttribute, m)
 	case is[*keys.NeverReadError](f.err):
-		return refuse("Moved or imported Secret has no key", "", m)
+		return f.refuse("Moved or imported Secret has no key", "", m)
 	case errors.Is(f.err, refusal{importedKeyLost}):
-		return refuse("Imported key is missing from the resource's cluster", "", m)
+		return f.refuse("Imported key is missing from the resource's cluster", "", m)
 	case errors.Is(f.err, keys.ErrInvalidSecret):
-		return refuse("Secret has invalid keys", "", m)
+		return f.refuse("Secret has invalid keys", "", m)
 	case f.found.UID == "":
-		return refuse("Memberlist Secret is missing", consentAttribute, m)
+		return f.refuse("Memberlist Secret is missing", consentAttribute, m)
 	}
-	return refuse("Memberlist Secret has lost its key", consentAttribute, m)
+	return f.refuse("Memberlist Secret has lost its key", consentAttribute, m)
 }

@@ -1,13 +1,14 @@
 package memberlist_test
 
 import (
+	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
-
-const ownerUndoes = `The owner "SealedSecret/gossip" would undo a restore`
 
 func TestAccOwner_IsNamedInEachRefusalUntilItsControlEnds(t *testing.T) {
 	t.Parallel()
@@ -21,26 +22,23 @@ func TestAccOwner_IsNamedInEachRefusalUntilItsControlEnds(t *testing.T) {
 	withoutState := harness.NewSession(t, i.env.Config(pin("a")))
 	for _, text := range []string{harness.KeyLine("b"), "garbled", ""} {
 		write(text)
-		harness.Wants(t, i.refusal(pin("a")), "Error: ", ownerUndoes, "--cascade=orphan")
-		if output := withoutState.Plan(harness.Refused); text == harness.KeyLine("b") { // offers no restore
-			harness.Wants(t, output, "Error: ", `Its owner is "SealedSecret/gossip"`, "If someone overwrote the key")
-		} else {
-			harness.Wants(t, output, "Error: ", ownerUndoes, "--cascade=orphan")
+		for _, output := range []string{i.refusal(pin("a")), withoutState.Plan(harness.Refused)} {
+			harness.Wants(t, printed.Parse(output).Fact(t, "Owner"), "SealedSecret/gossip")
+			printed.Parse(output).Section(t).Find("(?i)if.a.controller.owns")
 		}
 	}
-	harness.Wants(t, i.refusal(""), "has lost its key", ownerUndoes)
 
 	secret := i.env.Secret()
 	secret.OwnerReferences = nil
 	i.env.Update(secret)
 	output := i.refusal(pin("a"))
-	harness.WantsNot(t, output, "owner")
+	harness.WantsNot(t, output, "Owner:")
 	i.Write("keys.backup", harness.KeyLine("a"))
 	i.apply(pin("a") + firstCommand(t, output, "Memberlist Secret has lost its key"))
 	i.endsWith("a")
 }
 
-func TestAccWrongBackup_LeadsTheRefusal(t *testing.T) {
+func TestAccWrongBackup_IsNamedInTheRefusal(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, pin("a"))
 	restore := i.loseSecret("b")
@@ -48,7 +46,7 @@ func TestAccWrongBackup_LeadsTheRefusal(t *testing.T) {
 	for _, output := range []string{
 		i.refusal(restore), i.refusal(pin("c") + restore), i.refusal(pin("a") + restore), withoutState.Plan(harness.Refused),
 	} {
-		harness.Wants(t, output, "Error: ", "keys_wo does not", harness.Fingerprint("b"), "Secret "+i.env.Namespace)
+		harness.Wants(t, printed.Parse(output).Fact(t, "keys_wo"), harness.Fingerprint("b"))
 		if strings.Contains(output, "\n    keys_wo =") {
 			t.Errorf("the refusal advises the line that is already there:\n%s", output)
 		}
@@ -56,4 +54,26 @@ func TestAccWrongBackup_LeadsTheRefusal(t *testing.T) {
 	i.Write("keys.backup", harness.KeyLine("a"))
 	i.Apply(0)
 	i.endsWith("a")
+}
+
+func TestAccMemberlistSecret_DeniedCreateAdoptsConcurrentSecret(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.RecordingProxy.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.Method != http.MethodPost {
+			return false
+		}
+		if _, err := e.TryPut(keys.DefaultName, harness.KeyLine("b")); err != nil {
+			t.Error(err)
+		}
+		harness.Status(http.StatusForbidden, "Forbidden", "")(w, r)
+		return true
+	})
+	s := harness.NewSession(t, e.TestResource(ownContext(e)))
+	s.Apply(0)
+	state := s.Attributes(harness.SecretAddress)
+	if state["primary_key_fingerprint"] != harness.Fingerprint("b") || state["origin"] != "adopted" ||
+		harness.Wrote(e.RecordingProxy) != 1 {
+		t.Errorf("state %v after %d writes", state, harness.Wrote(e.RecordingProxy))
+	}
 }

@@ -2,11 +2,10 @@ package memberlist_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 )
 
 // Each test here follows a refusal of a pinned configuration to an empty plan.
@@ -14,7 +13,6 @@ import (
 const (
 	pinRefusal = "Primary key does not match"
 	keepsOld   = "keep_previous_key = true\n"
-	unpin      = "remove primary_key_fingerprint"
 )
 
 func (i incident) refusal(arguments string) string {
@@ -23,33 +21,13 @@ func (i incident) refusal(arguments string) string {
 	return i.Plan(harness.Refused)
 }
 
-// undoByGuide returns the arguments from the guide's section that the refusal cites.
-func undoByGuide(t *testing.T, refusal, letter string) string {
-	t.Helper()
-	harness.Wants(t, refusal, "the pin is what changed", "If this change is intended", `"Undo a rotation"`)
-	lines := manual.Guide(t, "key-rotation").Chapter("Undo a rotation").CodeWith("promote_key", "terraform")
-	return strings.ReplaceAll(lines, "FINGERPRINT", harness.Fingerprint(letter))
-}
-
-func TestAccPinRemedy_UndoesRevertedRotationAndRenewsSpentPromotion(t *testing.T) {
+func TestAccPinRemedy_RenewsSpentPromotion(t *testing.T) {
 	t.Parallel()
-	first, second := keepsOld+rotateAt("1"), keepsOld+rotateAt("2")
-	i := newIncident(t, first+pin("a"))
-	harness.Wants(t, i.refusal(second+pin("a")), unpin, "pin the new key and back it up")
-	i.apply(second + keysWO("b"))
-
-	output := i.refusal(first + pin("a"))
-	harness.Wants(t, output, "back to its last applied value")
-	harness.WantsNot(t, output, unpin)
-	i.Configure(i.env.Config(second + firstCommand(t, output, pinRefusal)))
-	i.endsWith("ba")
-	i.apply(second + undoByGuide(t, output, "a"))
-	i.endsWith("ab")
-
-	i.apply(second + undoByGuide(t, i.refusal(second+pin("b")), "b"))
-	output = i.refusal(second + pin("a") + promoteKey("a"))
-	harness.Wants(t, output, "promote_key is already spent", harness.Fingerprint("a")+"#2")
-	i.apply(second + pin("a") + firstCommand(t, output, pinRefusal))
+	i := newIncident(t, "")
+	i.env.Put(harness.KeyLine("b") + harness.KeyLine("a"))
+	i.apply(promoteKey("a"))
+	i.apply(promoteKey("b"))
+	i.apply(pin("a") + printed.Parse(i.refusal(pin("a")+promoteKey("a"))).Line(t, "#2"))
 	i.endsWith("ab")
 }
 
@@ -59,27 +37,10 @@ func TestAccPinRemedy_UndoWithWrongBackupKeepsPin(t *testing.T) {
 	i.apply(rotateAt("2") + keysWO("b"))
 	undo := keepsOld + rotateAt("3") + pin("a")
 	for backup, summary := range map[string]string{"r": pinRefusal, "b": "Rotation has no new key"} {
-		output := i.refusal(undo + keysWO(backup))
-		harness.Wants(t, output, summary, "keys_wo does not begin with the pinned key", "Keep the pin", `"Undo a rotation"`)
-		harness.WantsNot(t, output, unpin)
+		harness.Wants(t, i.refusal(undo+keysWO(backup)), summary, "keys_wo: "+harness.Fingerprint(backup), "#undo-a-rotation")
 	}
 	i.apply(undo + keysWO("a"))
 	i.endsWith("ab")
-}
-
-func TestAccPinRemedy_CopiedConfigurationGetsItsOwnKey(t *testing.T) {
-	t.Parallel()
-	w := harness.NewEnvironment(t)
-	i := incident{harness.NewSession(t, w.Config(pin("a"))), w}
-	output := i.Plan(harness.Refused)
-	harness.Wants(t, output, "the context", "a new cluster and a lost key", unpin, "pin the new key and back it up")
-	printed, status := operatorOf(i.Session, w).shell(firstCommand(t, output, pinRefusal))
-	if status != 0 || !strings.Contains(printed, "No resources found") {
-		t.Errorf("the first command ended with status %d: %s", status, printed)
-	}
-	i.apply("")
-	i.Configure(w.Config(harness.Pasted(t, i.refusal(pin("a")), "primary_key_fingerprint")))
-	i.Plan(harness.Empty)
 }
 
 func TestAccPinRemedy_RestoresKeyThatIsNewerThanState(t *testing.T) {
@@ -87,26 +48,13 @@ func TestAccPinRemedy_RestoresKeyThatIsNewerThanState(t *testing.T) {
 	i := newIncident(t, pin("a"))
 	i.env.Remove()
 	output := i.refusal(pin("b") + keysWO("ba"))
-	harness.Wants(t, output, "The pin and the state differ")
-	harness.WantsNot(t, output, "keys_wo does not")
 	restore := pin("b") + `keys_wo = [file("keys.backup")]` + "\n" + firstCommand(t, output, keyLost)
 	i.Write("keys.backup", harness.KeyLine("a"))
-	harness.Wants(t, i.refusal(restore), "keys_wo does not begin with the pinned key")
+	harness.Wants(t, i.refusal(restore), pinRefusal)
 	i.Write("keys.backup", harness.KeyLine("b")+harness.KeyLine("a"))
 	harness.Wants(t, i.apply(restore), "the old key is a secondary key")
 	i.apply(pin("b"))
 	i.endsWith("ba")
-}
-
-func TestAccPinRemedy_SaysThatPreviousKeyIsBack(t *testing.T) {
-	t.Parallel()
-	i := newIncident(t, rotateAt("1"))
-	i.apply(rotateAt("2") + keysWO("b") + pin("b"))
-	i.env.Put(harness.KeyLine("a"))
-	output := i.refusal(rotateAt("2") + pin("b"))
-	harness.Wants(t, output, "previous key is back", "undid", "etcd or Velero", "restart the agents", "had leaked, rotate again")
-	i.apply(rotateAt("2") + harness.Pasted(t, output, "primary_key_fingerprint"))
-	i.endsWith("a")
 }
 
 func TestAccPinRemedy_FinishesDestroyAndLeavesChangedKey(t *testing.T) {
@@ -118,8 +66,7 @@ func TestAccPinRemedy_FinishesDestroyAndLeavesChangedKey(t *testing.T) {
 			s := harness.NewSession(t, w.Config(pin("a")+keysWO("a")+fmt.Sprintf("deletion_policy = %q", policy)))
 			s.Apply(0)
 			changed := w.Put(harness.KeyLine("b"))
-			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), pinRefusal,
-				"To finish a destroy, run it again with -refresh=false")
+			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), pinRefusal)
 			if policy == "delete" {
 				harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve", "-refresh=false"), "terraform state rm")
 				s.Run(0, "state", "rm", harness.SecretAddress)

@@ -60,7 +60,7 @@ func (op *operation) observe(ctx context.Context) (keys.Observation, error) {
 // record stores a successful read.
 func (op *operation) record(live keys.Observation) error {
 	state, deleted := op.state, op.private.DeletedUID
-	switch uids := (keys.Identity{AcceptedUID: state.uid(), LiveUID: live.UID}); {
+	switch {
 	case !live.Exists && op.private.FirstRefresh && op.refresh() != lifecycle.ConnectionUnknown:
 		op.diags.Append(notToImport(op.subject()))
 		return errNotFound
@@ -68,7 +68,8 @@ func (op *operation) record(live keys.Observation) error {
 		return errNotFound // an interrupted destroy did delete the Secret
 	case live.Terminating():
 		op.diags.Append(beingDeleted(op.subject(), live))
-	case live.Exists && deletes(state) && (live.Primary() != state.accepted() || uids.Recreated()):
+	case live.Exists && deletes(state) &&
+		(live.Primary() != state.accepted() || live.UID != state.uid()):
 		// Terraform 1.9 to 1.11 plan a delete before the refresh. An error here would also stop a
 		// -refresh-only run.
 		if end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); end.Intent == claims.Delete {

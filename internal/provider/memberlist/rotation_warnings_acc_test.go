@@ -1,9 +1,12 @@
 package memberlist_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 func TestAccRotationWarning_SuggestsRequireHealthyAgentsOnlyWhereItHelps(t *testing.T) {
@@ -31,5 +34,54 @@ func TestAccRotationWarning_SuggestsRequireHealthyAgentsOnlyWhereItHelps(t *test
 		output := plan(undo)
 		harness.Wants(t, output, "This is an undo")
 		harness.WantsNot(t, output, advice)
+	}
+}
+
+func TestAccMemberlistSecret_RevertingTriggerWarnsOfKeyLoss(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	config := func(n int) string {
+		return w.Config(fmt.Sprintf("keep_previous_key = true\nrotate_when_changed = { n = %d }", n))
+	}
+	s := harness.NewSession(t, config(1))
+	s.Apply(0)
+	s.Configure(config(2))
+	s.Apply(0)
+	s.Configure(config(1))
+	harness.Wants(t, s.Plan(harness.Changes), "does not undo a rotation", "permanently",
+		harness.Fingerprint("a"), "Only promote_key")
+}
+
+func TestAccOutdatedState_SaysToRequestRotationAgain(t *testing.T) {
+	t.Parallel()
+	const guide = "If the key does not change"
+	manual.Guide(t, "key-rotation").Section(guide).Find("right cluster, and increase `generation` once more")
+	for summary, test := range map[string]struct {
+		recreates bool
+		advice    []string
+	}{
+		"Key was already rotated": {advice: []string{"If the live key must go", "change rotate_when_changed again"}},
+		// A different UID may be a healthy cluster behind a wrong context, so only the guide rotates again.
+		"Secret was recreated": {recreates: true, advice: []string{"check the context", "rotation does not happen", manual.Anchor(guide)}},
+	} {
+		t.Run(summary, func(t *testing.T) {
+			t.Parallel()
+			i := newIncident(t, rotateAt("1"))
+			outdated := i.State()
+			i.apply(rotateAt("2") + keysWO("b"))
+			if test.recreates {
+				i.env.Remove()
+				i.env.Put(harness.KeyLine("b"))
+			}
+			i.Write("terraform.tfstate", outdated)
+			harness.Wants(t, i.apply(rotateAt("3")), append([]string{summary}, test.advice...)...)
+			i.endsWith("b")
+			i.apply(rotateAt("4"))
+			if strings.Contains(stored(t, i.env), harness.KeyLine("b")) {
+				t.Error("the leaked key has stayed")
+			}
+			i.Plan(harness.Empty)
+		})
 	}
 }

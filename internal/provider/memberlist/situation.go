@@ -21,6 +21,7 @@ const (
 
 	// The Secret holds no key.
 	secretMissing
+	otherClusterIsEmpty
 	secretEmptied
 	backupLacksLostKey
 	backupLacksPinnedKey
@@ -37,7 +38,6 @@ const (
 	keyChanged
 	previousKeyIsBack
 	pinnedKeyIsSecondary
-	promotionNeedsAcceptedKey
 	pinNamesPreviousKey
 	pinNamesUnknownKey
 	pinWithoutState
@@ -109,7 +109,7 @@ func situationOf(f facts) situation {
 		return changeSituation(f)
 	case is[*keys.PromoteError](err):
 		return either(as[*keys.PromoteError](err).Rotation, rotationWithPromotion, promotedKeyAbsent)
-	case is[*keys.NotAcceptedError](err) && as[*keys.NotAcceptedError](err).Recreated():
+	case is[*keys.NotAcceptedError](err) && as[*keys.NotAcceptedError](err).Recreated:
 		return deleteFindsOtherSecret
 	case is[*keys.NotAcceptedError](err):
 		return either(f.primary == "", deleteFindsNoKey, deleteFindsOtherKey)
@@ -142,6 +142,8 @@ func lossSituation(f facts) situation {
 		return either(hasBackup, backupLacksPinnedKey, pinRefusesNewKey)
 	case hasBackup:
 		return backupLacksLostKey
+	case f.place == otherCluster:
+		return otherClusterIsEmpty
 	}
 	return either(f.found.UID == "", secretMissing, secretEmptied)
 }
@@ -165,8 +167,8 @@ func pinSituation(f facts) situation {
 		return either(len(f.supplied) > 0, pinRefusesSuppliedKey, pinRefusesRotation)
 	case rotates:
 		return either(isSecondary, rotationReverted, rotationMissesPin)
-	case isSecondary && !settings.Rotate:
-		return either(settings.Promote == f.pin, promotionNeedsAcceptedKey, pinnedKeyIsSecondary)
+	case isSecondary && !settings.Rotate && settings.Promote != f.pin:
+		return pinnedKeyIsSecondary
 	case f.primary == prior.Accepted:
 		return either(f.pin == prior.Previous, pinNamesPreviousKey, pinNamesUnknownKey)
 	}

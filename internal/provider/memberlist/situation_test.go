@@ -167,7 +167,7 @@ func (f *follower) follow(err error) {
 		config.KeysWO = backupOf("abc"[at : at+1])
 	}
 	switch situationOf(factsOf(f.subject(), err)) {
-	case secretMissing, secretEmptied, backupLacksLostKey:
+	case secretMissing, otherClusterIsEmpty, secretEmptied, backupLacksLostKey:
 		decrypt("State's key")
 	case backupLacksPinnedKey, pinRefusesNewKey, newClusterOrLoss, otherSecretIsEmpty:
 		decrypt("Pin")
@@ -381,7 +381,7 @@ func sampleRefusals(t *testing.T) map[situation]facts {
 		keyChanged:                plan(planCase{pin: "a", accepted: "a", live: "b", owned: true}),
 		previousKeyIsBack:         plan(planCase{pin: "b", accepted: "b", previous: "a", live: "a", recreated: true}),
 		pinnedKeyIsSecondary:      plan(planCase{pin: "a", accepted: "b", live: "ba", promote: "a", promoteAge: alreadySpent}),
-		promotionNeedsAcceptedKey: plan(planCase{pin: "a", accepted: "a", live: "ba", promote: "a", promoteAge: leftOver}),
+		otherClusterIsEmpty:       plan(planCase{pin: "a", accepted: "a", moved: true}),
 		pinNamesPreviousKey:       plan(planCase{pin: "a", accepted: "b", previous: "a", live: "b"}),
 		pinNamesUnknownKey:        plan(planCase{pin: "c", accepted: "a", live: "a"}),
 		pinWithoutState:           plan(planCase{pin: "a", live: "b"}),

@@ -10,6 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
+	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
@@ -87,7 +88,7 @@ func (s supply) decide(live keys.Observation, input keys.Input) (keys.Action, er
 
 // badKeys has no attribute path, because Terraform would print the source line and its key.
 func badKeys(err error) diag.Diagnostic {
-	return refuse("Invalid keys_wo", "", advice.Message{
+	return report.Refusal("Invalid keys_wo", advice.Message{
 		Finding: "keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes.",
 		Facts:   []advice.Fact{row("Problem", err.Error())},
 		First:   as[formError](err).form.remedy(),

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 )
@@ -241,4 +242,36 @@ func TestAccMemberlistSecret_InvalidKeysErrorNamesAcceptedKey(t *testing.T) {
 				"the last known key", restoreScript, harness.Fingerprint("a")),
 		}},
 	})
+}
+
+// The provider's plan during apply receives nothing from the first plan, so only Terraform can
+// detect that the keys have changed.
+func TestAccMemberlistSecret_RandomEphemeralKeysFailAsDocumented(t *testing.T) {
+	t.Parallel()
+	acctest.RequirePeers(t, acctest.PeerRandom)
+	w := harness.NewEnvironment(t)
+	s := harness.NewSession(t, w.Config("keys_wo = [ephemeral.random_bytes.k.base64]")+`
+ephemeral "random_bytes" "k" { length = 32 }`)
+	s.Run(0, "init")
+	harness.Wants(t, s.Apply(harness.Refused), "Provider produced inconsistent final plan",
+		"primary_key_fingerprint")
+	if created := w.Secrets(); created != "" {
+		t.Errorf("a Secret was created: %s", created)
+	}
+	s.Configure(w.Config(""))
+	s.Apply(0)
+}
+
+func TestAccMemberlistSecret_AcceptsKeysFile(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	s := harness.NewSession(t, w.Config(`keys_wo = [file("keys")]`))
+	s.Write("keys", harness.KeyLine("a")+"not base64\n")
+	harness.Wants(t, s.Plan(harness.Refused), "Invalid keys", "index 1")
+	s.Write("keys", " "+harness.KeyLine("a")+"\r\n"+harness.KeyLine("b"))
+	s.Apply(0)
+	if err := w.HoldsKeys("ab")(nil); err != nil {
+		t.Error(err)
+	}
+	s.Plan(harness.Empty)
 }

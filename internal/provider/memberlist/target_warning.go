@@ -49,8 +49,8 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 
 func firstKey(c change) string {
 	if c.supply.primary() == generated {
-		return " Apply generates a new key. If agents already use a key, restore that key instead." +
-			ifMisnamed(c.live)
+		return " Apply generates a new key. If agents already use a key, check the context, the " +
+			"namespace and the name, or restore that key." + ifMisnamed(c.live)
 	}
 	return " Apply writes key " + cmp.Or(keys.Primary(c.after()), "(not known before apply)") +
 		" from keys_wo." + ifMisnamed(c.live)

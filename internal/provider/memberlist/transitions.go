@@ -211,7 +211,7 @@ func (in instance) afterFailedDelete(err error) instance {
 	if failure.WritesOf(err).MayHaveWritten() {
 		in.private.DeletedUID = in.state.UID.ValueString()
 	}
-	if other, ok := errors.AsType[*keys.NotAcceptedError](err); ok && other.Recreated() {
+	if other, ok := errors.AsType[*keys.NotAcceptedError](err); ok && other.Recreated {
 		// Terraform may plan the next destroy before the refresh, and would then fail in the same way.
 		in.state.Origin = types.StringValue(originAdopted)
 	}

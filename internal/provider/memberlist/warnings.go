@@ -140,7 +140,7 @@ func importedFromOwnCluster(a subject, live keys.Observation) diag.Diagnostic {
 // changedOutside reports a primary key that the state has not accepted. The warning offers no
 // restore command, because the change may be a rotation away from a leaked key, or an undo.
 func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Diagnostic {
-	uids := keys.Identity{AcceptedUID: input.Prior.AcceptedUID, LiveUID: live.UID}
+	recreated := live.UID != "" && input.Prior.AcceptedUID != "" && live.UID != input.Prior.AcceptedUID
 	found := fmt.Sprintf(
 		"%s has primary key %s in place of %s. Apply accepts the live key and writes no key.",
 		a.inCluster(), live.Primary(), input.Prior.Accepted)
@@ -150,11 +150,11 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 			"find the writer, and how to restore the pinned key."
 		accepting = "Agents follow the Secret, so accepting is right after a rotation or an undo. "
 	)
-	promoted := input.Settings.Promote == live.Primary() && !uids.Recreated()
-	if uids.Recreated() {
+	promoted := input.Settings.Promote == live.Primary() && !recreated
+	if recreated {
 		found += fmt.Sprintf("\n\nThis is another cluster, or the Secret was recreated "+
 			"(UID %s, not %s). First check the context, the workspace and the variables.",
-			live.UID, uids.AcceptedUID)
+			live.UID, input.Prior.AcceptedUID)
 	}
 	if a.lastServer != "" {
 		found += " The last apply reached " + a.lastServer + " instead."
@@ -175,14 +175,14 @@ func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Dia
 				"restore, restart the agents, which may still use the newer key. If the live key had "+
 				"leaked, rotate again: this apply does not rotate, so change rotate_when_changed "+
 				"afterwards.\n\n%s", found, next)
-	case input.Settings.Rotate && !uids.Recreated():
+	case input.Settings.Rotate && !recreated:
 		return warningAt(rotateAttribute, "Key was already rotated",
 			"%s %s, or this state is out of date, so the key is not rotated again.\n\nIf the live key "+
 				"must go, as after a leak, change rotate_when_changed again after this apply.",
 			found, writer)
 	case promoted:
 		return warningAt(promoteAttribute, "Key was already promoted", "%s %s.", found, writer)
-	case !uids.Recreated():
+	case !recreated:
 		return warningAt("primary_key_fingerprint", "Key was rotated since the last apply",
 			"%s\n\n%s. %s", found, writer, accepting+next)
 	}

@@ -2,88 +2,18 @@ package memberlist_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 )
 
-// Each test here follows the advice of a message from an ordinary incident to an empty plan.
-
-// incident is a resource that has adopted the key a.
-type incident struct {
-	*harness.Session
-	env *harness.Environment
-}
-
-func newIncident(t *testing.T, arguments string) incident {
-	t.Helper()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	i := incident{harness.NewSession(t, w.Config(arguments)), w}
-	i.Apply(0)
-	return i
-}
-
-func (i incident) apply(arguments string) string {
-	i.T.Helper()
-	i.Configure(i.env.Config(arguments))
-	return i.Apply(0)
-}
-
-// loseSecret deletes the Secret, writes a backup of the keys, and returns the error's first line.
-func (i incident) loseSecret(backup string) string {
-	i.T.Helper()
-	i.env.Remove()
-	var lines strings.Builder
-	for _, letter := range backup {
-		lines.WriteString(harness.KeyLine(string(letter)))
-	}
-	i.Write("keys.backup", lines.String())
-	output := i.Plan(harness.Refused)
-	harness.Wants(i.T, output, "or a newer key if someone has rotated", "this instance only")
-	return "\n" + firstCommand(i.T, output, keyLost) + "\n"
-}
-
-func (i incident) endsWith(letters string) {
-	i.T.Helper()
-	must(i.T, i.env.HoldsKeys(letters)(nil))
-	i.Plan(harness.Empty)
-}
-
-func TestAccIncident_DestroyAfterSecretIsGone(t *testing.T) {
-	t.Parallel()
-	for _, policy := range []string{"retain", "delete"} {
-		t.Run(policy, func(t *testing.T) {
-			t.Parallel()
-			w := harness.NewEnvironment(t)
-			s := harness.NewSession(t, w.Config(fmt.Sprintf("deletion_policy = %q", policy)))
-			s.Apply(0)
-			w.Remove()
-			harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), keyLost,
-				"To finish a destroy, run it again with -refresh=false")
-			s.Run(0, "destroy", "-auto-approve", "-refresh=false")
-			harness.WantsNot(t, s.State(), "primary_key_fingerprint")
-		})
-	}
-}
-
-func TestAccIncident_RebuiltCluster(t *testing.T) {
-	t.Parallel()
-	i := newIncident(t, "")
-	i.env.Remove()
-	output := i.Plan(harness.Refused)
-	harness.Wants(t, output, "rebuilt cluster", "see allow_new_cluster")
-	i.apply(allowNew + harness.Pasted(t, output, "allow_replacing_key"))
-	if got := stored(t, i.env); got == "" || got == harness.KeyLine("a") {
-		t.Error("no new key was written")
-	}
-	i.Plan(harness.Empty)
-}
-
-func TestAccIncident_BackupIsNewerThanState(t *testing.T) {
+func TestAccRestore_BackupIsNewerThanState(t *testing.T) {
 	t.Parallel()
 	const retired = "Warning: Restored key may be a retired key"
 	i := newIncident(t, "")
@@ -96,7 +26,7 @@ func TestAccIncident_BackupIsNewerThanState(t *testing.T) {
 	i.endsWith("ba")
 }
 
-func TestAccIncident_OneInstanceOfFleetLosesKey(t *testing.T) {
+func TestAccRestore_OneInstanceOfFleetLosesKey(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	fleet := func(names, arguments string) string {
@@ -108,7 +38,7 @@ func TestAccIncident_OneInstanceOfFleetLosesKey(t *testing.T) {
 	must(t, w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Delete(t.Context(), "eu", metav1.DeleteOptions{}))
 	s.Write("keys.backup", harness.KeyLine("a"))
 	output := s.Plan(harness.Refused)
-	harness.Wants(t, output, `["eu"]`, "this instance only")
+	harness.Wants(t, output, `["eu"]`)
 	_, value, _ := strings.Cut(strings.TrimSpace(firstCommand(t, output, keyLost)), " = ")
 	s.Configure(fleet(`"eu", "us"`, `keys_wo = each.key == "eu" ? `+value+" : null"))
 	s.Apply(0)
@@ -121,7 +51,7 @@ func TestAccIncident_OneInstanceOfFleetLosesKey(t *testing.T) {
 	s.Plan(harness.Empty)
 }
 
-func TestAccIncident_RestoreLeavesPromotionPending(t *testing.T) {
+func TestAccRestore_LeavesPromotionPending(t *testing.T) {
 	t.Parallel()
 	const keep = "\nkeep_previous_key = true\n"
 	i := newIncident(t, rotateAt("1")+keep)
@@ -135,7 +65,7 @@ func TestAccIncident_RestoreLeavesPromotionPending(t *testing.T) {
 	i.endsWith("b")
 }
 
-func TestAccIncident_RestoreSpendsPromotionOfMissingKey(t *testing.T) {
+func TestAccRestore_SpendsPromotionOfMissingKey(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, "")
 	harness.Wants(t, i.apply(promoteKey("b")+i.loseSecret("a")), "promote_key is spent without effect")
@@ -143,7 +73,7 @@ func TestAccIncident_RestoreSpendsPromotionOfMissingKey(t *testing.T) {
 }
 
 // A promote_key that was left in the configuration must not undo another writer's rotation.
-func TestAccIncident_RestoreOfForeignKeySpendsPromotion(t *testing.T) {
+func TestAccRestore_OfForeignKeySpendsPromotion(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, promoteKey("a"))
 	i.env.Put(harness.KeyLine("c") + harness.KeyLine("a"))
@@ -152,7 +82,7 @@ func TestAccIncident_RestoreOfForeignKeySpendsPromotion(t *testing.T) {
 	i.endsWith("ca")
 }
 
-func TestAccIncident_ClusterRestoreBringsPreviousKeyBack(t *testing.T) {
+func TestAccRestore_ClusterRestoreBringsPreviousKeyBack(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*harness.Environment){
 		"etcd keeps the UID": func(*harness.Environment) {}, "Velero recreates": (*harness.Environment).Remove,
@@ -172,7 +102,7 @@ func TestAccIncident_ClusterRestoreBringsPreviousKeyBack(t *testing.T) {
 	}
 }
 
-func TestAccIncident_PinnedBackupIsNewerThanState(t *testing.T) {
+func TestAccRestore_PinnedBackupIsNewerThanState(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, pin("a"))
 	i.env.Remove()
@@ -183,21 +113,7 @@ func TestAccIncident_PinnedBackupIsNewerThanState(t *testing.T) {
 	i.endsWith("ba")
 }
 
-func TestAccIncident_ControllerGeneratesKeyBeforePinnedRestore(t *testing.T) {
-	t.Parallel()
-	i := newIncident(t, pin("a"))
-	i.env.Remove()
-	i.env.Put(harness.KeyLine("n"))
-	i.Configure(i.env.Config(pin("a") + keysWO("a")))
-	output := i.Plan(harness.Refused)
-	harness.Wants(t, output, "if a restarted antrea-controller replaced a lost key, accept the live key")
-	output = i.apply(harness.Pasted(t, output, "primary_key_fingerprint") + "\n" + keysWO("a"))
-	harness.Wants(t, output, "keys_wo was not used")
-	i.Configure(i.env.Config(pin("n")))
-	i.endsWith("n")
-}
-
-func TestAccIncident_ControllerGeneratesKeyBeforeRestore(t *testing.T) {
+func TestAccRestore_ControllerGeneratesKeyBeforeRestore(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, "")
 	line := i.loseSecret("a")
@@ -205,4 +121,53 @@ func TestAccIncident_ControllerGeneratesKeyBeforeRestore(t *testing.T) {
 	harness.Wants(t, i.apply(line), "Secret was recreated with a different key", "keys_wo was not used", "remove or update keys_wo")
 	i.Configure(i.env.Config(""))
 	i.endsWith("n")
+}
+
+func TestAccIgnoredSettings_AreNamedAndWorkOnceUnignored(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ ignored, marker string }{
+		{"all", "keys_wo"}, {"all", "allow_replacing_key"}, {"[allow_replacing_key]", "allow_replacing_key"},
+	} {
+		t.Run(test.ignored+"/"+test.marker, func(t *testing.T) {
+			t.Parallel()
+			ignore := "lifecycle { ignore_changes = " + test.ignored + " }\n"
+			i := newIncident(t, ignore)
+			i.env.Remove()
+			i.Write("keys.backup", harness.KeyLine("a"))
+			line := harness.Pasted(t, i.refusal(ignore), test.marker)
+			printed.Parse(i.refusal(ignore + line)).Section(t).Find("ignore_changes")
+			i.apply(line)
+			if restored := stored(t, i.env) == harness.KeyLine("a"); restored != (test.marker == "keys_wo") {
+				t.Errorf("restored is %t after an apply of %s", restored, line)
+			}
+			i.Configure(i.env.Config(ignore))
+			i.Plan(harness.Empty)
+		})
+	}
+}
+
+// The Secret disappears after the plan during apply, so only the create itself can report the loss.
+func TestAccLostDuringAdoption_SaysToRestoreBeforeNextApply(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	e.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, e.TestResource(ownContext(e)))
+	s.Plan(harness.Changes)
+	var reads atomic.Int32
+	e.RecordingProxy.Intercept(func(http.ResponseWriter, *http.Request) bool {
+		if reads.Add(1) == 2 {
+			e.Remove()
+		}
+		return false
+	})
+	output := s.ApplySaved(harness.Refused)
+	harness.Wants(t, output, "Secret changed since the plan")
+	pinned := ownContext(e) + "\n" + harness.Pasted(t, output, "primary_key_fingerprint")
+	s.Configure(e.TestResource(pinned))
+	s.Write("keys.backup", harness.KeyLine("a"))
+	s.Configure(e.TestResource(pinned + harness.Pasted(t, s.Plan(harness.Refused), "keys_wo")))
+	s.Apply(0)
+	s.Configure(e.TestResource(pinned))
+	must(t, e.HoldsKeys("a")(nil))
+	s.Plan(harness.Empty)
 }

@@ -1,0 +1,80 @@
+package memberlist_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+)
+
+// tearDownAsPrinted runs the indented command with the verb, which must remove the resource.
+func tearDownAsPrinted(t *testing.T, s *harness.Session, output, verb string, flags ...string) {
+	t.Helper()
+	command := strings.ReplaceAll(printed.Parse(output).Line(t, "terraform "+verb), "ADDRESS", harness.SecretAddress)
+	s.Run(0, append(strings.Fields(command)[1:], flags...)...)
+	if strings.Contains(s.State(), harness.SecretResource) {
+		t.Error("the resource is still in state")
+	}
+}
+
+func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) {
+	t.Parallel()
+	for _, policy := range []string{"", deletePolicy} {
+		w := harness.NewEnvironment(t)
+		s := harness.NewSession(t, w.Config(policy))
+		s.Apply(0)
+		w.Remove()
+		harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), keyLost, "-refresh=false")
+		command := manual.Guide(t, "key-repair").Section("Finish a destroy").Find("The Secret is gone.*`(terraform .*)`")
+		tearDownAsPrinted(t, s, paste.Block(command), "destroy", "-auto-approve")
+	}
+}
+
+func TestAccMemberlistSecret_PrintedTeardownWorksWithoutCluster(t *testing.T) {
+	t.Parallel()
+	for verb, arguments := range map[string]string{"apply": "", "destroy": allowNew, "state": deletePolicy} {
+		t.Run(verb, func(t *testing.T) {
+			t.Parallel()
+			e := harness.NewEndpoint(t)
+			e.Account.AllowClusterIDRead(t)
+			s := harness.NewSession(t, e.TestResource(arguments+ownContext(e)))
+			s.Apply(0)
+			shutDown(e.RecordingProxy)
+			s.Plan(harness.Changes, "-refresh-only") // a drift check must not pass
+			output := s.Plan(harness.Refused)
+			if verb != "destroy" {
+				s.Configure("")
+			}
+			if verb == "state" {
+				tearDownAsPrinted(t, s, output, verb)
+			} else {
+				tearDownAsPrinted(t, s, output, verb, "-auto-approve")
+			}
+		})
+	}
+}
+
+func TestAccLostTunnel_NamesProxyAndFinishesDestroy(t *testing.T) {
+	t.Parallel()
+	for _, scheme := range []string{"http", "socks5"} {
+		t.Run(scheme, func(t *testing.T) {
+			t.Parallel()
+			i := newIncident(t, "")
+			tunnel := httptest.NewServer(http.NotFoundHandler())
+			tunnel.Close()
+			proxy := url.URL{Scheme: scheme, Host: tunnel.Listener.Addr().String()}
+			i.Configure(strings.Replace(i.env.Config(""), "config_path", fmt.Sprintf("proxy_url = %q, config_path", &proxy), 1))
+			output := i.Run(harness.Refused, "destroy", "-auto-approve")
+			harness.Wants(t, output, "Check the proxy and its URL", "gone for good")
+			i.Run(0, append(strings.Fields(harness.Pasted(t, output, "terraform destroy"))[1:], "-auto-approve")...)
+			harness.WantsNot(t, i.State(), "primary_key_fingerprint")
+		})
+	}
+}
