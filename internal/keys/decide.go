@@ -61,9 +61,9 @@ func decideExisting(observed Observation, supplied []string, in Input) (Action, 
 	case (accepted == found || undoes) && settings.Promote != "" && settings.Promote != found:
 		return decidePromotion(observed, in)
 	case !settings.allowsPrimary(found):
-		return Keep, &PinnedError{Pinned: settings.Pinned, Live: found}
+		return Keep, &PinnedError{Pinned: settings.Pinned}
 	case accepted == "" && settings.Promote != "" && !holdsPromoted:
-		return Keep, &PromoteError{Promote: settings.Promote, Live: observed.Fingerprints}
+		return Keep, &PromoteError{Promote: settings.Promote}
 	case accepted == "":
 		return Adopt, nil
 	case accepted != found:
@@ -86,7 +86,7 @@ func decideRotation(observed Observation, supplied []string, in Input) (Action, 
 	case settings.Promote == found && settings.KeepPrevious:
 		action = Append
 	default:
-		return Keep, &PromoteError{Promote: settings.Promote, Live: observed.Fingerprints, Rotation: true}
+		return Keep, &PromoteError{Promote: settings.Promote, Rotation: true}
 	}
 	after := Arrange(action, observed.Fingerprints, supplied, in)
 	// Such a rotation would only remove the keys that KeepPrevious is meant to keep.
@@ -94,9 +94,9 @@ func decideRotation(observed Observation, supplied []string, in Input) (Action, 
 		len(Without(supplied, observed.Fingerprints)) == 0
 	switch {
 	case slices.Equal(observed.Fingerprints, after) || bringsNoKey:
-		return Keep, &SameKeysError{Live: found}
+		return Keep, &SameKeysError{}
 	case !settings.allowsPrimary(Primary(after)):
-		return Keep, &PinnedError{Pinned: settings.Pinned, Live: found, Rotation: true}
+		return Keep, &PinnedError{Pinned: settings.Pinned, Rotation: true}
 	}
 	return action, nil
 }
@@ -105,9 +105,9 @@ func decidePromotion(observed Observation, in Input) (Action, error) {
 	settings := in.Settings
 	switch {
 	case !slices.Contains(observed.Fingerprints, settings.Promote):
-		return Keep, &PromoteError{Promote: settings.Promote, Live: observed.Fingerprints}
+		return Keep, &PromoteError{Promote: settings.Promote}
 	case !settings.allowsPrimary(settings.Promote):
-		return Keep, &PinnedError{Pinned: settings.Pinned, Live: observed.Primary(), Promote: settings.Promote}
+		return Keep, &PinnedError{Pinned: settings.Pinned, Promote: settings.Promote}
 	}
 	return Promote, nil
 }
@@ -122,7 +122,7 @@ func decideMissing(observed Observation, supplied []string, in Input) (Action, e
 	var action Action
 	switch {
 	case in.Prior.NeverRead:
-		return Keep, &NeverReadError{Namespace: observed.Namespace, Name: observed.Name}
+		return Keep, &NeverReadError{}
 	case lost == "":
 		action = Provide
 	case lost == offered:

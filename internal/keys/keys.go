@@ -112,7 +112,7 @@ func checkRestored(restored Observation, in Input) error {
 	primary := restored.Primary()
 	switch {
 	case !in.Settings.allowsPrimary(primary):
-		return &ObservedError{&PinnedError{Pinned: in.Settings.Pinned, Live: primary}, restored, &in}
+		return &ObservedError{&PinnedError{Pinned: in.Settings.Pinned}, restored, &in}
 	case in.Reviewed.Primary != "" && in.Reviewed.Primary != primary:
 		return &ObservedError{&ChangedError{Planned: in.Reviewed.Primary, Live: primary}, restored, &in}
 	}

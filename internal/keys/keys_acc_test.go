@@ -137,7 +137,7 @@ func TestDeleteAccepted_HonorsRealPreconditionsAndFinalizers(t *testing.T) {
 		s.Data["keys"] = keys.FormatKeys([][]byte{[]byte("0123456789abcdef")})
 	})
 	var refusal *keys.NotAcceptedError
-	if _, err := remove(); !errors.As(err, &refusal) || refusal.By != "kubectl-edit" || refusal.LiveUID == "" || refusal.LiveUID != refusal.AcceptedUID {
+	if _, err := remove(); !errors.As(err, &refusal) || refusal.By != "kubectl-edit" || refusal.Recreated {
 		t.Errorf("rotated: %v", err)
 	}
 	edit("kubectl-edit", func(s *corev1.Secret) {

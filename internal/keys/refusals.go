@@ -21,8 +21,6 @@ func (e *ObservedError) Unwrap() error { return e.Err }
 // PinnedError refuses a primary key that is not the pinned key.
 type PinnedError struct {
 	Pinned string
-	// Live is the Secret's primary key. It is "" if the Secret has none and the pinned key is not supplied.
-	Live string
 	// Rotation is true if a rotation would bring the refused key.
 	Rotation bool
 	// Promote is the refused key, if that key was to be promoted.
@@ -36,29 +34,21 @@ func (e *PinnedError) Error() string {
 // GoneError refuses to write a new key in place of a lost key, which agents still use.
 type GoneError struct{ Accepted string }
 
-func (e *GoneError) Error() string {
-	return "the key is gone; the last accepted primary key is " + e.Accepted
-}
+func (e *GoneError) Error() string { return "the key " + e.Accepted + " is gone" }
 
 // SameKeysError refuses a rotation to the keys that the Secret already holds.
-type SameKeysError struct{ Live string }
+type SameKeysError struct{}
 
-func (e *SameKeysError) Error() string {
-	return fmt.Sprintf("the keys to rotate to are those in the Secret, with the primary key %s", e.Live)
-}
+func (*SameKeysError) Error() string { return "the Secret already holds the keys to rotate to" }
 
 // NeverReadError refuses to write a key to an empty Secret whose earlier key was never read.
-type NeverReadError struct{ Namespace, Name string }
+type NeverReadError struct{}
 
-func (e *NeverReadError) Error() string {
-	return fmt.Sprintf("no key of the Secret %s/%s was ever seen, and it has none now", e.Namespace, e.Name)
-}
+func (*NeverReadError) Error() string { return "the Secret holds no key, and no key was ever read" }
 
 // PromoteError refuses to promote a key that is not in the Secret.
 type PromoteError struct {
 	Promote string
-	// Live lists the Secret's keys in order.
-	Live []string
 	// Rotation is true if a rotation was also requested, and would make a different key the primary key.
 	Rotation bool
 }

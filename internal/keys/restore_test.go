@@ -30,7 +30,7 @@ func TestEnsureSecret_RestoresKeysDeletedByAReplacement(t *testing.T) {
 		"accepted":              {nil, Input{Prior: Prior{Accepted: w}}, CreatedSecret, nil},
 		// The keys are restored despite the error, because no other copy exists.
 		"not as planned": {nil, Input{Reviewed: Reviewed{Primary: x}}, CreatedSecret, &ChangedError{Planned: x, Live: w}},
-		"not as pinned":  {nil, Input{Settings: Settings{Pinned: x}}, CreatedSecret, &PinnedError{Pinned: x, Live: w}},
+		"not as pinned":  {nil, Input{Settings: Settings{Pinned: x}}, CreatedSecret, &PinnedError{Pinned: x}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newWriting(test.before)

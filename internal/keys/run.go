@@ -144,7 +144,7 @@ func (r *restorer) catchUp(current snapshot) error {
 	case !shown && time.Since(r.waitingSince) < watchPatience:
 		return errWatchBehind
 	case r.keys.Empty():
-		return &NeverReadError{Namespace: r.provisioner.namespace, Name: r.provisioner.name}
+		return &NeverReadError{}
 	}
 	return nil
 }

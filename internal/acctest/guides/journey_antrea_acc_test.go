@@ -166,11 +166,11 @@ func (j antreaJourney) backUp() {
 // restore follows the restore guide for a resource with the arguments, and returns apply's output.
 func (j antreaJourney) restore(arguments string) string {
 	j.T.Helper()
-	j.paste(0, "backup", restoreHeading, "gpg --output")
-	j.set(arguments + guideBlock(j.T, "backup", restoreHeading, "terraform"))
-	printed := j.paste(0, "backup", restoreHeading, "terraform apply")
+	j.paste(0, "key-repair", restoreHeading, "gpg --output")
+	j.set(arguments + guideBlock(j.T, "key-repair", restoreHeading, "terraform"))
+	printed := j.paste(0, "key-repair", restoreHeading, "terraform apply")
 	j.set(arguments)
-	j.paste(0, "backup", restoreHeading, "rm keys.backup")
+	j.paste(0, "key-repair", restoreHeading, "rm keys.backup")
 	return printed
 }
 
@@ -237,12 +237,12 @@ func TestAccJourney_KeepsGossipKeyPinnedFromSetUpToTeardown(t *testing.T) {
 	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal, rotated, harness.Fingerprint("a"))
 
 	j.env.Remove()
-	j.wantShown(j.restore(second+j.pin(rotated)), "backup", restoreHeading, rotated)
+	j.wantShown(j.restore(second+j.pin(rotated)), "key-repair", restoreHeading, rotated)
 	j.wantKeys(rotated, old)
 
 	j.loseState()
 	j.env.Remove()
-	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal, "it holds no key")
+	harness.Wants(t, j.checkDrift(harness.Refused), pinRefusal, "keys_wo =")
 	harness.Wants(t, j.restore(second+j.pin(rotated)), "1 added", rotated)
 	j.wantKeys(rotated, old)
 
@@ -288,7 +288,7 @@ func TestAccJourney_GivesSecondClusterItsOwnKeyPinAndBackup(t *testing.T) {
 	inStaging(0, "backup", "Back up the gossip key", "--encrypt")
 	inStaging(harness.Empty, "antrea", "Check for drift", "terraform plan")
 
-	inStaging(0, "backup", restoreHeading, "gpg --output")
+	inStaging(0, "key-repair", restoreHeading, "gpg --output")
 	backup := j.shell(0, "cat ../staging/keys.backup")
 	if strings.TrimSpace(backup) != strings.TrimSpace(string(staging.Secret().Data["keys"])) {
 		t.Error("the backup in staging's directory does not hold staging's key")

@@ -48,7 +48,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	both := harness.KeyLine("a") + harness.KeyLine("b")
 	w.Put("\n" + both) // Antrea skips blank lines.
-	config := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"),
+	config := strings.Replace(guideBlock(t, "key-repair", variableHeading, "terraform"),
 		"  keys_wo", fmt.Sprintf("  namespace = %q\n  keys_wo", w.Namespace), 1)
 	pinning := func(letter string) string {
 		return w.Kube() + strings.Replace(config, "FINGERPRINT", harness.Fingerprint(letter), 1)
@@ -69,16 +69,13 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	s.Write("ops.asc", recipient.publicKey)
 	fingerprint := guideRecipe(t, "take-over", "Antrea")
 	backup := guideRecipe(t, "backup", "Back up the gossip key")
-	restore := guideRecipe(t, "backup", variableHeading)
+	restore := guideRecipe(t, "key-repair", variableHeading)
 	s.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
-	script := strings.ReplaceAll(guideRecipe(t, "backup", "When keys_wo cannot restore the key"),
-		"FINGERPRINT", harness.Fingerprint("a"))
+	script := strings.ReplaceAll(guideRecipe(t, "key-repair", "When keys_wo cannot restore the key"),
+		"FINGERPRINT UID", harness.Fingerprint("a"))
 
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))
 	harness.Wants(t, run(0, backup), "Saved the key "+harness.Fingerprint("a")+" of the context test")
-	// The repair of an overwritten key runs the backup outside the Terraform directory.
-	harness.Wants(t, run(0, "mkdir live && cp ops.asc live && cd live\n"+backup+"\nls"),
-		"Saved the key "+harness.Fingerprint("a"), "antrea-memberlist-keys.gpg")
 	// Without a usable public key, the backup fails and the previous backup stays.
 	for _, losePublicKey := range []string{"echo >ops.asc", "rm ops.asc"} {
 		harness.WantsNot(t, run(2, losePublicKey+"\n"+backup), "Saved")
@@ -104,7 +101,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	s.Configure(pinning("c"))
 	s.Apply(0)
 	w.Remove()
-	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo does not contain the lost key")
+	harness.Wants(t, runWith(recipient.keyring, 1, restore), "keys_wo: "+harness.Fingerprint("a"))
 	if w.Secrets() != "" {
 		t.Error("the backup from before the rotation was restored")
 	}

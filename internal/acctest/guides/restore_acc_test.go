@@ -68,16 +68,16 @@ func TestAccRestoreGuide_StepsUseTheErrorsLine(t *testing.T) {
 	t.Parallel()
 	l := loseKey(t)
 	l.shell(0, "rm secret.yaml secret.json encoded") // LeaksNothing searches the directory
-	line := guideBlock(t, "backup", restoreHeading, "terraform")
+	line := guideBlock(t, "key-repair", restoreHeading, "terraform")
 	harness.Wants(t, l.Plan(harness.Refused), strings.TrimSpace(line))
-	l.shell(0, printedBlock(t, "backup", restoreHeading, "gpg --output"))
+	l.shell(0, printedBlock(t, "key-repair", restoreHeading, "gpg --output"))
 	if info, err := os.Stat(l.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("the decrypted backup is missing or not private: %v", err)
 	}
 	l.Configure(l.env.Config(line))
 	l.Apply(0)
 	l.Configure(l.env.Config(""))
-	l.shell(0, printedBlock(t, "backup", restoreHeading, "rm keys.backup"))
+	l.shell(0, printedBlock(t, "key-repair", restoreHeading, "rm keys.backup"))
 	l.wantsRestored()
 	l.Plan(harness.Empty)
 	l.LeaksNothing([]byte(strings.Repeat("a", 32)))
@@ -86,7 +86,7 @@ func TestAccRestoreGuide_StepsUseTheErrorsLine(t *testing.T) {
 func TestAccInvalidKeys_NameTheBackupsFormAndLeadToTheKeys(t *testing.T) {
 	t.Parallel()
 	l := loseKey(t)
-	line := guideBlock(t, "backup", restoreHeading, "terraform")
+	line := guideBlock(t, "key-repair", restoreHeading, "terraform")
 	const armored = "gpg -q -d antrea-memberlist-keys.gpg | gpg --armor --recipient-file ops.asc --encrypt"
 	for _, backup := range []struct{ command, form string }{
 		{"cat secret.yaml", "a Secret's manifest"}, {"cat secret.json", "a Secret's manifest"},
@@ -102,8 +102,8 @@ func TestAccInvalidKeys_NameTheBackupsFormAndLeadToTheKeys(t *testing.T) {
 		if strings.Contains(refusal, "base64decode") {
 			l.Configure(l.env.Config(harness.Pasted(t, refusal, "base64decode")))
 		} else {
-			harness.Wants(t, refusal, restoreHeading)
-			l.shell(0, "rm keys.backup\n"+guideRecipe(t, "backup", restoreHeading))
+			harness.Wants(t, refusal, "key-repair.md#if-the-keys-are-invalid")
+			l.shell(0, "rm keys.backup\n"+guideRecipe(t, "key-repair", restoreHeading))
 		}
 		l.wantsNoKeyIn(l.Apply(0))
 		l.wantsRestored()
@@ -146,7 +146,7 @@ func TestAccRestoreGuide_GivesKeyToOneInstance(t *testing.T) {
 	w.Remove()
 	s.Write("keys.backup", harness.KeyLine("a"))
 	s.Configure(w.Config(fmt.Sprintf(instances, `added = "added"`) +
-		guideBlock(t, "backup", "If one cluster of several lost its key", "terraform")))
+		guideBlock(t, "key-repair", "If one cluster of several lost its key", "terraform")))
 	s.Apply(0)
 	if string(w.Secret().Data["keys"]) != harness.KeyLine("a") ||
 		string(w.SecretNamed("added").Data["keys"]) == harness.KeyLine("a") {
@@ -159,7 +159,7 @@ func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a"))
 	// The test rotates the key, which a pin would refuse.
-	block := strings.Replace(guideBlock(t, "backup", variableHeading, "terraform"), `"FINGERPRINT"`, "null", 1)
+	block := strings.Replace(guideBlock(t, "key-repair", variableHeading, "terraform"), `"FINGERPRINT"`, "null", 1)
 	variable, _, _ := strings.Cut(block, "resource ")
 	root := func(arguments string) string {
 		return w.Kube() + variable + "module \"child\" {\n  source = \"./child\"\n  " + arguments + "\n}\n"

@@ -37,7 +37,7 @@ func TestAccJourney_TakesOverARunningCluster(t *testing.T) {
 	// The committed pin and the backup suffice after everything else is lost.
 	j.loseState()
 	j.env.Remove()
-	harness.Wants(t, j.checkDrift(harness.Refused), "is pinned to "+fingerprint)
+	harness.Wants(t, j.checkDrift(harness.Refused), "Pin: "+fingerprint)
 	j.restore(j.pin(fingerprint))
 	j.wantKeys(harness.Fingerprint("a"), harness.Fingerprint("b"))
 }

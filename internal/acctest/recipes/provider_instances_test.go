@@ -58,7 +58,7 @@ resource "billet_memberlist_secret" "antrea" {
 }`, e.Kubeconfig, e.Namespace))
 	failure := w.run(1, "apply", "-auto-approve")
 	t.Log(failure)
-	harness.Wants(t, failure, "restore that key before you apply again")
+	harness.Wants(t, failure, "restore that key")
 	if e.Secrets() != "" {
 		t.Fatalf("the Secret was not deleted, or was written again:\n%s", failure)
 	}

@@ -66,7 +66,7 @@ func refusesRotationWhileAgentIsSilent(t *testing.T) {
 	harness.Wants(t, f.Plan(harness.Changes), "timeouts.update is too short")
 	f.silence("cut-off")
 	f.taint("cut-off", corev1.TaintNodeUnreachable)
-	refusal := []string{"Antrea agents are silent", "1 of 2 gossiping agents: cut-off.", "Nothing was written"}
+	refusal := []string{"Antrea agents are silent", "Nothing was written", "1 of 2 gossiping agents: cut-off"}
 	harness.Wants(t, f.ApplySaved(harness.Refused), refusal...)
 	harness.Wants(t, f.Plan(harness.Refused), refusal...)
 	f.env.Unchanged(before)
@@ -119,7 +119,7 @@ func countsReadyNodeDespiteTaint(t *testing.T) {
 	f.set(rotationToB())
 	for _, taint := range []string{corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown"} {
 		f.taint("back", taint)
-		harness.Wants(t, f.Plan(harness.Refused), "Antrea agents are silent", ": back.")
+		harness.Wants(t, f.Plan(harness.Refused), "Antrea agents are silent", ": back")
 	}
 }
 
@@ -178,8 +178,8 @@ func failedWaitKeepsKeyAndPrintsUndo(t *testing.T) {
 	})
 	f.set(rotationToB() + shortWait + fmt.Sprintf("primary_key_fingerprint = %q", harness.Fingerprint("b")))
 	output := f.Apply(harness.Refused)
-	harness.Wants(t, output, "did not report after the key change", harness.Fingerprint("b"),
-		"timeouts.update ran out", "1 of 2 gossiping agents: cut-off.", `"Rotate the gossip key"`, "promote_key")
+	harness.Wants(t, output, "did not report after the key change", "1 of 2 gossiping agents: cut-off",
+		"timeouts.update ran out", harness.Fingerprint("b"), "promote_key")
 	f.holds("ba")
 	f.proxy.Intercept(nil)
 	f.Plan(harness.Empty, "-refresh=false")
@@ -188,7 +188,7 @@ func failedWaitKeepsKeyAndPrintsUndo(t *testing.T) {
 	}
 
 	f.silence("cut-off")
-	f.appliesUnchecked(rotationToB()+harness.Pasted(t, output, "promote_key"), "ab")
+	f.appliesUnchecked(rotationToB()+pin("a")+harness.Pasted(t, output, "promote_key"), "ab")
 	// Returning to the newer key is a rotation, not an undo of the undo.
 	f.set(rotationToB() + promoteKey("b"))
 	harness.Wants(t, f.Plan(harness.Refused), "Antrea agents are silent")
@@ -210,7 +210,7 @@ func interruptedWaitKeepsKey(t *testing.T) {
 	if !errors.Is(err, context.Canceled) || run.ExitCode != harness.Refused {
 		t.Fatalf("exit code %d, %v:\n%s", run.ExitCode, err, run.Output())
 	}
-	harness.Wants(t, run.Output(), "the apply was interrupted", "cut-off", harness.Fingerprint("a"), "an undo needs a backup")
+	harness.Wants(t, run.Output(), "cut-off", "the apply was interrupted", harness.Fingerprint("a"), "an undo needs a backup")
 	f.Plan(harness.Empty)
 	// The backup comes back through keys_wo, which is an undo too.
 	pin := fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Fingerprint("a"))
@@ -224,7 +224,7 @@ func acceptsUndoFromBackup(t *testing.T) {
 	f.beat("cut-off")
 	f.set(requireAgents + keysWO("b") + rotateAt("2") + "timeouts = { update = \"4s\" }")
 	output := f.Apply(harness.Refused)
-	harness.Wants(t, output, harness.Fingerprint("a"), `"Restore the gossip key"`)
+	harness.Wants(t, output, harness.Fingerprint("a"), "#recover-from-a-stale-agent")
 	o.changesNothing("silent agent", firstCommand(t, output, "Antrea agents did not report"))
 	f.env.Put(harness.KeyLine("a"))
 	output = f.Plan(harness.Changes)
@@ -247,7 +247,7 @@ func checksOnlyPromotionOfStagedRotation(t *testing.T) {
 	harness.Wants(t, output, "did not report after the key change", harness.Fingerprint("a")+"#2")
 	f.holds("ba")
 	f.silence("cut-off")
-	f.appliesUnchecked(rotationToB()+harness.Pasted(t, output, "promote_key"), "ab")
+	f.appliesUnchecked(rotationToB()+pin("a")+harness.Pasted(t, output, "promote_key"), "ab")
 	f.appliesUnchecked(requireAgents+rotateAt("2"), "a")
 }
 
@@ -294,7 +294,7 @@ func unreadHeartbeatsAreAnError(t *testing.T) {
 		}
 		return blocked
 	})
-	harness.Wants(t, f.Apply(harness.Refused), "were not checked after the key change", "404", "promote_key")
+	harness.Wants(t, f.Apply(harness.Refused), "were not checked after the key change", harness.Fingerprint("a"), "404", "#undo-a-rotation")
 	f.holds("ba")
 	f.Plan(harness.Empty)
 }
@@ -331,11 +331,11 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	}
 
 	// The first command only reads, so both agents still count.
-	harness.Wants(t, user.paste(0, f.Plan(harness.Refused), ""), "node/broken", "/cut-off")
+	harness.Wants(t, user.paste(0, f.Plan(harness.Refused), "kubectl"), "node/broken", "/cut-off")
 	output := f.Plan(harness.Refused)
-	harness.Wants(t, output, "2 of 3 gossiping agents: broken, cut-off.")
+	harness.Wants(t, output, "2 of 3 gossiping agents: broken, cut-off")
 	followGuide("kubectl patch", "broken")
-	harness.Wants(t, f.Apply(harness.Refused), "1 of 2 gossiping agents: cut-off.")
+	harness.Wants(t, f.Apply(harness.Refused), "1 of 2 gossiping agents: cut-off")
 	f.env.Unchanged(before)
 
 	// An agent that has reported again counts again.
@@ -364,7 +364,7 @@ func (f *agentFleet) postpone(configure func(more string), refusal, pending stri
 	f.T.Helper()
 	const label = "\nlabels = { repaired = \"yes\" }\n"
 	before := f.env.Secret()
-	harness.Wants(f.T, refusal, `"If an agent is silent"`)
+	harness.Wants(f.T, refusal, "#if-an-agent-is-silent")
 	configure(label + fromRotationGuide(f.T, "ignore_changes"))
 	f.Apply(0)
 	f.Plan(harness.Empty)

@@ -21,9 +21,9 @@ func (in instance) agentsUnchecked(err error) diag.Diagnostic {
 	case written != nil:
 		return errorAt(agentsAttribute, "Antrea agents were not checked after the key change",
 			"%s and the state have key %s in place of %s. When %s, the agents' heartbeats could not be "+
-				"read.%s\n\nCheck that every agent has reported since the change:%sIf an agent is silent: %s",
+				"read.%s\n\nCheck that every agent has reported since the change:%sTo undo the change: %s",
 			in.subject().inCluster(), written.change.After, written.change.Before, written.ending,
-			whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), staleSection)
+			whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), undoSection)
 	case is[*agentsRefusal](err):
 		return errorAt(agentsAttribute, "Antrea agents cannot be checked",
 			"Before the primary key of %s changes, require_healthy_agents must read the agents' "+

@@ -19,7 +19,7 @@ func TestAccMemberlistSecret_ConsentIsSingleUse(t *testing.T) {
 	s.Apply(0)
 	w.Remove()
 	output := s.Apply(harness.Refused)
-	harness.Wants(t, output, "Memberlist Secret is missing", "reached through", "no longer exists", allowReplacing(a))
+	harness.Wants(t, output, "Memberlist Secret is missing", "Cluster:", allowReplacing(a))
 	harness.WantsNot(t, output, "remove primary_key_fingerprint")
 	s.Configure(w.Config(fmt.Sprintf("primary_key_fingerprint = %q", a)))
 	harness.Wants(t, s.Apply(harness.Refused), "remove primary_key_fingerprint", allowReplacing(a))
@@ -32,7 +32,7 @@ func TestAccMemberlistSecret_ConsentIsSingleUse(t *testing.T) {
 	s.Apply(0)
 	s.Plan(harness.Empty)
 	w.Remove()
-	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", allowReplacing(a+"#2"), "was spent on")
+	harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", "spent", allowReplacing(a+"#2"))
 	s.Configure(w.Config(allowReplacing(a + "#2")))
 	s.Apply(0)
 	if string(w.Secret().Data["keys"]) == harness.KeyLine("a") {

@@ -85,7 +85,7 @@ func TestAccMemberlistSecret_DestroyReportsPendingFinalizers(t *testing.T) {
 	harness.Wants(t, s.Run(0, "destroy", "-auto-approve"), "waiting for finalizers", "example.com/wait")
 	secret = w.Secret()
 	// A terminating Secret is neither adopted nor treated as missing.
-	harness.Wants(t, s.Apply(harness.Refused), "Secret is being deleted", "example.com/wait", "Nothing was written")
+	harness.Wants(t, s.Apply(harness.Refused), "Secret is being deleted", "Nothing was written", "example.com/wait")
 	w.Unchanged(secret)
 	secret.Finalizers = nil
 	w.Update(secret)
@@ -107,7 +107,7 @@ func TestAccMemberlistSecret_DestroyRefusesUnacceptedKey(t *testing.T) {
 	}
 	rotated := rotate("n")
 	text := s.ApplySaved(harness.Refused)
-	harness.Wants(t, text, "Cannot delete a Secret whose key changed", harness.Fingerprint("n"), "field manager", "Nothing was written")
+	harness.Wants(t, text, "Cannot delete a Secret whose key changed", "Nothing was written", harness.Fingerprint("n"), "Written by:")
 	w.Unchanged(rotated)
 	// The destroy plan also fails, and gives the remedy.
 	text = s.Run(harness.Refused, "plan", "-destroy")
@@ -125,11 +125,10 @@ func TestAccMemberlistSecret_DestroyOfEmptiedSecretSuggestsStateRm(t *testing.T)
 	s := harness.NewSession(t, w.Config(`deletion_policy = "delete"`))
 	s.Apply(0)
 	w.Put("")
-	forget := documentedTeardown(t, "the Secret is empty")
-	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Memberlist Secret has lost its key", "a destroy")
+	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "Memberlist Secret has lost its key")
 	text := s.Run(harness.Refused, "destroy", "-auto-approve", "-refresh=false")
-	harness.Wants(t, text, "Cannot delete", "holds no key", forget)
-	harness.WantsNot(t, text, "first accept")
+	harness.Wants(t, text, "Cannot delete", "terraform state rm")
+	harness.WantsNot(t, text, "first apply")
 	s.Run(0, "state", "rm", harness.SecretAddress)
 }
 

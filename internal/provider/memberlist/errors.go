@@ -177,11 +177,6 @@ func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagno
 
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
-func pendingDeletion(since time.Time, finalizers []string) string {
-	return fmt.Sprintf("was marked for deletion at %s (finalizers: %s)", timestamp(since),
-		cmp.Or(strings.Join(finalizers, ", "), "none"))
-}
-
 // aboutThePlan limits a refusal's claims to the plan, because Terraform repeats warnings after an
 // apply that may have written.
 var aboutThePlan = strings.NewReplacer(

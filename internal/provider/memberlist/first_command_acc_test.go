@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -45,8 +46,8 @@ func stored(t *testing.T, w *harness.Environment) string {
 func (o operator) changesNothing(situation, command string) {
 	o.T.Helper()
 	before := o.env.Secrets()
-	if printed, _ := o.shell(command); o.env.Secrets() != before {
-		o.T.Errorf("%s: the command wrote a Secret:\n%s\n%s", situation, command, printed)
+	if said, _ := o.shell(command); o.env.Secrets() != before {
+		o.T.Errorf("%s: the command wrote a Secret:\n%s\n%s", situation, command, said)
 	}
 }
 
@@ -75,8 +76,8 @@ func (o operator) restoresOnly(letter, command string) {
 	}
 	o.Write("keys.backup", harness.KeyLine(letter))
 	o.sparesOtherCluster(command)
-	if printed, _ := o.shell(command); stored(o.T, o.env) != harness.KeyLine(letter) {
-		o.T.Fatalf("the right backup was not restored:\n%s", printed)
+	if said, _ := o.shell(command); stored(o.T, o.env) != harness.KeyLine(letter) {
+		o.T.Fatalf("the right backup was not restored:\n%s", said)
 	}
 	o.env.Remove()
 	o.env.Put(harness.KeyLine("n"))

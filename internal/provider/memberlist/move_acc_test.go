@@ -129,7 +129,7 @@ func TestAccMemberlistSecret_MoveNeverGeneratesKey(t *testing.T) {
 	t.Run("key in state", func(t *testing.T) {
 		s, w := createdByKubernetes(t, secretV1, "data")
 		refuses(s, w, fmt.Sprintf("primary_key_fingerprint = %q", harness.Fingerprint("b")),
-			"Primary key does not match", harness.Fingerprint("b"), harness.Fingerprint("a"))
+			"Primary key does not match", harness.Fingerprint("a"), harness.Fingerprint("b"))
 		w.Remove()
 		refuses(s, w, "", "Memberlist Secret is missing", harness.Fingerprint("a"), "allow_replacing_key")
 	})

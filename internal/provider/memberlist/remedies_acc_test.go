@@ -223,7 +223,7 @@ func TestAccPrintedConsent_UnblocksApply(t *testing.T) {
 		w.Put(harness.KeyLine("a"))
 		s.Apply(0)
 		w.Remove()
-		s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "allow_replacing_key")))
+		s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "allow_replacing_key =")))
 		harness.Wants(t, s.Apply(0), "A new key will be written")
 	}
 	s.Configure(w.Config(`primary_key_fingerprint = "` + harness.Fingerprint("a") + `"`))

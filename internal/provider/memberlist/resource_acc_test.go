@@ -117,11 +117,11 @@ func TestAccMemberlistSecret_RefusesKeyThatDiffersFromPin(t *testing.T) {
 		return w.Config(fmt.Sprintf("primary_key_fingerprint = %q", harness.Fingerprint(letter)))
 	}
 	harness.Run(t,
-		resource.TestStep{Config: pin("b"), ExpectError: harness.Says("Primary key does not match", harness.Fingerprint("b"), harness.Fingerprint("a"))},
+		resource.TestStep{Config: pin("b"), ExpectError: harness.Says("Primary key does not match", "Live keys:", harness.Fingerprint("a"), "Pin:", harness.Fingerprint("b"))},
 		resource.TestStep{Config: pin("a"), ConfigStateChecks: []statecheck.StateCheck{is("origin", "adopted")}},
 		resource.TestStep{
 			PreConfig: func() { before = w.Put(harness.KeyLine("c")) },
-			Config:    pin("a"), ExpectError: harness.Says("Primary key does not match", harness.Fingerprint("a"), harness.Fingerprint("c")),
+			Config:    pin("a"), ExpectError: harness.Says("Primary key does not match", harness.Fingerprint("c"), "Pin:", harness.Fingerprint("a")),
 		},
 		resource.TestStep{Config: pin("c"), ConfigStateChecks: []statecheck.StateCheck{live(harness.Fingerprint("c"))}},
 	)
@@ -129,7 +129,7 @@ func TestAccMemberlistSecret_RefusesKeyThatDiffersFromPin(t *testing.T) {
 	empty := harness.NewEnvironment(t)
 	harness.Run(t, resource.TestStep{
 		Config:      empty.Config(fmt.Sprintf("primary_key_fingerprint = %q", harness.Fingerprint("a"))),
-		ExpectError: harness.Says("Primary key does not match", harness.Fingerprint("a"), "holds no key"),
+		ExpectError: harness.Says("Primary key does not match", harness.Fingerprint("a"), "keys_wo ="),
 	})
 }
 

@@ -178,7 +178,7 @@ func TestAccMemberlistSecret_ApplyFailsIfKeyChangedSincePlan(t *testing.T) {
 		want    []string
 	}{
 		"rotated": {func(w *harness.Environment) *corev1.Secret { return w.Put(harness.KeyLine("b")) }, []string{harness.Fingerprint("a"), harness.Fingerprint("b")}},
-		"emptied": {func(w *harness.Environment) *corev1.Secret { return w.Put("") }, []string{"now holds no key", harness.Fingerprint("a")}},
+		"emptied": {func(w *harness.Environment) *corev1.Secret { return w.Put("") }, []string{"holds no key", harness.Fingerprint("a")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := harness.NewEnvironment(t)

@@ -68,12 +68,12 @@ func TestAccMemberlistSecret_RotatesToSuppliedKeys(t *testing.T) {
 		},
 		resource.TestStep{
 			Config:      w.Config(keysWO("ba") + rotateAt("4")),
-			ExpectError: harness.Says("Rotation has no new key", harness.Fingerprint("b"), "Nothing was written"),
+			ExpectError: harness.Says("Rotation has no new key", "Nothing was written", harness.Fingerprint("b")),
 		},
 		resource.TestStep{
 			Config: w.Config(fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Fingerprint("b")) + rotateAt("4")),
 			ExpectError: harness.Says("Primary key does not match primary_key_fingerprint", harness.Fingerprint("b"),
-				`rotate_when_changed changed ("at" has a new value), which requests a different key`),
+				`rotate_when_changed changed ("at" has a new value)`),
 		})
 	if err := w.HoldsKeys("ba")(nil); err != nil {
 		t.Error(err)
@@ -132,8 +132,7 @@ func TestAccMemberlistSecret_SavedRotationFailsIfKeyChanged(t *testing.T) {
 	s.Configure(w.Config(rotateAt("2")))
 	harness.Wants(t, s.Plan(harness.Changes), "Key will be rotated", harness.Fingerprint("a"), "cannot communicate")
 	stranger := w.Put(harness.KeyLine("b"))
-	harness.Wants(t, s.ApplySaved(harness.Refused), "Secret changed since the plan", "write a new key", harness.Fingerprint("b"),
-		"Nothing was written")
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Secret changed since the plan", "Nothing was written", "write a new key", harness.Fingerprint("b"))
 	w.Unchanged(stranger)
 }
 

@@ -239,7 +239,7 @@ func TestAccMemberlistSecret_InvalidKeysErrorNamesAcceptedKey(t *testing.T) {
 			Config:           config("2"),
 			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
 			ExpectError: harness.ApplyFails("Secret has invalid keys",
-				"the last known key", restoreScript, harness.Fingerprint("a")),
+				restoreScript, harness.Fingerprint("a")),
 		}},
 	})
 }

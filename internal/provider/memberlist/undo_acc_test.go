@@ -52,7 +52,7 @@ func TestAccMemberlistSecret_PromoteKeyUndoesRotation(t *testing.T) {
 		},
 		resource.TestStep{
 			Config:      w.Config(promoteKey("b") + rotateAt("2")),
-			ExpectError: harness.Says("Key to promote is not in the Secret", harness.Fingerprint("b"), harness.Fingerprint("a"), "Nothing was written"),
+			ExpectError: harness.Says("Key to promote is not in the Secret", "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b")),
 		})
 }
 
@@ -125,7 +125,7 @@ func TestAccMemberlistSecret_RefusesToRotateImmutableSecret(t *testing.T) {
 	s.Apply(0)
 	s.Configure(w.Config(rotateAt("2")))
 	text := s.Plan(harness.Refused)
-	harness.Wants(t, text, "Secret is immutable", harness.Fingerprint("a"), "Nothing was written")
+	harness.Wants(t, text, "Secret is immutable", "Nothing was written", harness.Fingerprint("a"))
 	harness.WantsNot(t, text, "invalid keys")
 	w.Unchanged(secret)
 	s.Configure(w.Config(rotateAt("1")))
@@ -184,9 +184,9 @@ func TestAccMemberlistSecret_DistinguishesRecreationFromRotation(t *testing.T) {
 	w.Remove()
 	w.Put(harness.KeyLine("c"))
 	text := s.Plan(harness.Changes)
-	harness.Wants(t, text, "Secret was recreated with a different key", "reached through", "another cluster", "recreated")
+	harness.Wants(t, text, "Secret was recreated with a different key", "the context", "Cluster:", "recreated")
 	harness.WantsNot(t, text, "was rotated since the last apply")
 	w.Remove()
 	w.Put("")
-	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret has lost its key", "reached through", "another cluster")
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret has lost its key", "the context", "Cluster:")
 }

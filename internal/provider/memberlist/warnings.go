@@ -1,8 +1,10 @@
 package memberlist
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -336,8 +338,9 @@ func deletionWarnings(a subject, deleted keys.Deleted) diag.Diagnostics {
 		return report.One(alreadyDeleted(a.inCluster()))
 	case deleted.Outcome == keys.Deleting:
 		return report.One(warningf("Secret deletion is waiting for finalizers",
-			"%s %s. Agents can still read its key. Terraform removes it from state.",
-			a, pendingDeletion(deleted.Since, deleted.Finalizers)))
+			"%s was marked for deletion at %s (finalizers: %s). Agents can still read its key. Terraform "+
+				"removes it from state.",
+			a, timestamp(deleted.Since), cmp.Or(strings.Join(deleted.Finalizers, ", "), "none")))
 	}
 	return nil
 }

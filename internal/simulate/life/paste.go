@@ -39,7 +39,7 @@ func (p *person) paste() bool {
 				if found[2] == "true" {
 					b.values[found[1]] = true
 				}
-				if strings.Contains(one.Detail, "keep_previous_key = true\n    "+found[0]) {
+				if strings.Contains(one.Detail, "keep_previous_key = true") && found[1] == "promote_key" {
 					b.values["keep_previous_key"] = true
 				}
 				pasted = true

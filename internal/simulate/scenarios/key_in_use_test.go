@@ -115,7 +115,7 @@ func TestSecret_SupersededKeyIsNotRestoredUnderUnknownConnection(t *testing.T) {
 			values["allow_replacing_key"] = consent
 			_, diags := env.core.Run(t.Context(), configOf(unknownValue, values), state, terraform.Options{})
 			if !diags.HasError("Memberlist Secret is missing") ||
-				!strings.Contains(diags.String(), "held key "+harness.Fingerprint("b")) {
+				!harness.Says("State's key: "+harness.Fingerprint("b")).MatchString(diags.String()) {
 				t.Errorf("%s, consent %v: agents use b, and a is restored: %s", name, consent, diags)
 			}
 		}
@@ -192,7 +192,7 @@ func TestSecret_FailedReplacementKeepsKeyInUse(t *testing.T) {
 					t.Fatalf("agents use b, and a is restored: %s", diags)
 				}
 			}
-			if !strings.Contains(diags.String(), "held key "+harness.Fingerprint("b")) {
+			if !harness.Says("State's key: " + harness.Fingerprint("b")).MatchString(diags.String()) {
 				t.Errorf("the refusal does not name b: %s", diags)
 			}
 		})
