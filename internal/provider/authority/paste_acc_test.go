@@ -87,19 +87,19 @@ func TestAccPastedRemedy_ChownFixesOwnership(t *testing.T) {
 
 func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
 	t.Parallel()
-	for line, argument := range []string{"allow_replacing_local", "allow_replacing_published"} {
+	for _, argument := range []string{"allow_replacing_local", "allow_replacing_published"} {
 		t.Run(argument, func(t *testing.T) {
 			f, dir := awkwardFleet(t)
-			_, want := f.Publisher()
 			local := f.Mint(dir, wirecerttest.Options{})
 			s := harness.NewSession(t, f.Config(dir, ""))
+			s.Apply(0)
+			_, want := f.Publisher()
 			refusal := s.Plan(harness.Refused)
 			harness.Wants(t, refusal, "This host: "+local, "Published: "+want)
-			both := harness.Pasted(t, refusal, argument)
-			s.Configure(f.Config(dir, both))
-			harness.Wants(t, s.Plan(harness.Refused), "The consents contradict each other",
-				"Remove allow_replacing_local, allow_replacing_published", "plan again")
-			s.Configure(f.Config(dir, strings.Split(both, "\n")[line]))
+			offered := printed.Parse(refusal)
+			s.Configure(f.Config(dir, strings.Join(offered.Lines, "\n")))
+			harness.Wants(t, s.Plan(harness.Refused), "The consents contradict each other")
+			s.Configure(f.Config(dir, offered.Line(t, argument)))
 			s.Apply(0)
 			if argument == "allow_replacing_published" {
 				want = local

@@ -68,7 +68,7 @@ func (c conflict) run(script string) string {
 func (c conflict) getBack(marker, kept, old, mistaken string) {
 	c.t.Helper()
 	section := manual.Guide(c.t, "ca-repair").Section("Get a replaced authority back")
-	fill := strings.NewReplacer("KEPT", paste.Quote(kept), "OLD", old, "NEW", mistaken, "NAME", c.name,
+	fill := strings.NewReplacer("SAVED", paste.Quote(kept), "OLD", old, "NEW", mistaken, "NAME", c.name,
 		"ID", wirecerttest.Deployment, "REGION", harness.TestRegion, "/var/lib/billet/server", paste.Quote(c.dir))
 	c.run(fill.Replace(section.CodeWith("take() {") + section.CodeWith(marker) + section.CodeWith("authority publish") +
 		"authority adopt --fingerprint OLD\nauthority status --fingerprint OLD"))
