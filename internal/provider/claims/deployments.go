@@ -5,8 +5,10 @@ import "sync"
 // Deployments finds the deployments that a new resource instance shares with a second instance.
 //
 // Terraform sends no addresses, so two identical instances look like two plans of one instance.
-// Counting is therefore correct only in a provider that serves a single plan or a single apply. Every
-// other provider has a nil *Deployments, which finds nothing. Deployments is safe for concurrent use.
+// Counting is therefore correct only in a provider that serves a single plan or a single apply.
+// Every other provider has a nil *Deployments, which finds nothing.
+//
+// Deployments is safe for concurrent use.
 type Deployments struct {
 	mu sync.Mutex
 	// hasNew has an entry for each planned deployment, which is true if any of its instances is new.
