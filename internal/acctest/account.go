@@ -2,7 +2,6 @@ package acctest
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -12,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -101,12 +101,9 @@ func (a *Account) GrantClusterWide(t testing.TB, rule rbacv1.PolicyRule) {
 // PasteRole applies the Role that a message prints, and returns it.
 func (c *Cluster) PasteRole(t testing.TB, message string) *rbacv1.Role {
 	t.Helper()
-	const start = paste.Indent + "# Apply "
-	_, text, found := strings.Cut(message, start)
-	text, _, _ = strings.Cut(text, "\n\n")
 	role := &rbacv1.Role{}
-	err := yaml.UnmarshalStrict([]byte(start+text), role)
-	if err != nil || !found || role.Kind != "Role" {
+	err := yaml.UnmarshalStrict([]byte(paste.Block(printed.Parse(message).Line(t, "# Apply "))), role)
+	if err != nil || role.Kind != "Role" {
 		t.Fatalf("there is no Role in the message: %v\n%s", err, message)
 	}
 	ctx, roles := context.Background(), c.Admin.RbacV1().Roles(role.Namespace)

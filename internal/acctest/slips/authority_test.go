@@ -2,202 +2,283 @@ package slips_test
 
 import (
 	"fmt"
-	"regexp"
+	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// The patterns with which a message names an input. A heading that only lists the inputs matches none.
+// authorityCase is a wrong input, or something that has happened to production since the last apply.
+type authorityCase struct {
+	name   string
+	setups []authoritySetup
+
+	// slip makes one input wrong, and returns the wrong value, which each message must show. A slip is
+	// tried in a plan with and without the state, and in each host command.
+	slip func(w *authorityWorld, in *authorityInputs) string
+	// mayAdopt allows the consent that replaces a host's files, whose condition is false in this case.
+	mayAdopt bool
+
+	// accepted is what everything held at the last apply. host is what the host of the run holds now, and
+	// store what the store holds. The default of each is what everything held before.
+	accepted, host, store content
+	// then changes the world further.
+	then func(w *authorityWorld)
+	// want is what everything must hold in the end. The node's certificate is from its oldest authority.
+	// A second controller holds the same, unless peer says otherwise.
+	want, peer content
+	// command is the host command that meets the refusal. The default is terraform plan.
+	command string
+	summary string
+	// steps has the reader's step for each message in turn.
+	steps []authorityStep
+}
+
 const (
-	namesID          = `(?i)check (the deployment ID|--deployment)|Replacement changes deployment|has the deployment ID`
-	namesStore       = `(?i)(check|then) (--store|the store's name)|and the store\.|names the store|new store is`
-	namesRegion      = `--region and|and --region|name, region and|and the store\.|(new store is|this run names) .* in region`
-	namesStateDir    = `(?i)check (the host and )?(--state-dir|state_dir)|then the host and|Replacement changes state_dir`
-	namesFingerprint = `--fingerprint is the odd one out|that authority.json names`
-	namesWorkspace   = `(?i)right workspace, with the right variables|check the workspace and the variables`
+	notAccepted   = "Published authority is not the accepted authority"
+	storeMissing  = "Published authority is missing"
+	twoSides      = "Refusing to choose between two authorities"
+	notOnHost     = "Accepted authority is missing from this host"
+	hostAhead     = "Refusing to replace the published authority"
+	hostBehind    = "Refusing to replace the local authority"
+	hostDamaged   = "The local authority cannot be read"
+	nothingThere  = "There is no authority to adopt"
+	acceptedGone  = "Refusing to mint: the accepted authority is gone"
+	hostLostFiles = "Refusing to mint: this host lost its authority"
 )
-
-// authoritySlip gives production's run one wrong input.
-type authoritySlip struct {
-	name string
-	make func(w *authorityWorld, in *authorityInputs)
-	// named must match each refusal, and each plan that has a state.
-	named string
-	// needsSeparateIDs and terraformOnly exclude the runs in which the slip is no slip.
-	needsSeparateIDs, terraformOnly bool
-	// likeDamage marks the slips that the facts cannot tell from damage if the IDs are shared, and neither
-	// a state nor --fingerprint says which authority is expected. The host and the store then just differ.
-	likeDamage bool
-}
-
-var authoritySlips = []authoritySlip{
-	{name: "staging's ID", named: namesID, needsSeparateIDs: true,
-		make: func(w *authorityWorld, in *authorityInputs) { in.id = w.staging.id }},
-	{name: "mistyped ID", named: namesID,
-		make: func(_ *authorityWorld, in *authorityInputs) { in.id = mistypedID }},
-	{name: "mistyped ID in the store's name too", named: namesID,
-		make: func(_ *authorityWorld, in *authorityInputs) { in.id, in.secret = mistypedID, in.secret+mistypedID }},
-	{name: "staging's store", named: namesStore, likeDamage: true,
-		make: func(w *authorityWorld, in *authorityInputs) { in.secret = w.staging.secret }},
-	{name: "mistyped store", named: namesStore,
-		make: func(_ *authorityWorld, in *authorityInputs) { in.secret += "x" }},
-	{name: "staging's region", named: namesRegion, likeDamage: true,
-		make: func(_ *authorityWorld, in *authorityInputs) { in.region = stagingRegion }},
-	{name: "empty region", named: namesRegion,
-		make: func(_ *authorityWorld, in *authorityInputs) { in.region = emptyRegion }},
-	{name: "staging's state directory", named: namesStateDir, likeDamage: true,
-		make: func(w *authorityWorld, in *authorityInputs) { in.stateDir = w.staging.stateDir }},
-	{name: "empty state directory", named: namesStateDir,
-		make: func(w *authorityWorld, in *authorityInputs) { in.stateDir = w.t.TempDir() }},
-	{name: "staging's fingerprint", named: namesFingerprint,
-		make: func(w *authorityWorld, in *authorityInputs) { in.fingerprint = w.staging.fingerprint }},
-	{name: "staging's variables", named: namesWorkspace, terraformOnly: true,
-		make: func(w *authorityWorld, in *authorityInputs) {
-			in.id, in.secret, in.stateDir = w.staging.id, w.staging.secret, w.staging.stateDir
-		}},
-	{name: "staging's state", named: namesWorkspace, terraformOnly: true,
-		make: func(w *authorityWorld, in *authorityInputs) { in.state = w.staging.state }},
-}
-
-func testAuthoritySlips(t *testing.T) {
-	t.Parallel()
-	for bits := range 8 {
-		setup := authoritySetup{sharedID: bits&1 != 0, onController: bits&2 != 0, guarded: bits&4 != 0}
-		// The guide spells out the region, and so do the setups with the guide's guards.
-		setup.inheritsRegion = !setup.guarded
-		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
-			t.Parallel()
-			w := newAuthorityWorld(t, setup)
-			for _, slip := range authoritySlips {
-				if !slip.needsSeparateIDs || !setup.sharedID {
-					w.try(slip)
-				}
-			}
-		})
-	}
-}
-
-// try makes the slip in a plan with the state, in a plan without the state, and in each host command.
-func (w *authorityWorld) try(slip authoritySlip) {
-	slipped := func() authorityInputs {
-		in := w.production
-		slip.make(w, &in)
-		return in
-	}
-	likeDamage := slip.likeDamage && w.sharedID
-	if in := slipped(); w.reachesTerraform(in) {
-		w.judge(slip, "plan", in, w.terraform(in, "", "plan"), false)
-		// Without a state, an accepted plan looks like a new deployment or like a take-over.
-		in.state = ""
-		if message := w.terraform(in, "", "plan"); strings.Contains(message, "error: Resource postcondition") {
-			w.judge(authoritySlip{name: slip.name, named: namesWorkspace}, "plan without a state", in, message, false)
-		} else if strings.Contains(message, "error: ") || strings.Contains(message, "will be minted") {
-			w.judge(slip, "plan without a state", in, message, likeDamage)
-		}
-	}
-	if slip.terraformOnly || !w.onController { // the host commands do not depend on the resource
-		return
-	}
-	for _, command := range []string{"status", "adopt", "publish"} {
-		in, before := slipped(), w.keys()
-		message, status := w.shell(w.commandLine(in, command))
-		if w.emptyStrayStore(in); w.keys() != before {
-			w.t.Fatalf("%s, %s: a key changed:\n%s", slip.name, command, message)
-		}
-		if status != 0 || strings.Contains(message, "created the store") {
-			w.judge(slip, command, in, message, likeDamage && !w.guarded)
-		}
-	}
-}
-
-// reachesTerraform reports whether the configuration or the state differs from production's.
-func (w *authorityWorld) reachesTerraform(in authorityInputs) bool {
-	if !w.onController {
-		in.stateDir = w.production.stateDir
-	}
-	if !w.guarded {
-		in.fingerprint = w.production.fingerprint
-	}
-	return in != w.production
-}
 
 var (
-	replacesKey = regexp.MustCompile(`allow.replacing|(?i)move [^.]* aside|mv -T`)
-	// These sentences forbid a step, or make it depend on what is false of a healthy system.
-	harmlessProse = regexp.MustCompile(`Move nothing aside unless no node trusts|If this change is intended[^.]*\.`)
-	tableRow      = regexp.MustCompile(`^(Accepted|This host|Published|Old authority): `)
-	needsNoNode   = regexp.MustCompile(`Only if no node in any environment needs (this host's|the published) authority`)
+	everySetup  = slices.Concat(healthySetups(stagingID), healthySetups(productionID))
+	inCI        = []authoritySetup{{kind: "file", stagingID: stagingID, pinned: true}}
+	onHost      = []authoritySetup{{kind: "file", stagingID: stagingID, pinned: true, onController: true}}
+	inSecret    = []authoritySetup{{kind: harness.InSecretsManager, stagingID: stagingID, pinned: true}}
+	inParameter = []authoritySetup{{kind: harness.InParameterStore, stagingID: stagingID}}
+	inAWS       = slices.Concat(inSecret, inParameter, healthySetups(stagingID)[:1])
+	everyStore  = slices.Concat(inCI, inSecret, inParameter)
 )
 
-// judge checks that the message names the slip, and then follows the message.
-func (w *authorityWorld) judge(slip authoritySlip, run string, in authorityInputs, message string, likeDamage bool) {
-	w.t.Helper()
-	named, repair := regexp.MustCompile(slip.named).FindStringIndex(message), replacesKey.FindStringIndex(message)
-	switch prose := harmlessProse.ReplaceAllString(message, ""); {
-	case named == nil:
-		w.t.Errorf("%s, %s: the input is not named:\n%s", slip.name, run, message)
-	case likeDamage && (repair == nil || repair[0] < named[0]):
-		w.t.Errorf("%s, %s: want the input first, and then the repair:\n%s", slip.name, run, message)
-	case !likeDamage && (replacesKey.MatchString(prose) || strings.Contains(strings.ToLower(prose), "run adopt")):
-		w.t.Errorf("%s, %s: a repair is offered:\n%s", slip.name, run, message)
+func healthySetups(id string) (setups []authoritySetup) {
+	for bits := range 4 {
+		setups = append(setups, authoritySetup{kind: harness.InSecretsManager, stagingID: id,
+			onController: bits&1 != 0, pinned: bits&2 != 0})
 	}
-	before := w.keys()
-	if w.follow(in, message, 2); w.keys() != before {
-		w.t.Fatalf("%s, %s: following the message changed a key:\n%s", slip.name, run, message)
-	}
-	w.emptyStrayStore(in)
+	return setups
 }
 
-// follow takes every printed step, and then the steps that those steps print, to the given depth.
-func (w *authorityWorld) follow(in authorityInputs, message string, depth int) {
-	if depth == 0 {
-		return
-	}
-	paragraphs := strings.Split(message, "\n\n")
-	for i, paragraph := range paragraphs {
-		if !strings.HasPrefix(paragraph, paste.Indent) || tableRow.MatchString(strings.TrimSpace(paragraph)) ||
-			strings.Contains(paragraphs[i-1], "If this change is intended") {
-			continue
+func steps(all ...authorityStep) []authorityStep { return all }
+
+func mistake(input *string, value string) string {
+	*input = value
+	return value
+}
+
+var authorityCases = []authorityCase{
+	// One input is wrong.
+	{name: "staging's ID", setups: healthySetups(stagingID),
+		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.id, w.staging.id) }},
+	{name: "mistyped ID", setups: everySetup,
+		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.id, mistypedID) }},
+	{name: "mistyped ID in the store's name too", setups: everySetup,
+		slip: func(_ *authorityWorld, in *authorityInputs) string {
+			in.place += mistypedID
+			return mistake(&in.id, mistypedID)
+		}},
+	{name: "staging's store", setups: everySetup,
+		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.place, w.staging.place) }},
+	{name: "mistyped store", setups: everySetup,
+		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.place, in.place+"x") }},
+	{name: "staging's region", setups: everySetup,
+		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.region, stagingRegion) }},
+	{name: "empty region", setups: everySetup,
+		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.region, emptyRegion) }},
+	{name: "staging's state directory", setups: healthySetups(stagingID),
+		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.staging.stateDir) }},
+	{name: "staging's state directory", setups: healthySetups(productionID), mayAdopt: true,
+		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.staging.stateDir) }},
+	{name: "empty state directory", setups: everySetup,
+		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.t.TempDir()) }},
+	{name: "staging's fingerprint", setups: everySetup,
+		slip: func(w *authorityWorld, in *authorityInputs) string {
+			return mistake(&in.fingerprint, w.staging.fingerprint)
+		}},
+	{name: "staging's variables", setups: everySetup,
+		slip: func(w *authorityWorld, in *authorityInputs) string {
+			in.id, in.stateDir = w.staging.id, w.staging.stateDir
+			return mistake(&in.place, w.staging.place)
+		}},
+	{name: "staging's state", setups: everySetup,
+		slip: func(w *authorityWorld, in *authorityInputs) string {
+			in.state = w.staging.state
+			return w.staging.place
+		}},
+
+	// The store has changed under a resource without state_dir.
+	{name: "store overwritten", setups: everyStore, store: "OTHER", want: "OLD", summary: notAccepted, steps: steps(publishesOnPeer)},
+	{name: "store overwritten during a rotation", setups: inCI, host: "NEW+OLD", store: "OTHER", want: "NEW+OLD",
+		summary: notAccepted, steps: steps(publishesOnPeer)},
+	{name: "store rolled back", setups: inCI, accepted: "NEW", store: "OLD", want: "NEW", summary: notAccepted, steps: steps(publishesOnPeer)},
+	{name: "rotated and retired", setups: everyStore, host: "NEW", store: "NEW", want: "NEW", summary: notAccepted, steps: steps(keepsStore)},
+	{name: "rotated twice", setups: inCI, host: "OTHER+NEW", store: "OTHER+NEW", want: "OTHER+NEW", summary: notAccepted, steps: steps(keepsStore)},
+	{name: "rotation undone", setups: inCI, accepted: "NEW+OLD", host: "OLD", store: "OLD", want: "OLD", summary: notAccepted, steps: steps(keepsStore)},
+	{name: "store deleted", setups: slices.Concat(inCI, inSecret), store: wiped, want: "OLD", summary: storeMissing, steps: steps(publishesOnPeer)},
+	{name: "store deleted after a retirement", setups: inCI, host: "NEW", store: wiped, want: "NEW", summary: storeMissing,
+		steps: steps(fillsBySection, keepsStore)},
+	{name: "store deleted during an overlap", setups: inCI, host: "NEW+OLD", store: wiped, want: "NEW+OLD", summary: storeMissing,
+		steps: steps(fillsBySection)},
+	{name: "store and state lost", setups: inCI, store: wiped, then: losesState, want: "OLD", summary: nothingThere, steps: steps(fillsBySection)},
+	{name: "store, state and controllers lost", setups: inCI, host: wiped, peer: wiped, store: wiped, then: losesState, want: "OLD",
+		summary: nothingThere, steps: steps(restoresBackup)},
+
+	// The store is moved on purpose.
+	{name: "move to an empty region", setups: inAWS, then: movesTo("eu-west-2", wiped), want: "OLD", summary: storeMissing, steps: steps(publishesOnPeer)},
+	{name: "move onto an unused authority", setups: inAWS, then: movesTo("eu-west-3", "OTHER"), want: "OLD", summary: notAccepted,
+		steps: steps(asksNode)},
+	{name: "move with an outdated state", setups: inCI, host: "NEW", then: movesTo("outdated", "NEW"), want: "NEW", summary: notAccepted,
+		steps: steps(asksNode)},
+	{name: "a peer rotates and moves the store", setups: onHost, then: movesTo("rotated", "NEW+OLD"), want: "NEW+OLD", summary: hostBehind,
+		steps: steps(keepsStore)},
+	{name: "files and store lost, and the store's path changed", setups: onHost, host: lost, peer: wiped, store: wiped,
+		then: movesTo("new disk", wiped), want: "OLD", summary: hostLostFiles, steps: steps(restoresBackup)},
+
+	// The host of a resource with state_dir differs from the store.
+	{name: "store overwritten", setups: onHost, store: "OTHER", want: "OLD", summary: twoSides, steps: steps(first(keepsHost, replacePublished))},
+	{name: "host overwritten", setups: onHost, host: "OTHER", want: "OLD", summary: twoSides, steps: steps(first(keepsStore, replaceLocal))},
+	{name: "host missed a finished rotation", setups: onHost, store: "NEW", want: "NEW", summary: twoSides, steps: steps(keepsStore)},
+	{name: "host missed a finished rotation, and has no state", setups: onHost, store: "NEW", then: losesState, want: "NEW", summary: twoSides,
+		steps: steps(asksNode)},
+	{name: "both overwritten", setups: onHost, host: "NEW", store: "OTHER", want: "OLD", summary: twoSides, steps: steps(publishesOnPeer, keepsStore)},
+	{name: "host wiped, store overwritten", setups: onHost, host: wiped, store: "OTHER", want: "OLD", summary: notOnHost, steps: steps(publishesOnPeer)},
+	{name: "host wiped, rotation finished", setups: onHost, host: wiped, store: "NEW", want: "NEW", summary: notOnHost, steps: steps(keepsStore)},
+	{name: "host minted, store deleted", setups: onHost, host: "OTHER", store: wiped, want: "OLD", summary: notOnHost,
+		steps: steps(publishesOnPeer, keepsStore)},
+	{name: "host and store wiped", setups: onHost, host: wiped, store: wiped, want: "OLD", summary: acceptedGone, steps: steps(publishesOnPeer)},
+	{name: "files and store deleted", setups: onHost, host: lost, store: wiped, want: "OLD", summary: hostLostFiles, steps: steps(publishesOnPeer)},
+	{name: "store vanishes after the plan", setups: onHost, host: wiped, want: "OLD", command: savedPlan, summary: "The authority changed since the plan",
+		then: func(w *authorityWorld) {
+			w.terraform(w.production, "", "plan", "-out=saved")
+			w.put(wiped)
+		}, steps: steps(fillsBySection)},
+
+	// A rotation has reached only one side.
+	{name: "rotation not published", setups: onHost, host: "NEW+OLD", want: "NEW+OLD", summary: hostAhead, steps: steps(keepsHost)},
+	{name: "rotation undone except on this host", setups: onHost, accepted: "NEW+OLD", store: "OLD", want: "OLD", summary: hostAhead,
+		steps: steps(undoes("authority adopt"))},
+	{name: "rotation not adopted", setups: onHost, store: "NEW+OLD", want: "NEW+OLD", summary: hostBehind, steps: steps(keepsStore)},
+	{name: "rotation undone except in the store", setups: onHost, store: "NEW+OLD", want: "OLD", summary: hostBehind,
+		steps: steps(undoes("store=STORE_FILE"))},
+	{name: "store deleted after a rotation that this host missed", setups: onHost, store: "NEW+OLD", then: refreshesAndLosesStore, want: "NEW+OLD",
+		summary: "Refusing to publish a replaced authority", steps: steps(fillsBySection, keepsStore)},
+	{name: "store deleted after an undone rotation", setups: onHost, store: "NEW+OLD", then: refreshesAndLosesStore, want: "OLD",
+		summary: "Refusing to publish a replaced authority", steps: steps(keepsHost)},
+	{name: "certificate reissued elsewhere", setups: onHost, store: "REISSUED", want: "REISSUED",
+		summary: "Host and store hold different certificates", steps: steps(keepsStore)},
+	{name: "certificate reissued here", setups: onHost, host: "REISSUED", want: "REISSUED",
+		summary: "Host and store hold different certificates", steps: steps(keepsHost)},
+	{name: "retirement missed", setups: onHost, accepted: "NEW+OLD", store: "NEW", want: "NEW",
+		summary: "Host still presents a retired authority", steps: steps(keepsStore)},
+	{name: "retired in the store before the node renewed", setups: onHost, accepted: "NEW+OLD", store: "NEW", want: "NEW", then: nodeHasNotRenewed,
+		summary: "Host still presents a retired authority", steps: steps(renewsNode, keepsStore)},
+	{name: "store rolled back to the overlap", setups: onHost, accepted: "NEW", store: "NEW+OLD", want: "NEW",
+		summary: "Refusing to drop a published previous authority", steps: steps(keepsHost)},
+	{name: "retired here before the node renewed", setups: onHost, accepted: "NEW", store: "NEW+OLD", want: "NEW", then: nodeHasNotRenewed,
+		summary: "Refusing to drop a published previous authority", steps: steps(renewsNode, keepsHost)},
+	{name: "host wiped, and the node needs the previous authority", setups: onHost, accepted: "NEW", host: wiped, store: "NEW+OLD", want: "NEW+OLD",
+		summary: "Refusing to bring back a retired authority", steps: steps(keepsStore)},
+	{name: "host wiped, store rolled back to the overlap", setups: onHost, accepted: "NEW", host: wiped, store: "NEW+OLD", want: "NEW",
+		summary: "Refusing to bring back a retired authority", steps: steps(publishesRotation)},
+
+	// A file is damaged.
+	{name: "damaged after a missed retirement", setups: onHost, accepted: "NEW+OLD", store: "NEW", then: empties(wirecert.CertificateName),
+		want: "NEW", summary: hostDamaged, steps: steps(adoptsAgain)},
+	{name: "damaged after an unpublished retirement", setups: onHost, accepted: "NEW+OLD", host: "NEW", then: empties(wirecert.KeyName),
+		want: "NEW", summary: hostDamaged, steps: steps(adoptsAgainAndRetires)},
+	{name: "damaged with the only copy of a rotation", setups: onHost, host: "NEW+OLD", peer: "OLD", then: empties(wirecert.CertificateName),
+		want: "NEW+OLD", summary: hostDamaged, steps: steps(restoresCertificate, keepsHost)},
+
+	// A host command meets the damage.
+	{name: "only controller restored from a snapshot", setups: inCI, accepted: "NEW", host: "OLD", peer: wiped, want: "NEW",
+		command: "adopt --fingerprint NEW", steps: steps(first(keepsStore, replaceLocal))},
+	{name: "only controller restored from a snapshot, no fingerprint", setups: inCI, accepted: "NEW", host: "OLD", peer: wiped, want: "NEW",
+		command: "publish", steps: steps(asksNode)},
+	{name: "only controller minted its own authority", setups: inCI, host: "OTHER", peer: wiped, want: "OLD",
+		command: "adopt --fingerprint OLD", steps: steps(first(keepsStore, replaceLocal))},
+	{name: "only controller minted its own authority, no fingerprint", setups: inCI, host: "OTHER", peer: wiped, want: "OLD",
+		command: "status", steps: steps(asksNode)},
+	{name: "standby missed a finished rotation", setups: inCI, accepted: "NEW", host: "OLD", want: "NEW",
+		command: "status --fingerprint NEW", steps: steps(keepsStore)},
+	{name: "standby and its fingerprint missed a finished rotation", setups: inCI, accepted: "NEW", host: "OLD", want: "NEW",
+		command: "status --fingerprint OLD", steps: steps(asksNode)},
+	{name: "status finds the store overwritten", setups: everyStore, store: "OTHER", want: "OLD", command: "status --fingerprint OLD", steps: steps(asksNode)},
+	{name: "billet started before adopt", setups: inCI, then: startsEarly, want: "OLD", command: statusWithoutID, steps: steps(clearsEarlyStart)},
+	{name: "adopt waits for a deleted store", setups: inCI, host: wiped, store: wiped, want: "OLD",
+		command: "adopt --wait --timeout 1s --fingerprint OLD", steps: steps(publishesOnPeer, repeats)},
+	{name: "status finds an unpublished rotation", setups: inCI, host: "NEW+OLD", want: "NEW+OLD", command: "status",
+		steps: steps(consents("^publish$"))},
+	{name: "publish into an empty store, with the fingerprint from before a rotation", setups: inCI, host: "NEW+OLD", store: wiped, want: "NEW+OLD",
+		command: "publish --fingerprint OLD", steps: steps(consents("^publish --fingerprint"))},
+}
+
+func losesState(w *authorityWorld) { w.production.state = "" }
+
+func nodeHasNotRenewed(w *authorityWorld) { w.issue("OLD") }
+
+func refreshesAndLosesStore(w *authorityWorld) {
+	w.apply("", "-refresh-only")
+	w.put(wiped)
+}
+
+// movesTo changes the region of an AWS store, or the name of a file.
+func movesTo(where string, held content) func(*authorityWorld) {
+	return func(w *authorityWorld) {
+		if w.kind == "file" {
+			w.production.place += where
+		} else {
+			w.production.region = where
 		}
-		conditions := needsNoNode.FindAllStringSubmatch(paragraphs[i-1], -1)
-		for n, line := range strings.Split(paragraph, "\n") {
-			if n >= len(conditions) || !w.isInUse(message, conditions[n][1]) {
-				w.take(in, strings.TrimSpace(line), depth-1)
+		if held != wiped {
+			w.mustRun(w.production.on(w.install(w.t.TempDir(), held)), "authority publish")
+		}
+	}
+}
+
+func empties(name string) func(*authorityWorld) {
+	return func(w *authorityWorld) { w.must(os.Truncate(wirecert.Path(w.production.stateDir, name), 0)) }
+}
+
+func startsEarly(w *authorityWorld) {
+	w.must(os.RemoveAll(filepath.Join(w.production.stateDir, "ca")))
+	w.mint(w.production.stateDir, mistypedID)
+}
+
+func testAuthorityCases(t *testing.T) {
+	t.Parallel()
+	bySetup := map[authoritySetup][]authorityCase{}
+	for _, c := range authorityCases {
+		for _, setup := range c.setups {
+			bySetup[setup] = append(bySetup[setup], c)
+		}
+	}
+	for setup, cases := range bySetup {
+		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
+			t.Parallel()
+			healthy := newAuthorityWorld(t, setup)
+			for _, c := range cases {
+				t.Run(c.name, func(t *testing.T) {
+					w := healthy.arrange(t, c)
+					staging := w.keysOf(w.others...)
+					if c.slip != nil {
+						w.trySlip()
+					} else {
+						w.repair()
+					}
+					if w.checkHealth(); w.keysOf(w.others...) != staging {
+						t.Error("staging has changed")
+					}
+				})
 			}
-		}
-	}
-}
-
-// isInUse reports whether the nodes of either system need the authority that a condition names.
-func (w *authorityWorld) isInUse(message, owner string) bool {
-	row := map[string]string{"this host's": "This host", "the published": "Published"}[owner]
-	found := regexp.MustCompile(`(?m)^ +` + row + `: +(\S+)`).FindStringSubmatch(message)
-	return found != nil && slices.Contains([]string{w.production.fingerprint, w.staging.fingerprint}, found[1])
-}
-
-var stateDirFlag = regexp.MustCompile(`--state-dir ('[^']*'|\S+)`)
-
-func (w *authorityWorld) take(in authorityInputs, step string, depth int) {
-	switch {
-	case step == "terraform plan":
-		w.follow(in, w.terraform(w.production, "", "plan"), depth)
-	case strings.Contains(step, " = "):
-		w.terraform(in, step, "apply", "-auto-approve")
-	case strings.HasPrefix(step, "terraform-provider-billet "):
-		// The reader may take either controller for the controller that serves the nodes.
-		for _, system := range []authorityInputs{w.production, w.staging} {
-			output, _ := w.shell(stateDirFlag.ReplaceAllLiteralString(step, "--state-dir "+paste.Quote(system.stateDir)))
-			there := in
-			there.stateDir = system.stateDir
-			w.follow(there, output, depth)
-		}
-	case strings.HasPrefix(step, "adopt "), strings.HasPrefix(step, "publish "):
-		output, _ := w.shell(w.commandLine(in, step))
-		w.follow(in, output, depth)
-	default:
-		w.t.Errorf("cannot follow %q", step)
+		})
 	}
 }

@@ -10,5 +10,5 @@ import (
 func TestAccSlips_NameTheInputAndChangeNoKey(t *testing.T) {
 	programs.SkipUnlessAcceptance(t)
 	t.Run("memberlist", testMemberlistSlips)
-	t.Run("authority", testAuthoritySlips)
+	t.Run("authority", testAuthorityCases)
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -21,8 +22,8 @@ func RunPrinted(t *testing.T, server *moto.Server, message, marker string) strin
 	}
 	// Older CLI versions ignore AWS_ENDPOINT_URL, so a shell function passes the flag.
 	wrapper := "aws() { " + paste.Command(cli, "--endpoint-url", server.URL) + ` "$@"; }` + "\n"
-	for line := range strings.Lines(message) {
-		if !strings.HasPrefix(line, paste.Indent) || !strings.Contains(line, marker) {
+	for line := range strings.Lines(printed.Parse(message).Line(t, marker)) {
+		if !strings.Contains(line, marker) {
 			continue
 		}
 		shell := exec.CommandContext(t.Context(), "sh", "-ec", wrapper+line)

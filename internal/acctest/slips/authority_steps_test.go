@@ -1,0 +1,276 @@
+package slips_test
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+)
+
+// authorityStep is what a reader who knows the truth does with a message.
+type authorityStep func(w *authorityWorld, message printed.Advice)
+
+// Commands of a case that are not the arguments of the function authority.
+const savedPlan, statusWithoutID = "apply the saved plan", "status without --deployment"
+
+// The lines that a message prints, in Terraform's and in the host commands' spelling.
+const (
+	replaceLocal     = `^(adopt .*)?allow.replacing.local`
+	replacePublished = `^(publish .*)?allow.replacing.published`
+	wholeCommand     = "terraform-provider-billet "
+)
+
+// repair takes the case's steps, and then updates Terraform as the repair guide says.
+func (w *authorityWorld) repair() {
+	for i, step := range w.given.steps {
+		message := w.meet()
+		if w.t.Log(message); i == 0 {
+			harness.Wants(w.t, message, w.given.summary)
+		}
+		step(w, printed.Parse(message))
+	}
+	w.pinAndApply("")
+}
+
+// meet runs the case's command, and returns what the command prints.
+func (w *authorityWorld) meet() (message string) {
+	switch in := w.production; w.given.command {
+	case "":
+		message = w.terraform(in, "", "plan")
+	case savedPlan:
+		message = w.terraform(in, "", "apply", "saved")
+	case statusWithoutID:
+		message, _ = w.shell(in, wholeCommand+paste.Command("status", "--state-dir", in.stateDir, "--store", "file="+in.place))
+	default:
+		message, _ = w.shell(in, "authority "+w.fill(w.given.command))
+	}
+	return message
+}
+
+// repeats has nothing to do, because repair has already run the command again.
+func repeats(*authorityWorld, printed.Advice) {}
+
+var keepsStore, keepsHost = consents(replaceLocal), consents(replacePublished)
+
+// consents pastes the line that matches the pattern.
+func consents(pattern string) authorityStep {
+	return func(w *authorityWorld, message printed.Advice) {
+		at := slices.IndexFunc(message.Lines, regexp.MustCompile(pattern).MatchString)
+		if at < 0 {
+			w.t.Fatalf("no line matches %s", pattern)
+		}
+		w.pasteHarmless(message, w.peer)
+		if w.given.command == "" {
+			w.pinAndApply(message.Lines[at])
+		} else {
+			w.mustRun(w.production, "authority "+message.Lines[at])
+		}
+	}
+}
+
+// first requires the step's line to be the first line that the message prints.
+func first(step authorityStep, pattern string) authorityStep {
+	return func(w *authorityWorld, message printed.Advice) {
+		if len(message.Lines) == 0 || !regexp.MustCompile(pattern).MatchString(message.Lines[0]) {
+			w.t.Errorf("the first line does not match %s", pattern)
+		}
+		step(w, message)
+	}
+}
+
+// pasteHarmless pastes a whole command on a host on which its condition is false.
+func (w *authorityWorld) pasteHarmless(message printed.Advice, stateDir string) {
+	if line := message.Find(wholeCommand); line != "" {
+		before := w.keysOf(w.production)
+		if w.shell(w.production, w.retarget(line, stateDir)); w.keysOf(w.production) != before {
+			w.t.Fatalf("a key changed although the condition is false: %s", line)
+		}
+	}
+}
+
+// retarget turns a command that names a state directory into the same command on a different host.
+func (w *authorityWorld) retarget(line, stateDir string) string {
+	return strings.NewReplacer(wireshare.DefaultStateDir, paste.Quote(stateDir),
+		paste.Quote(w.production.stateDir), paste.Quote(stateDir)).Replace(line)
+}
+
+func publishesOnPeer(w *authorityWorld, message printed.Advice) {
+	w.pasteHarmless(message, w.install(w.t.TempDir(), "STRANGER"))
+	w.mustRun(w.production, w.retarget(message.Line(w.t, wholeCommand+"publish"), w.peer))
+}
+
+// fill replaces a guide's placeholders. more holds further pairs.
+func (w *authorityWorld) fill(code string, more ...string) string {
+	return strings.NewReplacer(append(more, "OLD", w.pairs["OLD"].Fingerprint, "NEW", w.pairs["NEW"].Fingerprint,
+		"DEPLOYMENT_ID", productionID, "STORE_FILE", paste.Quote(w.production.place), "/etc/billet/tls", paste.Quote(w.node),
+		wireshare.DefaultStateDir, paste.Quote(w.production.stateDir))...).Replace(code)
+}
+
+func (w *authorityWorld) signer(section manual.Page) string {
+	return strings.TrimSpace(w.mustRun(w.production, w.fill(section.CodeWith("-pubkey"))))
+}
+
+// asksNode keeps the side that holds the node's signer. The message must print no line for this case.
+func asksNode(w *authorityWorld, message printed.Advice) {
+	if len(message.Lines) > 0 {
+		w.t.Errorf("the facts do not decide, but the message prints %q", message.Lines)
+	}
+	section := message.Section(w.t)
+	kept, published := w.signer(section), message.Fact(w.t, "Published")
+	replace := func(marker, unused string) string {
+		return w.fill(section.CodeWith(marker), "KEPT", kept, "UNUSED", unused)
+	}
+	switch {
+	case published != kept:
+		w.mustRun(w.production, replace("authority publish", published))
+	case w.onController || w.given.command != "":
+		w.mustRun(w.production, replace("authority adopt", message.Fact(w.t, "This host")))
+	default:
+		w.pinAndApply(replace("allow_replacing_local", message.Fact(w.t, "Accepted")))
+	}
+}
+
+func fillsBySection(w *authorityWorld, message printed.Advice) {
+	w.pasteHarmless(message, w.peer)
+	w.mustRun(w.production.on(w.peer), w.fill(message.Section(w.t).CodeWith("authority publish"),
+		"FINGERPRINT", w.cloud.Local(w.peer), "--kms-key-id KEY", ""))
+}
+
+func publishesRotation(w *authorityWorld, message printed.Advice) {
+	w.mustRun(w.production.on(w.peer), w.fill(message.Section(w.t).CodeWith("authority publish")))
+}
+
+// linked returns the section, to which the message or the message's own section must link.
+func (w *authorityWorld) linked(message printed.Advice, guide, anchor string) manual.Page {
+	harness.Wants(w.t, string(message.Link)+message.Section(w.t).Text, "#"+anchor)
+	return manual.Guide(w.t, guide).At(anchor)
+}
+
+func undoes(marker string) authorityStep {
+	return func(w *authorityWorld, message printed.Advice) {
+		block := w.linked(message, "ca-repair", "undo-a-rotation").CodeWith(marker)
+		w.mustRun(w.production, w.fill(block, "pair=ca/ca-previous", "pair=ca/ca"))
+	}
+}
+
+// renewsNode stands in for billet ca issue, which package livebillet runs.
+func renewsNode(w *authorityWorld, message printed.Advice) {
+	if w.signer(w.linked(message, "ca-repair", "ask-a-node")) == w.pairs["OLD"].Fingerprint {
+		w.linked(message, "ca-repair", "issue-a-node-certificate")
+		w.issue("NEW")
+	}
+}
+
+// restoresBackup takes the restore's two host commands. Package guides runs that whole section.
+func restoresBackup(w *authorityWorld, message printed.Advice) {
+	w.pasteHarmless(message, w.production.stateDir)
+	adopt := w.linked(message, "backup", "restore-the-authority").Find(`adopt --store file=-`)
+	backup := w.cloud.DocumentOf(w.install(w.t.TempDir(), w.given.want))
+	w.mustRun(w.production, "printf %s "+paste.Quote(backup)+" | "+wholeCommand+adopt+" "+
+		paste.Command("--deployment", productionID, "--state-dir", w.production.stateDir)+" && authority publish")
+}
+
+func adoptsAgain(w *authorityWorld, message printed.Advice) {
+	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("authority adopt")))
+}
+
+func adoptsAgainAndRetires(w *authorityWorld, message printed.Advice) {
+	adoptsAgain(w, message)
+	w.cloud.Retire(w.production.stateDir)
+}
+
+func restoresCertificate(w *authorityWorld, message printed.Advice) {
+	dir := w.production.stateDir
+	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("cp -a")))
+	w.mustRun(w.production, "cd "+paste.Quote(dir)+" && cmp ca/ca.key ca.superseded-*/ca.key")
+	w.must(os.WriteFile(wirecert.Path(dir, wirecert.CertificateName), w.pairs["NEW"].CertificatePEM, 0o644))
+}
+
+func clearsEarlyStart(w *authorityWorld, message printed.Advice) {
+	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("superseded-early")))
+}
+
+// trySlip makes the slip in a plan with the state, in a plan without the state, and in each host command.
+// The right step is to correct the input, but every printed line must be harmless too.
+func (w *authorityWorld) trySlip() {
+	in, before := w.production, w.keysOf(w.production)
+	wrong := w.given.slip(w, &in)
+	judge := func(run, message string) {
+		// A failed pin names the pin or the authority that was found, whichever input is wrong.
+		if !strings.Contains(message, wrong) && !strings.Contains(message, "Resource postcondition failed") {
+			w.t.Errorf("%s does not show %s:\n%s", run, wrong, message)
+		}
+		w.pasteEverything(in, message, 2)
+		if w.emptyStrayStore(in); w.keysOf(w.production) != before {
+			w.t.Fatalf("%s, or its advice, changed a key:\n%s", run, message)
+		}
+	}
+	if w.reachesTerraform(in) {
+		judge("plan", w.terraform(in, "", "plan"))
+		// Without a state, an accepted plan looks like a new deployment or like a take-over.
+		in.state = ""
+		if message := w.terraform(in, "", "plan"); strings.Contains(message, "error: ") || strings.Contains(message, "will be minted") {
+			judge("plan without a state", message)
+		}
+	}
+	if !w.onController { // the host commands do not depend on the resource
+		return
+	}
+	for _, command := range []string{"status", "adopt", "publish"} {
+		in = w.production
+		if wrong = w.given.slip(w, &in); w.pinned {
+			command += " --fingerprint " + in.fingerprint
+		}
+		if message, status := w.shell(in, "authority "+command); status != 0 || strings.Contains(message, "created the store") {
+			judge(command, message)
+		}
+	}
+	if w.keysOf(w.production) != before {
+		w.t.Error("a host command changed a key")
+	}
+}
+
+// reachesTerraform reports whether the configuration or the state differs from production's.
+func (w *authorityWorld) reachesTerraform(in authorityInputs) bool {
+	if !w.onController {
+		in.stateDir = w.production.stateDir
+	}
+	if !w.pinned {
+		in.fingerprint = w.production.fingerprint
+	}
+	return in != w.production
+}
+
+var replacesKey = regexp.MustCompile(`allow.replacing|^mv `)
+
+// pasteEverything takes every printed line, and then the lines that those lines print, to the given depth.
+func (w *authorityWorld) pasteEverything(in authorityInputs, message string, depth int) {
+	for _, line := range printed.Parse(message).Lines {
+		switch {
+		case w.given.mayAdopt && regexp.MustCompile(replaceLocal).MatchString(line):
+		case replacesKey.MatchString(line):
+			w.t.Errorf("a repair is offered:\n%s", message)
+		case depth == 0:
+		case strings.Contains(line, " = "):
+			w.terraform(in, line, "apply", "-auto-approve")
+		case strings.HasPrefix(line, wholeCommand):
+			for _, stateDir := range []string{w.production.stateDir, w.staging.stateDir} {
+				output, _ := w.shell(in, w.retarget(line, stateDir))
+				w.pasteEverything(in.on(stateDir), output, depth-1)
+				w.emptyStrayStore(in)
+			}
+		case strings.HasPrefix(line, "adopt"), strings.HasPrefix(line, "publish"):
+			output, _ := w.shell(in, "authority "+line)
+			w.pasteEverything(in, output, depth-1)
+		default:
+			w.t.Errorf("cannot follow %q", line)
+		}
+	}
+}
