@@ -191,8 +191,8 @@ func (m *memberlistDemo) refused() error {
 		return err
 	}
 	return errors.Join(expect(!exists, "plan made the Secret"),
-		expect(hasDiagnostic(diagnostics, "error", lost, "allow_replacing_key", "Agents still use"),
-			"the refusal does not name the key, the reason and the way out"))
+		expect(hasDiagnostic(diagnostics, "error", lost, "allow_replacing_key", "keys_wo"),
+			"the refusal does not name the key, the restore and the consent"))
 }
 
 func (m *memberlistDemo) consented() error {

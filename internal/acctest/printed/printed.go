@@ -28,7 +28,8 @@ type Advice struct {
 }
 
 var (
-	factRow = regexp.MustCompile(`^ +([A-Za-z-][^:="]*):  +(.*)`)
+	// A row has padding or a capital letter, unlike a line of YAML.
+	factRow = regexp.MustCompile(`^ +(?:([A-Za-z-][^:="\n]*): |([A-Z][a-z ]+):) +(.*)`)
 	link    = regexp.MustCompile(regexp.QuoteMeta(advice.Guides) + `(\S+)`)
 )
 
@@ -44,7 +45,7 @@ func Parse(output string) Advice {
 		case factRow.MatchString(paragraph):
 			for row := range strings.Lines(paragraph) {
 				if match := factRow.FindStringSubmatch(row); match != nil {
-					parsed.Facts = append(parsed.Facts, advice.Fact{Label: match[1], Value: match[2]})
+					parsed.Facts = append(parsed.Facts, advice.Fact{Label: match[1] + match[2], Value: match[3]})
 				}
 			}
 		default:

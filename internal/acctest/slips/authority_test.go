@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -56,7 +57,8 @@ var (
 	onHost      = []authoritySetup{{kind: "file", stagingID: stagingID, pinned: true, onController: true}}
 	inSecret    = []authoritySetup{{kind: harness.InSecretsManager, stagingID: stagingID, pinned: true}}
 	inParameter = []authoritySetup{{kind: harness.InParameterStore, stagingID: stagingID}}
-	inAWS       = slices.Concat(inSecret, inParameter, healthySetups(stagingID)[:1])
+	unpinned    = []authoritySetup{{kind: harness.InSecretsManager, stagingID: stagingID}}
+	inAWS       = slices.Concat(inSecret, inParameter, unpinned)
 	everyStore  = slices.Concat(inCI, inSecret, inParameter)
 )
 
@@ -131,6 +133,8 @@ var authorityCases = []authorityCase{
 	{name: "store and state lost", setups: inCI, store: wiped, then: losesState, want: "OLD", summary: nothingThere, steps: steps(fillsBySection)},
 	{name: "store, state and controllers lost", setups: inCI, host: wiped, peer: wiped, store: wiped, then: losesState, want: "OLD",
 		summary: nothingThere, steps: steps(restoresBackup)},
+	{name: "store vanishes while an apply adopts", setups: unpinned, then: losesStoreDuringApply, want: "OLD", command: savedPlan,
+		summary: "The authority changed since the plan", steps: steps(first(fillsBySection, "^terraform plan$"))},
 
 	// The store is moved on purpose.
 	{name: "move to an empty region", setups: inAWS, then: movesTo("eu-west-2", wiped), want: "OLD", summary: storeMissing, steps: steps(publishesOnPeer)},
@@ -156,11 +160,6 @@ var authorityCases = []authorityCase{
 		steps: steps(publishesOnPeer, keepsStore)},
 	{name: "host and store wiped", setups: onHost, host: wiped, store: wiped, want: "OLD", summary: acceptedGone, steps: steps(publishesOnPeer)},
 	{name: "files and store deleted", setups: onHost, host: lost, store: wiped, want: "OLD", summary: hostLostFiles, steps: steps(publishesOnPeer)},
-	{name: "store vanishes after the plan", setups: onHost, host: wiped, want: "OLD", command: savedPlan, summary: "The authority changed since the plan",
-		then: func(w *authorityWorld) {
-			w.terraform(w.production, "", "plan", "-out=saved")
-			w.put(wiped)
-		}, steps: steps(fillsBySection)},
 
 	// A rotation has reached only one side.
 	{name: "rotation not published", setups: onHost, host: "NEW+OLD", want: "NEW+OLD", summary: hostAhead, steps: steps(keepsHost)},
@@ -228,6 +227,16 @@ func nodeHasNotRenewed(w *authorityWorld) { w.issue("OLD") }
 func refreshesAndLosesStore(w *authorityWorld) {
 	w.apply("", "-refresh-only")
 	w.put(wiped)
+}
+
+// losesStoreDuringApply deletes the secret after the plan that Terraform repeats during the apply.
+func losesStoreDuringApply(w *authorityWorld) {
+	losesState(w)
+	w.terraform(w.production, "", "plan", "-out=saved")
+	w.cloud.Proxy.Inject(moto.Fault{Operation: "GetSecretValue", Skip: 1, Times: 1, Act: func(x *moto.Exchange) moto.Response {
+		w.deleteSecret(w.production)
+		return x.Forward()
+	}})
 }
 
 // movesTo changes the region of an AWS store, or the name of a file.
