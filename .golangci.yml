@@ -7,6 +7,7 @@ linters:
     - depguard
     - errcheck
     - errorlint
+    - exhaustive
     - forbidigo
     - gochecknoinits
     - govet
@@ -201,6 +202,9 @@ linters:
               desc: the clientset registers every API group
             - pkg: github.com/hashicorp/memberlist
               desc: memberlist is for tests
+    # Only a switch that is marked //exhaustive:enforce must list every value.
+    exhaustive:
+      explicit-exhaustive-switch: true
     forbidigo:
       forbid:
         - pattern: '^fmt\.Print(|f|ln)$'

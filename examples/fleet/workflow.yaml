@@ -5,7 +5,7 @@
 # - Add your state backend to main.tf, give this job its credentials, and apply.
 # - Commit main.tf and clusters.tfvars at the repository's root. If you commit .terraform.lock.hcl,
 #   it must hold the checksum of this job's build:
-#   see "Share a lock file" in the provider's guide "Install".
+#   see https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/install.md#share-a-lock-file
 # - Store a kubeconfig with the same context names in the repository secret FLEET_KUBECONFIG. Its
 #   users need only get on the Secret, and on the namespace kube-system where a cluster has a uid.
 #   They can read the gossip keys, so prefer a credential plugin to a long-lived token.
@@ -16,7 +16,7 @@ on:
 permissions:
   contents: read
 env:
-  # To download a release instead, see the provider's guide "Run in CI and check for drift".
+  # To download a release instead, see https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/ci.md
   PROVIDER_REPOSITORY: https://github.com/billetdev/terraform-provider-billet.git
   PROVIDER_COMMIT: REPLACE-WITH-A-COMMIT # git rev-parse HEAD, where you ran make install
   GO_VERSION: 1.26.8 # go version, where you ran make install

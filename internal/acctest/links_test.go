@@ -91,7 +91,8 @@ func sources(t *testing.T) map[string]string {
 	kinds := []string{".go", ".py", ".tf", ".sh", ".yml", ".yaml"}
 	for _, directory := range []string{"internal", "examples", "modules", "ansible/plugins", "ansible/playbooks", ".github"} {
 		err := fs.WalkDir(os.DirFS(Root()), directory, func(file string, _ fs.DirEntry, err error) error {
-			if err != nil || !slices.Contains(kinds, path.Ext(file)) || strings.HasSuffix(file, "_test.go") {
+			if err != nil || !slices.Contains(kinds, path.Ext(file)) || strings.HasSuffix(file, "_test.go") ||
+				strings.Contains(file, "/testdata/") {
 				return err
 			}
 			text, err := os.ReadFile(filepath.Join(Root(), filepath.FromSlash(file)))

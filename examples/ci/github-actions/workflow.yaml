@@ -1,6 +1,6 @@
 # Save as .github/workflows/authority.yaml. Start it by hand once, and again after each publish.
 # If you commit .terraform.lock.hcl, it must hold the checksum of this job's build:
-# see "Share a lock file" in the provider's guide "Install".
+# see https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/install.md#share-a-lock-file
 #
 # Limit each role's trust policy by "token.actions.githubusercontent.com:sub":
 #   billet-check, metadata-only policy: "repo:OWNER@OWNER_ID/NAME@REPO_ID:ref:refs/heads/main"
@@ -15,7 +15,7 @@ permissions:
   id-token: write # to request the OIDC token
   contents: read
 env:
-  # To download a release instead, see the provider's guide "Run in CI and check for drift".
+  # To download a release instead, see https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/ci.md
   PROVIDER_REPOSITORY: https://github.com/billetdev/terraform-provider-billet.git
   PROVIDER_COMMIT: REPLACE-WITH-A-COMMIT # git rev-parse HEAD, where you ran make install
   GO_VERSION: 1.26.8 # go version, where you ran make install
