@@ -46,7 +46,7 @@ func (u scriptUser) run(status int, script string, variables ...string) string {
 func (u scriptUser) wantsLive(want string) {
 	u.t.Helper()
 	if string(u.Secret().Data["keys"]) != want {
-		u.t.Error("the Secret holds different keys")
+		u.t.Fatal("the Secret holds different keys")
 	}
 }
 
@@ -136,7 +136,9 @@ gpg --batch --passphrase 'open sesame' --s2k-count 65536 --output './-my keys.gp
 		u.Put("")
 		refusal := u.run(1, u.command(backup, "a")+" <'-my keys.gpg'")
 		line := strings.Replace(harness.Pasted(t, refusal, "gpg --decrypt"), "FILE", "'./-my keys.gpg'", 1)
-		output := u.run(0, paste.Command("python3", "-c", "import pty, sys; pty.spawn(sys.argv[1:])", "bash", "-c", line), keyring)
+		// The alarm ends a command that waits for the backup to be typed.
+		const onTerminal = "import pty, signal, sys; signal.alarm(300); pty.spawn(sys.argv[1:])"
+		output := u.run(0, paste.Command("python3", "-c", onTerminal, "bash", "-c", line), keyring)
 		u.wantsLive(harness.KeyLine("a"))
 		harness.WantsNot(t, output, "superseded") // an empty Secret has no value to save
 	}
