@@ -33,7 +33,7 @@ func choiceWarnings(
 			}
 			text := diag.NewWarningDiagnostic(summary, detail)
 			switch outcome := statesOutcome(warning.Kind); {
-			case warning.Kind == wireshare.WarnFirstRun: // see firstRunNote
+			case warning.Kind == wireshare.WarnFirstRun: // see firstRunNote and firstRunWarning
 			case outcome && candidate.err == nil:
 				diags.Append(lifecycle.Conditional(text, unknown...)) // Append drops duplicates
 			case !outcome && i == 0:
@@ -56,6 +56,16 @@ func firstRunNote(d wireshare.Decision) string {
 		return ""
 	}
 	return "billet has not run on this host yet, so applying writes deployment-id. "
+}
+
+// firstRunWarning takes the place of firstRunNote if a replacement or a moved block reaches a new
+// host.
+func firstRunWarning(m model, choices []choice, unknown []string) (diags diag.Diagnostics) {
+	if slices.ContainsFunc(allowed(choices), isFirstRun) {
+		summary, detail := warningText(m, destination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun})
+		diags.Append(lifecycle.Conditional(diag.NewWarningDiagnostic(summary, detail), unknown...))
+	}
+	return diags
 }
 
 // createWarning says which existing authority a new instance will use. accepted is the fingerprint

@@ -43,8 +43,9 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	if destroy != nil {
 		op.diags.Append(replacementWarning(change.Argument, *destroy, op.assumed, create))
 	}
-	others := withoutMint(create.choices)
+	others := withoutWarning(create.choices, wireshare.WarnMint) // replacementWarning includes it
 	op.diags.Append(choiceWarnings(op.assumed, create.to, others, create.undecided)...)
+	op.diags.Append(firstRunWarning(op.assumed, others, create.undecided)...)
 	return nil
 }
 
@@ -72,12 +73,12 @@ func (op *operation) previewCreate(ctx context.Context) preview {
 	return preview{choices, undecided, to}
 }
 
-// withoutMint drops the warning of a mint, which replacementWarning includes.
-func withoutMint(choices []choice) []choice {
+// withoutWarning drops a warning that the caller reports in a different way.
+func withoutWarning(choices []choice, kind wireshare.WarningKind) []choice {
 	choices = slices.Clone(choices)
 	for i := range choices {
 		choices[i].decision.Warnings = slices.DeleteFunc(slices.Clone(choices[i].decision.Warnings),
-			func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnMint })
+			func(w wireshare.Warning) bool { return w.Kind == kind })
 	}
 	return choices
 }
@@ -125,7 +126,8 @@ func (p preview) effect(planned model, old string) string {
 		sentences = append(sentences, fmt.Sprintf("Applying mints a new authority, which no existing "+
 			"node trusts, and publishes it at %s.%s%s", p.to, p.to.inEffect(), mountHint(planned)))
 	}
-	for _, warning := range createWarning(planned, p.to, old, p.choices, nil) {
+	choices := withoutWarning(p.choices, wireshare.WarnFirstRun)
+	for _, warning := range createWarning(planned, p.to, old, choices, nil) {
 		sentences = append(sentences, warning.Detail())
 	}
 	return strings.Join(sentences, " ")

@@ -48,9 +48,8 @@ func (op *operation) warnOfDecision(
 	case t.newStore && publishing >= 0:
 		warning := hostPublishes(op.assumed, to, decisions[publishing].Fingerprint)
 		op.diags.Append(lifecycle.Conditional(warning, unknown...))
-	case slices.ContainsFunc(decisions, isFirstRun): // a moved block has brought the state here
-		summary, detail := warningText(op.assumed, to, wireshare.Warning{Kind: wireshare.WarnFirstRun})
-		op.diags.Append(lifecycle.Conditional(diag.NewWarningDiagnostic(summary, detail), unknown...))
+	default:
+		op.diags.Append(firstRunWarning(op.assumed, choices, unknown)...)
 	}
 	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
 		op.diags.Append(consentNeedsHost())
