@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
-	"github.com/hashicorp/terraform-plugin-framework/tfsdk"
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
@@ -101,13 +100,13 @@ func (op *operation) decisionClaim(
 // warnOfSharing warns if a new instance has the deployment of a second instance, as when a module's
 // default gives two environments one ID. Instances with state_dir are the hosts of one deployment,
 // and share its authority on purpose.
-func (op *operation) warnOfSharing(state tfsdk.State) {
+func (op *operation) warnOfSharing() {
 	deployment, intent := op.assumed.Deployment.ValueString(), claims.Keep
 	// The first plan of a replacement has already counted the instance.
 	if deployment == "" || !op.plan.storeOnly() || op.replacing {
 		return
 	}
-	if state.Raw.IsNull() {
+	if op.state.Deployment.ValueString() != deployment { // a create, or a change of the ID
 		intent = claims.Create
 	}
 	if op.deployments.Add(deployment, intent) {

@@ -124,7 +124,7 @@ func (r *authority) ModifyPlan(
 		err = op.planUpdate(ctx)
 	}
 	if err == nil && !req.Plan.Raw.IsNull() {
-		op.warnOfSharing(req.State)
+		op.warnOfSharing()
 	}
 	op.finish(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)

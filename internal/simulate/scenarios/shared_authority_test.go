@@ -11,12 +11,13 @@ import (
 const sharingWarning = "Two resources will share one authority"
 
 // authoritiesNamed returns one resource for each name. They have the same deployment and store and no
-// state_dir, except for the resources named host and staging.
+// state_dir, except for the resource named host and any resource with the suffix ":staging".
 func (env *environment) authoritiesNamed(names string) terraform.Config {
 	var resources []terraform.Resource
 	for name := range strings.FieldsSeq(names) {
+		name, staging := strings.CutSuffix(name, ":staging")
 		r := authorityAt(name, filepath.Join(env.root, name), filepath.Join(env.root, "published.json"))
-		if name == "staging" {
+		if staging {
 			r = authorityAt(name, "", filepath.Join(env.root, "staging.json"))
 			r.Values["deployment"] = strings.Repeat("5", 32)
 		}
@@ -43,8 +44,11 @@ func TestAuthority_WarnsOnlyIfNewResourceSharesDeployment(t *testing.T) {
 		"beside a kept resource":      {before: "a", after: "a b", warns: true},
 		"without a refresh":           {before: "a", after: "a b", options: terraform.Options{SkipRefresh: true}, warns: true},
 		"beside a replaced resource":  {before: "a", after: "a b", options: replace, warns: true},
+		"changed to a kept ID":        {before: "a:staging b", after: "a b", warns: true},
+		"changed to an unused ID":     {before: "a b", after: "a:staging b"},
+		"changed, creating first":     {before: "a b", after: "a:staging b", createFirst: true},
 		"single resource":             {after: "a"},
-		"two deployments":             {after: "a staging"},
+		"two deployments":             {after: "a b:staging"},
 		"both are kept":               {before: "a b", after: "a b"},
 		"new host":                    {before: "a", after: "a host"},
 		"beside a host":               {before: "host", after: "a host"},
