@@ -342,7 +342,7 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.silence("broken")
 	f.beat("cut-off")
 	output = f.Plan(harness.Refused)
-	harness.Wants(t, output, "1 of 3 gossiping agents: broken.")
+	harness.Wants(t, output, "1 of 3 gossiping agents: broken")
 	followGuide("kubectl patch", "broken")
 
 	f.duringWait(func(int) { f.beat("healthy") })

@@ -87,7 +87,7 @@ func TestAccTargetWarning_SaysWhetherPlanCreatesOrAdopts(t *testing.T) {
 	plan("", "This plan creates Secret "+w.Namespace, "generates a new key")
 	plan(keysWO("b"), "This plan creates Secret", "writes key "+harness.Fingerprint("b"))
 	w.Put("")
-	plan("", "This plan fills the empty Secret", "generates a new key")
+	plan("", "This plan adds a key to the existing Secret", "generates a new key")
 	w.Put(harness.KeyLine("a"))
 	plan(keysWO("b"), "This plan adopts the existing Secret", "primary key is "+harness.Fingerprint("a"))
 	s.ApplySaved(0)

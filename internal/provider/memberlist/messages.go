@@ -174,8 +174,8 @@ func (f facts) message() diag.Diagnostic {
 				written + checkCluster,
 			First: option{Text: "Point kubectl at this cluster, and find out who changed the key:",
 				Line: f.writersCommand()},
-			Second: option{Text: "After a rotation, an undo or a rebuild of the cluster, accept the live " +
-				"key:", Line: accept},
+			Second: option{Text: "After a rotation or an undo, or if antrea-controller generated a new " +
+				"key, accept the live key:", Line: accept},
 			More: "To put the pinned key back", Section: otherKeySection})
 	case previousKeyIsBack:
 		return f.refuseKey(advice.Message{

@@ -184,7 +184,7 @@ func TestAccMemberlistSecret_DistinguishesRecreationFromRotation(t *testing.T) {
 	w.Remove()
 	w.Put(harness.KeyLine("c"))
 	text := s.Plan(harness.Changes)
-	harness.Wants(t, text, "Secret was recreated with a different key", "the context", "Cluster:", "recreated")
+	harness.Wants(t, text, "Secret was recreated with a different key", "reached through", "another cluster", "recreated")
 	harness.WantsNot(t, text, "was rotated since the last apply")
 	w.Remove()
 	w.Put("")
