@@ -1,5 +1,6 @@
 locals {
-  pin = var.fingerprint == null ? null : trimspace(var.fingerprint)
+  # A fingerprint is public. If the pin stayed sensitive, Terraform would withhold the error below.
+  pin = nonsensitive(var.fingerprint == null ? null : trimspace(var.fingerprint))
 
   store = var.store != null ? var.store : {
     secrets_manager = {

@@ -66,12 +66,18 @@ func TestAccReadme_ResourceMovesIntoTheModule(t *testing.T) {
 	id := harness.DeploymentFor(c.Name)
 	s := readmeSession(t, id, motoEnvironment(c)...)
 	s.Apply(0)
+	bare := s.State()
 	call := fillIn(pageBlock(t, "UPGRADING.md", "Move to the modules", "modules/authority"), id)
 	s.Configure(strings.Replace(call, "FINGERPRINT", terraformOutput(t, s, "-raw", "fingerprint"), 1))
 	s.Run(0, "init")
 	c.Proxy.Forget()
 	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
 	c.WroteNothing(c.Secret())
+
+	// The controller guide takes only the moved block, and its default store is the same secret.
+	s.Write("terraform.tfstate", bare)
+	s.Configure(fillIn(printedBlock(t, "controllers", createHeading, "required_providers"), id) + call[strings.Index(call, "moved {"):])
+	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
 	s.Plan(harness.Empty)
 }
 

@@ -69,7 +69,7 @@ func TestRetire_AdviceWorksForNodesThatDoNotRenew(t *testing.T) {
 	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Start the node.*`+
 		`no longer a node, add its name to authority_abandoned_nodes`, output)
 
-	s.find(`follow \\"Issue a node certificate\\" in the provider's guide`, output)
+	s.find(`ca-repair\.md#issue-a-node-certificate`, output)
 	s.issueByGuide(reinstalled)
 	stopped.Renew()
 	s.find("2 of 2 nodes are ready", s.run(host{},

@@ -85,7 +85,7 @@ func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {
 // The guide moves a host's authority aside only if this command lists no node.
 func TestGuides_ListTheNodesThatTrustAnInheritedController(t *testing.T) {
 	s := newSite(t, 1)
-	list := blockOf(t, "host-commands", "If billet started before adopt ran", "nodes pending")
+	list := blockOf(t, "ca-repair", "If billet started before adopt ran", "nodes pending")
 	if output := s.run(s.hosts[0], list); strings.Contains(output, "SHA256:") {
 		t.Errorf("a controller without nodes lists a node:\n%s", output)
 	}
@@ -129,7 +129,7 @@ func TestHeldHost_UndoesOnlyAnAdoptionThatTheStoreCanRepeat(t *testing.T) {
 	t.Parallel()
 	o, held := newOperator(t, t.TempDir()), host{stateDir: t.TempDir(), systemctl: "false"}
 	o.provision(held)
-	undo := blockOf(t, "troubleshooting", "Retirement holds this host", "mv ")
+	undo := blockOf(t, "ca-repair", "Retirement holds this host", "mv ")
 
 	o.wantFailure(host{stateDir: held.stateDir}, undo) // billet is active there
 	o.run(held, "mv STORE_FILE STORE_FILE.away")

@@ -67,7 +67,7 @@ func TestAccPin_RefusesEmptyStoreAndDifferentAuthorityWithoutState(t *testing.T)
 
 	c.cloud.PublishTo(c.cloud.Secret(), c.host)
 	wrong := harness.Fingerprint("a")
-	c.call(secret, pin(wrong))
+	c.call(secret, fmt.Sprintf("fingerprint = sensitive(%q)", wrong))
 	_, refusal, _ := strings.Cut(c.Plan(harness.Refused), pinRefusal)
 	harness.Wants(t, refusal, wirecerttest.Deployment, wrong, c.first)
 	harness.WantsNot(t, refusal, "BEGIN CERTIFICATE")

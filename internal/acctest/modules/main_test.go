@@ -1,5 +1,5 @@
-// Package modules_test applies the Terraform modules in modules/. make test-compat also runs these
-// tests under every supported version of Terraform and OpenTofu.
+// Package modules_test applies the Terraform modules in modules/. make test-compat also runs the
+// authority module under every supported version of Terraform and OpenTofu.
 package modules_test
 
 import (
