@@ -90,7 +90,7 @@ advise_gpg() {
 
 # Names the form of a refused backup, and how to get the keys from that form.
 explain_form() {
-    local text=$1 manifest="kind\"?[[:space:]]*:[[:space:]]*[\"']?Secret"
+    local keys text=$1 manifest="kind\"?[[:space:]]*:[[:space:]]*[\"']?Secret"
     if [[ $text != *[![:space:]]* ]]; then
         echo "The backup is empty, as it is after gpg has failed. Check gpg's error, and decrypt the backup again."
     elif [[ $text == $'\xef\xbb\xbf'* || $text == $'\xff\xfe'* || $text == $'\xfe\xff'* ]]; then
@@ -104,6 +104,10 @@ explain_form() {
         advise_gpg 'The backup is still encrypted.'
     elif printf %s "$text" | decoded 2>/dev/null | holds_keys; then
         advise_filter "The backup is still encoded, as data.keys is in kubectl's output." 'base64 -d'
+    elif keys=$(printf %s "$text" | valid_keys 2>/dev/null); then
+        # A refresh cannot see the pin, so the provider's command may name a retired key.
+        echo "The backup begins with key $(fingerprint_of "$keys")."
+        echo "If that key is this cluster's pin after a rotation, run this again with that fingerprint."
     fi
 }
 
@@ -165,7 +169,7 @@ if [[ $backup == - ]]; then text=$(tr -d '\0'); else text=$(tr -d '\0' <"$backup
     fail 'The backup could not be read. Nothing was written to the Secret.'
 if ! keys=$(printf %s "$text" | checked_keys); then
     explain_form "$text" >&2
-    fail 'Nothing was written to the Secret. Use a decrypted backup of that key.'
+    fail 'Nothing was written to the Secret. Use a decrypted backup of the key that agents use.'
 fi
 [[ ! $terminating ]] ||
     fail "Secret $secret is still being deleted. Keep the backup, and $again once the Secret is gone."

@@ -79,6 +79,17 @@ func TestAccRestoreScript_OverwrittenKeyComesBackFromTheSavedFile(t *testing.T) 
 	u.wantsLive(live)
 }
 
+func TestAccRestoreScript_NamesTheKeyOfANewerBackup(t *testing.T) {
+	t.Parallel()
+	u := newScriptUser(t, "garbled")
+	newer := harness.KeyLine("b") + harness.KeyLine("a")
+	connecttest.WriteFile(t, u.home, "keys.backup", newer)
+	harness.Wants(t, u.run(1, u.command("keys.backup", "a")), harness.Fingerprint("b"))
+	u.wantsLive("garbled")
+	u.run(0, u.command("keys.backup", "b"))
+	u.wantsLive(newer)
+}
+
 func TestAccRestoreScript_SavesInvalidValueByteForByte(t *testing.T) {
 	t.Parallel()
 	for live, immutable := range map[string]bool{
