@@ -77,8 +77,9 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and this run reaches a different API server than the last " +
 				"apply. " + written + checkCluster,
-			First: option{Text: "Only if the cluster has moved, and its agents use the state's key, " +
-				"decrypt your newest backup and set:", Line: supplyBackup},
+			First: option{Text: "Only if this is the same cluster at a different address, leave the " +
+				"agents and antrea-controller running, decrypt your newest backup, and set:",
+				Line: supplyBackup},
 			Second:  option{Text: "Only if the cluster was rebuilt, remove any pin and set:", Line: giveUp},
 			Section: restoreSection})
 	case secretEmptied:
@@ -267,8 +268,8 @@ func (f facts) message() diag.Diagnostic {
 			Facts:   trigger,
 			First: option{Text: "To keep the key, check the variables, and set rotate_when_changed back " +
 				"to its last applied value."},
-			Second: option{Text: "To rotate, set keep_previous_key = true, and remove keys_wo or give it " +
-				"a new key."},
+			Second: option{Text: "To rotate, set keep_previous_key = true, remove any pin, and remove " +
+				"keys_wo or give it a new key."},
 			More: "If the rotation is already done", Section: noRotationSection})
 	case promotedKeyAbsent:
 		return f.refuse("Key to promote is not in the Secret", promoteAttribute, advice.Message{

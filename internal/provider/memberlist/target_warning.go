@@ -83,10 +83,19 @@ func (op *operation) announceCreate(decided *change) {
 	defer op.claims.Lock(ids)()
 	var heldBack diag.Diagnostics
 	if earlier := op.claims.Prior(ids...).State.heldBack; earlier != nil {
-		warnings.Append(*earlier...)
+		for _, warning := range *earlier {
+			warnings.Append(forOtherInstance(warning))
+		}
 	} else {
 		warnings, heldBack = warnings[:1], warnings[1:]
 	}
 	op.claims.RecordPrior(ids, priorRecord{State: PriorState{heldBack: &heldBack}})
 	op.diags.Append(warnings...)
+}
+
+// forOtherInstance marks a released warning, because Terraform prints the address of the instance
+// that releases the warning.
+func forOtherInstance(warning diag.Diagnostic) diag.Diagnostic {
+	return warningf(warning.Summary(),
+		"This warning is about a different instance than Terraform shows above. %s", warning.Detail())
 }
