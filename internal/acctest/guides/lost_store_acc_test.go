@@ -211,7 +211,7 @@ func TestAccRepairGuide_LostStoreGetsItsSettingsBack(t *testing.T) {
 			l.asController(0, l.guideStep("authority publish", key))
 			l.wantKey(key)
 			if test.byARN || test.importedByARN {
-				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN", "set secret_id to the new secret's ARN")
+				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN", "#a-lost-store")
 				l.configureARN()
 			}
 			harness.Wants(t, l.guideStep("terraform", key), "terraform apply")

@@ -11,7 +11,7 @@ import (
 )
 
 // The two deployments share an ID, so only the fingerprints tell them apart.
-func TestWrongInput_IsNamedAndNothingIsOfferedThatReplacesAKey(t *testing.T) {
+func TestWrongInput_IsNamedAndNoOverwriteIsOffered(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newStandIn(t, augustStandIn), "a")
 	staging := runningFleet(t, newStandIn(t, augustStandIn), "a")
@@ -35,8 +35,10 @@ func TestWrongInput_IsNamedAndNothingIsOfferedThatReplacesAKey(t *testing.T) {
 		for _, run := range slip.runs {
 			flags := append([]string{"-e", fmt.Sprintf("{%q: %q}", slip.variable, slip.value)}, run[1:]...)
 			_, refusal, _ := strings.Cut(f.refuses(run[0], slip.variable, flags...), "\nfatal: ")
-			for _, offer := range []string{"allow-replacing", "aside"} {
-				harness.WantsNot(t, strings.ReplaceAll(refusal, "Move nothing aside", ""), offer)
+			harness.WantsNot(t, refusal, "allow-replacing-published")
+			// The other host looks like a restored controller, and an adoption keeps the old files.
+			if slip.value != staging.controllers[0].stateDir {
+				harness.WantsNot(t, refusal, "allow-replacing-local")
 			}
 		}
 	}

@@ -25,34 +25,21 @@ import (
 // errNotFound tells Read to remove the instance from state.
 var errNotFound = errors.New("there is no authority to import")
 
-// Refusals that this package decides itself. Package wireshare decides the other refusals.
-var (
-	errNeverRefreshed = errors.New("the state holds no observation")
-	errStoreUnguarded = errors.New("unknown AWS settings require a refresh")
-)
-
 type (
-	accountChangedError struct{ was, now storeID }
-	notAcceptedError    struct{ state model }
-	spentConsentError   struct{ argument string }
-	deleteError         struct{ error }
-	importRegionError   struct{ error }
+	// refusedError is a refusal that this package decides itself.
+	refusedError struct{ diag.Diagnostic }
+	deleteError  struct{ error }
 )
 
-func (e *accountChangedError) Error() string { return "the AWS account is now " + e.now.account }
-func (e *notAcceptedError) Error() string    { return "the published authority was never accepted" }
-func (e *spentConsentError) Error() string   { return e.argument + " is spent" }
+func (e refusedError) Error() string { return e.Summary() }
 
 // explain turns the error of an operation into diagnostics.
 func (op *operation) explain(err error) diag.Diagnostics {
-	if e, ok := errors.AsType[*accountChangedError](err); ok {
-		return report.One(accountChanged(e.was, e.now))
+	if err == nil {
+		return nil
 	}
-	if e, ok := errors.AsType[*notAcceptedError](err); ok {
-		return report.One(deletesUnaccepted(e.state))
-	}
-	if e, ok := errors.AsType[*spentConsentError](err); ok {
-		return report.One(spentConsent(e.argument))
+	if e, ok := errors.AsType[refusedError](err); ok {
+		return report.One(e.Diagnostic)
 	}
 	if _, ok := errors.AsType[*filestore.InsideError](err); ok {
 		return report.One(storeInside(err))
@@ -60,25 +47,11 @@ func (op *operation) explain(err error) diag.Diagnostics {
 	if e, ok := errors.AsType[*deleteError](err); ok {
 		return report.One(deleteFailed(op.state, e))
 	}
-	if e, ok := errors.AsType[*importRegionError](err); ok {
-		return report.One(importNeedsRegion(e))
-	}
 	if e, ok := errors.AsType[*settingsError](err); ok {
 		return report.One(settingsFailed(op.plan.store(), e))
 	}
-	if e, ok := errors.AsType[*tagsError](err); ok {
-		return report.One(tagsRejected(op.assumed.store(), e.error))
-	}
-	switch shared := lifecycle.Diagnostic(err); {
-	case err == nil:
-		return nil
-	case shared != nil:
+	if shared := lifecycle.Diagnostic(err); shared != nil {
 		return report.One(shared)
-	case errors.Is(err, errNeverRefreshed):
-		return report.One(neverRefreshed(op.assumed))
-	case errors.Is(err, errStoreUnguarded):
-		return report.One(unknownSettingsNeedRefresh(op.assumed, unknownSettings(op.connections,
-			op.state.store())))
 	}
 	if op.assumed.Store.IsNull() { // a read or a delete has no plan
 		op.assumed = op.state
@@ -227,14 +200,15 @@ func causeOf(err error) string {
 	if errors.Is(err, wirecert.ErrLockBusy) {
 		return " billet or another run holds the lock. Wait, then try again."
 	}
+	cause := report.Cause(err, "the store")
 	if awscall.KeyStateOf(err) == awscall.KeyDenied &&
-		strings.HasSuffix(report.Cause(err, theStore), report.SameApplyGrant) {
+		strings.HasSuffix(cause, report.SameApplyGrant) {
 		return " " + report.SameApplyGrant // the error names the permission
 	}
 	if awscall.KeyStateOf(err) != awscall.KeyUsable || awscall.RejectsTags(err) {
 		return "" // the error has the remedy
 	}
-	return report.Cause(err, theStore)
+	return cause
 }
 
 // remedyOf returns the remedy for errors whose text has no remedy.

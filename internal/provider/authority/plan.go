@@ -42,12 +42,12 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	switch was := resolveStoreID(ctx, op.connections, old.store()); {
 	case t.isInOtherAccount(was, old.store()):
-		return &accountChangedError{was, t.storeID}
+		return refusedError{accountChanged(was, t.storeID)}
 	case old.deletesPublished() && old.publishedDiffers() &&
 		!op.private.Replacement.MayManage(was.ids()):
-		return &notAcceptedError{old}
+		return refusedError{deletesUnaccepted(old)}
 	case t.unknown && t.settings.UsedUp() != "":
-		return &spentConsentError{t.settings.UsedUp()}
+		return refusedError{spentConsent(t.settings.UsedUp())}
 	case t.unknown:
 		op.deferDecision(t)
 		return op.planUnknownCreate(ctx, t, claim, prior)
@@ -130,7 +130,7 @@ func (op *operation) planUpdate(ctx context.Context) error {
 	case t.unknown, op.private.Refresh == lifecycle.ConnectionUnknown && !t.newStore:
 		op.deferDecision(t)
 	case op.private.Observation == nil && !op.state.moved():
-		return errNeverRefreshed
+		return refusedError{neverRefreshed(op.assumed)}
 	default:
 		if err := op.decide(ctx, t, op.private.Observation); err != nil {
 			return err
@@ -161,12 +161,13 @@ func (op *operation) checkStore(ctx context.Context, t target) error {
 	switch was := resolveStoreID(ctx, op.connections, applied); {
 	case op.private.Refresh == lifecycle.Refreshed && !op.state.moved() &&
 		len(unknownSettings(op.connections, applied)) > 0:
-		return errStoreUnguarded
+		return refusedError{
+			unknownSettingsNeedRefresh(op.assumed, unknownSettings(op.connections, applied))}
 	case !t.newStore:
 	case op.private.Refresh == lifecycle.ConnectionUnknown && op.plan.store().sameSpelling(applied):
 		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.storeID.String()}
 	case t.isInOtherAccount(was, applied):
-		return &accountChangedError{was, t.storeID}
+		return refusedError{accountChanged(was, t.storeID)}
 	default:
 		op.diags.Append(storeChanged(was, t.storeID))
 	}
@@ -302,7 +303,7 @@ func (op *operation) checkDestroy(ctx context.Context, claim claims.Claim) (*des
 		}
 		return nil, nil
 	case op.state.deletesPublished() && op.state.publishedDiffers():
-		return nil, &notAcceptedError{op.state}
+		return nil, refusedError{deletesUnaccepted(op.state)}
 	}
 	var at storeID // a destroy that deletes nothing must send no request
 	if op.state.deletesPublished() {

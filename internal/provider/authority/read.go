@@ -82,7 +82,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	case observed.Local.Err() != nil, observed.Published.Err() != nil:
 		_, err := wireshare.Decide(observed, "", wireshare.Settings{}, time.Now())
 		if state.store().ownRegion() == "" && concernsRegion(observed.Published.Err()) {
-			return &importRegionError{observed.Published.Err()}
+			return refusedError{importNeedsRegion(observed.Published.Err())}
 		}
 		return err
 	case observed.Empty() && private.Refresh == lifecycle.Refreshed:

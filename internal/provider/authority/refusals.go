@@ -15,9 +15,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
-// theStore is the subject of the sentences that report.Cause builds.
-const theStore = "the store"
-
 // Commands that end an instance check nothing, so no message sets them apart for pasting.
 const (
 	forgetResource = "remove the resource from the configuration, and then from the state with " +

@@ -50,7 +50,7 @@ func TestAccOverwrittenSecret_PlaceholderDoesNotHideTheDeploymentID(t *testing.T
 		strings.ReplaceAll(storeOnlyIn(c, c.Secret(), ""), wirecerttest.Deployment, deployment))
 	s.Apply(0)
 	c.Put("placeholder for "+deployment, "AWSCURRENT")
-	harness.Wants(t, s.Plan(harness.Refused), "Deployment "+deployment)
+	harness.Wants(t, s.Plan(harness.Refused), "Deployment: "+deployment)
 }
 
 func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {

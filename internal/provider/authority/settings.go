@@ -31,9 +31,6 @@ type keyChangeError struct {
 	oldKey string
 }
 
-// tagsError says that the store would reject the planned tags.
-type tagsError struct{ error }
-
 var errPostponed = errors.New("a different resource has just published to the store")
 
 // startingRecord returns the record from which an apply starts. The KMS key of a store that is new

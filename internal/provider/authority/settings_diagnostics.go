@@ -11,14 +11,13 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-const keyProcedure = advice.Guides + "stores.md#change-the-kms-key"
+const keyProcedure advice.Section = "stores.md#change-the-kms-key"
 
 // destination is a store that a plan may write to.
 type destination struct {
@@ -179,13 +178,14 @@ func settingsDenied(s store, arguments []string, err error) diag.Diagnostic {
 
 func settingsFailed(s store, err error) diag.Diagnostic {
 	if change, ok := errors.AsType[*keyChangeError](err); ok {
-		return diag.NewErrorDiagnostic("KMS key of the store was not changed", fmt.Sprintf("Keep the "+
-			"old key (%s) enabled: the authority in %s may be unreadable without it. The next apply can "+
-			"destroy the old key before it updates this resource. To see whether it would, run:%sIf that "+
-			"plan destroys the key, put the key back in the configuration, or apply only this resource "+
-			"with -target. Then fix the cause, or revert kms_key_id.\n\nCause: %s\n\nSteps: %s",
-			cmp.Or(change.oldKey, "not set in kms_key_id"), s, paste.Block("terraform plan"),
-			err, keyProcedure))
+		return report.Refusal("KMS key of the store was not changed", advice.Message{
+			Finding: fmt.Sprintf("Keep the old key (%s) enabled: the authority in %s may be unreadable "+
+				"without it.\n\nCause: %s", cmp.Or(change.oldKey, "not set in kms_key_id"), s, err),
+			First: advice.Option{Text: "Before you apply again, run:", Line: "terraform plan"},
+			Second: advice.Option{Text: "If that plan destroys the old key, put the key back in the " +
+				"configuration, or apply only this resource with -target. Then fix the cause."},
+			Section: keyProcedure,
+		})
 	}
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+
 		"key, description or tags of %s failed, possibly in part. The rest of this resource was "+

@@ -16,7 +16,7 @@ import (
 // the store may reject them.
 func (op *operation) checkTags(ctx context.Context, t target) error {
 	if err := t.store.config(op.defaultTags()).CheckTags(t.settingsBefore().Tags); err != nil {
-		return &tagsError{err}
+		return refusedError{tagsRejected(t.store, err)}
 	}
 	op.warnOfTags(ctx, t)
 	return nil

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -86,8 +85,8 @@ func (e *Error) keyRemedy() string {
 		return checkName
 	case KeyDenied:
 		if reads {
-			return "\n\nThe call needs " + e.Needs + ". KMS gives the same response for a deleted key: " +
-				advice.Guides + "stores.md#if-the-key-is-pending-deletion"
+			return "\n\nAllow kms:Decrypt on the store's key, which must be customer managed for a cross-account " +
+				"read. KMS gives the same response for a deleted key"
 		}
 		actions := cmp.Or(strings.Join(kmsAction.FindAllString(e.Needs, -1), ", "), "the call")
 		return checkName + ". If they are right, allow " + actions + " on that key, in the key's " +

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
@@ -117,8 +116,7 @@ func (e *AbsentError) Error() string {
 	return e.Subject + " does not exist, and a secret cannot be created by its ARN. Check the " +
 		"ARN, including its six-character suffix. If the secret is new, " + awscall.LagAdvice + ". " +
 		"For a new deployment, set secret_id to a plain name. If the secret was deleted, publish again " +
-		"and set secret_id to the new ARN, even if the old ARN is only in the state: " +
-		advice.Guides + "ca-repair.md#a-lost-store"
+		"and set secret_id to the new ARN, even if the old ARN is only in the state"
 }
 
 // Unwrap gives wireshare.ErrStoreNotFound.

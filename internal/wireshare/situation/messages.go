@@ -14,7 +14,6 @@ import (
 
 // Explain returns the message for a refusal. The caller prints its own summary above the message.
 func Explain(refusal *wireshare.Refusal, run Run) advice.Message {
-	run.Expected = cmp.Or(refusal.Accepted, run.Expected)
 	i := newIncident(refusal, run)
 	message := i.message(Of(refusal, run))
 	message.Facts = i.facts()
@@ -30,6 +29,7 @@ func (i incident) message(situation Situation) advice.Message {
 		keepStore      = i.consent(wireshare.AllowReplacingLocal)
 		keepHost       = i.consent(wireshare.AllowReplacingPublished)
 	)
+	//exhaustive:enforce
 	switch situation {
 	case HostDiffers:
 		return advice.Message{

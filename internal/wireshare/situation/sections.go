@@ -3,7 +3,6 @@ package situation
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -22,26 +21,15 @@ const (
 	otherDeployment advice.Section = "ca-repair.md#if-the-deployment-ids-differ"
 	damagedHost     advice.Section = "ca-repair.md#repair-a-damaged-host"
 	StartOver       advice.Section = "ca-repair.md#start-over"
-	noAccess        advice.Section = "ca-repair.md#if-a-read-or-write-fails"
-	decommission    advice.Section = "ca-repair.md#decommission-a-host"
 	restoreBackup   advice.Section = "backup.md#restore-the-authority"
 	damagedStore    advice.Section = "stores.md#restore-a-damaged-store"
 	reclaimStore    advice.Section = "stores.md#if-another-deployment-has-overwritten-the-store"
-	unusableKey     advice.Section = "stores.md#if-the-key-is-pending-deletion"
-	differentKey    advice.Section = "stores.md#change-the-kms-key"
-	fileStore       advice.Section = "stores.md#file"
 )
 
 // Failure returns the message for an error that has its own remedy. cause quotes the error as a
-// paragraph, or is "". A cause that ends with a link ends the message.
+// paragraph, or is "".
 func (r Run) Failure(cause string, err error) advice.Message {
-	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy)}
-	if strings.Contains(cause, advice.Guides) {
-		message.Finding, message.Second = r.Written, say(cause)
-	} else {
-		message.Section = SectionOf(err)
-	}
-	return message
+	return advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy), Section: SectionOf(err)}
 }
 
 // documented is an error that may know its own section.
@@ -59,9 +47,9 @@ func SectionOf(err error) advice.Section {
 	case ok && own.Section() != "":
 		return own.Section()
 	case is(wirecert.ErrRetired):
-		return decommission
+		return "ca-repair.md#decommission-a-host"
 	case is(wirecert.ErrFixedMode):
-		return fileStore
+		return "stores.md#file"
 	case errors.As(err, new(*wirecert.DamageError)):
 		return damagedHost
 	case is(wirecert.ErrDeployment):
@@ -74,11 +62,12 @@ func SectionOf(err error) advice.Section {
 		return Resolve
 	case is(wireshare.ErrChanged, wireshare.ErrPublishUnknown, wireshare.ErrNotConfirmed):
 		return PlanAgain
-	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion, awscall.KeyStateOf(err) == awscall.KeyDisabled:
-		return unusableKey
+	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion, awscall.KeyStateOf(err) == awscall.KeyDisabled,
+		awscall.KeyStateOf(err) == awscall.KeyDenied && is(wireshare.ErrPublishedUnreadable):
+		return "stores.md#if-the-key-is-pending-deletion"
 	case errors.As(err, new(*awssettings.KeyError)):
-		return differentKey
+		return "stores.md#change-the-kms-key"
 	default:
-		return noAccess
+		return "ca-repair.md#if-a-read-or-write-fails"
 	}
 }

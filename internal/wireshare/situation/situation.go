@@ -7,6 +7,7 @@
 package situation
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -89,6 +90,7 @@ type incident struct {
 }
 
 func newIncident(refusal *wireshare.Refusal, run Run) incident {
+	run.Expected = cmp.Or(refusal.Accepted, run.Expected)
 	return incident{refusal, run, refusal.Observed.Local, refusal.Observed.Published}
 }
 
