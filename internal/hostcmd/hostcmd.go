@@ -24,6 +24,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // Streams are the standard streams of a command.
@@ -75,6 +76,7 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 		if errors.Is(err, context.DeadlineExceeded) && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			err = timeoutError{err}
 		}
+		r.steps = situation.SectionOf(err)
 	}
 	if err != nil {
 		r.Outcome = outcomeFailed

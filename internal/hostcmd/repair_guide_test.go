@@ -156,3 +156,20 @@ func TestAdopt_GivesTheSameAdviceAfterWaiting(t *testing.T) {
 		t.Errorf("got:\n%s\nwant the ending:\n%s", waited, refusal)
 	}
 }
+
+func TestCommands_EndAFailureWithALink(t *testing.T) {
+	h := &hosts{t: t, store: "file=" + harness.NewFleet(t).Store}
+	golden.CheckShape(t, exitsWith(t, 1, h.command("adopt", t.TempDir()+"/missing")))
+}
+
+func TestStatus_PrintsAnAdoptionThatWorksWithoutTheDeploymentFlag(t *testing.T) {
+	s := newSite(t)
+	standby := t.TempDir()
+	s.run(changed, "adopt", standby)
+	s.fleet.Rotate(s.controller)
+	s.run(changed, "publish", s.controller)
+	s.omitDeployment = true
+	words := strings.Fields(printed.Parse(exitsWith(t, 2, s.command("status", standby))).Lines[0])
+	exitsWith(t, 0, s.command(words[0], standby, words[1:]...))
+	exitsWith(t, 0, s.command("status", standby))
+}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -42,6 +43,8 @@ type report struct {
 
 	// refused means that Error already names the store, and says whether anything was written.
 	refused bool
+	// steps is the section of the manual for any other failure, except a mistake in the command line.
+	steps advice.Section
 	// Replaced is also set after a failure that may have replaced the published authority.
 	Replaced wireshare.Replaced `json:"replaced,omitzero"`
 }
@@ -118,6 +121,9 @@ func (r *report) printProblems(w io.Writer) {
 		fmt.Fprintf(w, "Error: %s\n", r.Error)
 	} else if r.Error != "" {
 		fmt.Fprintf(w, "Error: %s\n\n%s%s\n", r.Error, r.storeLine(), r.effect())
+		if r.steps != "" && !strings.Contains(r.Error, advice.Guides) {
+			fmt.Fprintf(w, "\nSteps: %s\n", r.steps)
+		}
 	}
 }
 

@@ -99,7 +99,7 @@ func TestAdoptWait_EndsAtTheTimeoutOrARefusal(t *testing.T) {
 	h.printed.Reset()
 	h.flags = []string{"--wait", "--timeout=20"}
 	connecttest.WriteFile(t, misnamed, "deployment-id", strings.Repeat("ab", 16))
-	harness.Wants(t, h.run(failed, "adopt", misnamed), "Store's ID:")
+	harness.Wants(t, h.run(failed, "adopt", misnamed), "Host's ID:")
 	harness.Wants(t, h.run(failed, "adopt", dir, "--store=ssm_parameter=/billet", "--region="), "no region")
 	f.Publisher()
 	f.Mint(foreign, wirecerttest.Options{})

@@ -14,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
@@ -111,6 +112,8 @@ func (r *refusalRecord) recordStoreOnly() {
 	r.plan(situation.StoreDamaged, same, sideNoHost, sideInvalid)
 	r.plan(situation.StoreInvalid, created, sideNoHost, sideInvalid)
 	r.plan(situation.Failed, same, sideNoHost, wireshare.UnreadableSide(errors.New("input/output error")))
+	r.plan(situation.Failed, same, sideNoHost, wireshare.UnreadableSide(&secretsmanagerstore.ScheduledError{
+		Subject: `secret "billet/ca"`, SecretID: "billet/ca", Region: "eu-west-1", Date: exampleTime}))
 	planned := observing(sideNoHost, sideOld)
 	r.terraform(situation.PlanChanged, same, planned.CheckUnchanged(observing(sideNoHost, sideOther)))
 	r.terraform(situation.PlannedAuthorityGone, created, planned.CheckUnchanged(observing(sideNoHost, sideAbsent)))
@@ -190,6 +193,8 @@ func (r *refusalRecord) recordCommands() {
 	r.command(situation.FingerprintDiffers, pinned, observing(sideOther, sideOther).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.HostAhead, plain, status(sideRotating, sideOld))
 	r.command(situation.StoreAhead, pinned, observing(sideOld, sideRotating).Refuse(wireshare.ErrUnexpected))
+	r.command(situation.FingerprintBehind, pinned, observing(sideAbsent, sideRotating).Refuse(wireshare.ErrUnexpected))
+	r.command(situation.UnacceptedOnlyOnHost, pinned, observing(sideOther, sideAbsent).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.PipeBehind, piped, status(sideRotating, sideOld))
 	r.command(situation.PipeInvalid, piped, status(sideOld, sideInvalid))
 	r.command(situation.ExpectedNotPublished, pinned, observing(sideAbsent, sideAbsent).Refuse(wireshare.ErrNoAuthority))

@@ -177,7 +177,9 @@ func sourceExpired(source source, info wirecert.Info) diag.Diagnostic {
 }
 
 func readFailed(source source, err error) diag.Diagnostic {
-	run := situation.Run{Written: failure.NothingWritten, Remedy: causeOf(err)}
+	// The medium matters only for a deleted secret.
+	run := situation.Run{Spelling: situation.Terraform, Medium: situation.AWS,
+		Written: failure.NothingWritten, Remedy: causeOf(err)}
 	if errors.Is(err, wirecert.ErrDeployment) {
 		run.Remedy = "Check the deployment ID, and the place that is read. " + lifecycle.AskAboutWorkspace
 	}

@@ -49,7 +49,7 @@ type EmptyError struct {
 }
 
 func (e *EmptyError) Error() string {
-	text := e.Path + ": the file is empty. Only if it has never held an authority, delete it"
+	text := e.Path + ": the file is empty"
 	if e.Mounted {
 		text += ". The file is also a mount point; mount its directory instead"
 	}

@@ -60,10 +60,10 @@ type ScheduledError struct {
 // Error names the date and the call that restores the secret.
 func (e *ScheduledError) Error() string {
 	return fmt.Sprintf("%s is scheduled for deletion and was not changed. The deletion was requested at %s. "+
-		"%s: this may be the old copy of a store that has moved.\n\n"+
+		"This may be the old copy of a store that has moved.\n\n"+
 		"A forced deletion can take two minutes and cannot be undone: wait, and try again. Otherwise, if the "+
 		"deletion was a mistake, restore the secret:%s",
-		e.Subject, e.Date.UTC().Format(time.RFC3339), awscall.CheckLocation, e.restore())
+		e.Subject, e.Date.UTC().Format(time.RFC3339), e.restore())
 }
 
 // restore returns the command that cancels the deletion.

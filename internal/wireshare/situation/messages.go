@@ -26,6 +26,7 @@ func (i incident) message(situation Situation) advice.Message {
 	var (
 		id, dir, store = i.run.id, i.run.dir, i.run.stores[i.run.Medium]
 		written, use   = i.run.Written, i.run.use
+		checkStore     = i.run.checkStore()
 		keepStore      = i.consent(wireshare.AllowReplacingLocal)
 		keepHost       = i.consent(wireshare.AllowReplacingPublished)
 	)
@@ -50,14 +51,14 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreOverwritten:
 		return advice.Message{
-			Finding: "Someone overwrote the store, or this host missed a rotation. " + written + i.checkStore(),
+			Finding: "Someone overwrote the store, or this host missed a rotation. " + written + checkStore,
 			First:   step("If the nodes have certificates from this host's authority, "+use, keepHost),
 			Second:  step("If the nodes have certificates from the published authority, "+use, keepStore),
 			More:    checkNode, Section: Resolve,
 		}
 	case AcceptedReplaced:
 		return advice.Message{
-			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + i.checkStore(),
+			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + checkStore,
 			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
 				"holds it:", i.publishExpected()),
 			Second: step("If the nodes have certificates from the published authority, "+use, keepStore),
@@ -108,6 +109,13 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   step("Unless you are undoing the rotation, "+use, keepStore),
 			Section: followRotation,
 		}
+	case FingerprintBehind:
+		return advice.Message{
+			Finding: "The published authority is the successor of the expected authority. " + written,
+			First: step("Unless you are undoing the rotation, repeat the command with this value instead:",
+				"--fingerprint "+i.Published),
+			Section: followRotation,
+		}
 	case PipeBehind:
 		return advice.Message{
 			Finding: "The piped document may be older than this host's files. " + written,
@@ -155,10 +163,10 @@ func (i incident) message(situation Situation) advice.Message {
 
 	case StoreLost:
 		return advice.Message{
-			Finding: "The store is empty. " + written + i.checkStore() + i.lag(),
+			Finding: "The store is empty. " + written + checkStore + i.lag(),
 			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
 				"holds it:", i.publishExpected()),
-			Second:  say("To finish a destroy, add -refresh=false."),
+			Second:  say(i.run.destroy),
 			Section: lostStore,
 		}
 	case NewStoreEmpty:
@@ -191,21 +199,21 @@ func (i incident) message(situation Situation) advice.Message {
 		return advice.Message{
 			Finding: "The store is empty. " + written + " Check " + store + ", then the host and --state-dir." + i.lag(),
 			First: step("If they are right, and the nodes have certificates from this host's current or previous "+
-				"authority, "+use, "publish --fingerprint "+i.Local),
+				"authority, "+use, keepHost),
 			Section: lostStore,
 		}
 	case UnacceptedOnlyOnHost:
 		return advice.Message{
 			Finding: "The store is empty, and this host holds a different authority. " + written +
-				" Check the host and " + dir + "." + i.checkStore(),
-			First: step("If the store is right, and the nodes have certificates from the accepted authority, run "+
-				"on a controller that holds it:", i.publishExpected()),
+				" Check the host and " + dir + "." + checkStore,
+			First: step("If the store is right, and the nodes have certificates from the "+
+				strings.ToLower(i.run.expected)+" authority, run on a controller that holds it:", i.publishExpected()),
 			Second:  step("If the store is right, and their certificates are from this host's authority, "+use, keepHost),
 			Section: lostStore,
 		}
 	case Overtaken:
 		return advice.Message{
-			Finding: "The store is empty, and a different authority was last published. " + written + i.checkStore(),
+			Finding: "The store is empty, and a different authority was last published. " + written + checkStore,
 			First:   say("If any node needs the last published authority, publish from a host that holds it."),
 			Second:  step("If the store is right, and no node needs that authority, "+use, keepHost),
 			More:    checkNode, Section: lostStore,
@@ -213,10 +221,11 @@ func (i incident) message(situation Situation) advice.Message {
 	case BothLost:
 		return advice.Message{
 			Finding: "Neither this host nor the store holds the authority. " + written + " Check " + dir +
-				" and its disk." + i.checkStore(),
+				" and its disk." + checkStore,
 			First: advice.Option{Text: "If the inputs are right, and a different controller holds the authority " +
 				"that signed the nodes' certificates, publish there.", Line: i.publishExpected()},
-			More: "If no controller holds the authority, restore a backup", Section: restoreBackup,
+			Second: say(i.run.destroy),
+			More:   "If no controller holds the authority, restore a backup", Section: restoreBackup,
 		}
 	case BothLostInNewStore:
 		return advice.Message{
@@ -268,8 +277,8 @@ func (i incident) message(situation Situation) advice.Message {
 	case HostOfOtherDeployment:
 		return advice.Message{
 			Finding: "This host has a different deployment ID than the store. " + written,
-			First: say("If this controller is new, billet started before adopt ran, or the disk is a clone. Move " +
-				"nothing aside until you know that no node uses this host's authority."),
+			First: say("If this controller is new, either billet started before adopt ran or the disk is a clone. " +
+				"Move nothing aside until you know that no node uses this host's authority."),
 			Second:  say("Otherwise check the host and " + dir + ", then " + id + "."),
 			Section: otherDeployment,
 		}
@@ -277,20 +286,20 @@ func (i incident) message(situation Situation) advice.Message {
 		return advice.Message{
 			Finding: "This host has a different deployment ID than this run. " + written,
 			First:   say("Check " + id + ", then the host and " + dir + "."),
-			Second: say("If they are right, billet started before adopt ran, or the disk is a clone. Move nothing " +
-				"aside until you know that no node uses this host's authority."),
+			Second: say("If they are right, either billet started before adopt ran or the disk is a clone. Move " +
+				"nothing aside until you know that no node uses this host's authority."),
 			Section: otherDeployment,
 		}
 	case StoreOfOtherDeployment:
 		return advice.Message{
-			Finding: "The published authority belongs to a different deployment. " + written + i.checkStore(),
+			Finding: "The published authority belongs to a different deployment. " + written + checkStore,
 			First:   say("If the store is right, check " + id + ". Each deployment needs a separate store."),
 			More:    "If this store has held this deployment's authority before", Section: reclaimStore,
 		}
 	case OverwrittenByOtherDeployment:
 		return advice.Message{
 			Finding: "A different deployment's authority has taken the accepted authority's place. " + written +
-				i.checkStore(),
+				checkStore,
 			First: step("Before you restore the store, check that the other deployment has its own copy. On its "+
 				"controller, this must list the published fingerprint for the host:",
 				paste.Command("terraform-provider-billet", "status", "--deployment", i.store.Other.Deployment,
@@ -324,13 +333,13 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreDamaged:
 		return advice.Message{
-			Finding: i.cause() + written + i.checkStore(),
+			Finding: i.cause() + written + checkStore,
 			More:    "Do not delete the store. To restore it", Section: damagedStore,
 		}
 	case StoreInvalid:
 		return advice.Message{
-			Finding: i.cause() + written + i.checkStore(),
-			First:   say("For a first publish, use a store that has no value."),
+			Finding: i.cause() + written + checkStore,
+			First:   say("For a first publish, use a store that does not exist yet."),
 			More:    "If this store has held the authority, restore it", Section: damagedStore,
 		}
 	case PipeInvalid:
@@ -376,18 +385,18 @@ func step(text, line string) advice.Option {
 }
 
 // checkStore asks for the check of the store that the state has not made already.
-func (i incident) checkStore() string {
+func (r Run) checkStore() string {
 	switch {
-	case i.run.History == Confirmed:
+	case r.History == Confirmed:
 		return " The store is the same as at the last apply."
-	case i.run.History == Changed:
-		return " This is not the last apply's store. Check " + i.run.stores[i.run.Medium] + ", and the workspace."
-	case i.run.History == SameName && i.run.Medium == File:
+	case r.History == Changed:
+		return " This is not the last apply's store. Check " + r.stores[r.Medium] + ", and the workspace."
+	case r.History == SameName && r.Medium == File:
 		return " Check the store's mount."
-	case i.run.History == SameName:
+	case r.History == SameName:
 		return " Check the AWS account and region."
 	default:
-		return " Check " + i.run.stores[i.run.Medium] + "."
+		return " Check " + r.stores[r.Medium] + "."
 	}
 }
 

@@ -62,16 +62,19 @@ type Spelling struct {
 	stores [3]string
 	// use introduces a consent, and adopt is the action that installs the published authority.
 	use, adopt string
+	// destroy is the hint for a run that has nothing left to delete.
+	destroy string
 }
 
 // The two spellings. The Ansible collection looks for the flags' names, to name its own variables.
 var (
 	Terraform = Spelling{id: "the deployment ID", dir: "state_dir", expected: "Accepted",
 		stores: [3]string{File: "the store's path", AWS: "the store's name, region and account"},
-		use:    "set:", adopt: "apply"}
+		use:    "set:", adopt: "apply", destroy: "To finish a destroy, add -refresh=false."}
 	Commands = Spelling{id: "--deployment", dir: "--state-dir", expected: "Expected",
-		stores: [3]string{File: "--store", AWS: "--store, --region and the AWS account", Pipe: "the piped document"},
-		use:    "run with your other flags:", adopt: "run adopt"}
+		stores: [3]string{File: "--store", AWS: "--store, --region and the AWS account",
+			Pipe: "the piped document, which may be an old backup"},
+		use: "run with your other flags:", adopt: "run adopt"}
 )
 
 // Facts returns the rows that name the inputs.
@@ -145,11 +148,16 @@ func (i incident) consentCommand(attribute, value string) string {
 		words, kept = []string{"adopt", flagOf(attribute), cmp.Or(value, i.Local)}, i.Published
 	case attribute == wireshare.PublishRotations, i.run.Medium == Pipe:
 		return ""
-	case i.Observed.PublishNeedsConsent():
+	case i.Published != "" && i.Observed.PublishNeedsConsent():
 		words = append(words, flagOf(attribute), cmp.Or(value, i.Published))
 	}
-	if i.run.Expected != "" && i.run.Expected != kept {
+	fills := i.store.State == wireshare.Absent
+	if fills || i.run.Expected != "" && i.run.Expected != kept {
 		words = append(words, "--fingerprint", kept)
+	}
+	// These two commands require the ID, which the store or --fingerprint has confirmed.
+	if i.run.IDFromHost && (fills || attribute == wireshare.AllowReplacingLocal) {
+		words = append(words, "--deployment", i.run.Deployment)
 	}
 	return paste.Command(words...)
 }

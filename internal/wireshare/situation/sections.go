@@ -18,6 +18,7 @@ const (
 	Destroy         advice.Section = "ca-repair.md#if-the-run-was-a-destroy"
 	followRotation  advice.Section = "ca-repair.md#follow-a-rotation"
 	lostStore       advice.Section = "ca-repair.md#a-lost-store"
+	deletedSecret   advice.Section = "ca-repair.md#a-deleted-secret"
 	otherDeployment advice.Section = "ca-repair.md#if-the-deployment-ids-differ"
 	damagedHost     advice.Section = "ca-repair.md#repair-a-damaged-host"
 	StartOver       advice.Section = "ca-repair.md#start-over"
@@ -29,7 +30,11 @@ const (
 // Failure returns the message for an error that has its own remedy. cause quotes the error as a
 // paragraph, or is "".
 func (r Run) Failure(cause string, err error) advice.Message {
-	return advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy), Section: SectionOf(err)}
+	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy), Section: SectionOf(err)}
+	if message.Section == deletedSecret { // the secret may be the wrong one, so the check precedes the repair
+		message.Finding, message.First = r.Written+r.checkStore(), say(cause)
+	}
+	return message
 }
 
 // documented is an error that may know its own section.
@@ -56,7 +61,9 @@ func SectionOf(err error) advice.Section {
 		return otherDeployment
 	case is(wireshare.ErrDocument, wireshare.ErrNotText):
 		return damagedStore
-	case is(wireshare.ErrStoreNotFound), errors.As(err, new(wireshare.PendingDeletion)):
+	case errors.As(err, new(wireshare.PendingDeletion)):
+		return deletedSecret
+	case is(wireshare.ErrStoreNotFound):
 		return lostStore
 	case is(wireshare.ErrOverwritten, wireshare.ErrConsent):
 		return Resolve

@@ -34,6 +34,7 @@ const (
 	// A rotation.
 	HostAhead
 	StoreAhead
+	FingerprintBehind
 	PipeBehind
 	RetirementUnpublished
 	RetirementMissed
@@ -168,10 +169,13 @@ func (i incident) ofUnrelated() Situation {
 func (i incident) ofUnexpected() Situation {
 	switch {
 	case i.store.State == wireshare.Absent:
-		return OnlyOnHost
+		return i.ofOnlyOnHost()
 	case i.host.Other.Deployment != "", i.store.Other.Deployment != "":
 		return i.ofUnreadable()
 	case i.Local == "", i.Published == "", i.Local == i.Published:
+		if i.isExpected(i.store) {
+			return FingerprintBehind
+		}
 		return FingerprintDiffers
 	}
 	_, err := wireshare.Decide(i.Observed, "", wireshare.Settings{}, time.Time{})
@@ -199,7 +203,7 @@ func (i incident) ofEmpty() Situation {
 	case i.store.State != wireshare.Absent:
 		return HostEmpty
 	case i.host.State == wireshare.Whole:
-		return OnlyOnHost
+		return i.ofOnlyOnHost()
 	case i.host.Interrupted:
 		return InstallationUnfinished
 	case missing && !slices.Contains([]string{"", i.run.Expected}, i.Observed.Earlier.Fingerprint):
@@ -216,6 +220,20 @@ func (i incident) ofEmpty() Situation {
 		return ExpectedNotPublished
 	default:
 		return NothingPublished
+	}
+}
+
+// ofOnlyOnHost is for a command that found an empty store, and an authority on the host.
+func (i incident) ofOnlyOnHost() Situation {
+	switch {
+	case i.isExpected(i.host):
+		return OnlyOnHost
+	case i.run.IDFromHost:
+		return IDUnconfirmed
+	case i.run.Expected != "":
+		return UnacceptedOnlyOnHost
+	default:
+		return OnlyOnHost
 	}
 }
 
@@ -240,10 +258,12 @@ func (i incident) ofUnreadable() Situation {
 		return WrongID
 	case storeID != "":
 		return StoreOfOtherDeployment
+	case i.run.Medium == Pipe:
+		return PipeInvalid
 	case i.store.Invalid && i.run.isStateStore():
 		return StoreDamaged
 	case i.store.Invalid:
-		return i.unlessPiped(StoreInvalid, PipeInvalid)
+		return StoreInvalid
 	default:
 		return Failed
 	}

@@ -100,7 +100,7 @@ func refusalsOf(o wireshare.Observation, run situation.Run) iter.Seq[*wireshare.
 	if run.Spelling == situation.Terraform {
 		_, err := wireshare.Decide(o, run.Expected, settingsOf(run), time.Time{})
 		add(true, err)
-	} else if o.Local.State != wireshare.NoHost {
+	} else if o.Local.State != wireshare.NoHost && o.Earlier.Fingerprint == "" { // a command remembers nothing
 		_, err := wireshare.Decide(o, "", wireshare.Settings{}, time.Time{})
 		unexpected := func(s wireshare.Side) bool {
 			return run.Expected != "" && s.State == wireshare.Whole && s.Info.Fingerprint != run.Expected
@@ -159,6 +159,11 @@ func forbidden(o wireshare.Observation, run situation.Run, line string) string {
 		return "a side that cannot be read is replaced or copied"
 	case publishes && run.Medium == situation.Pipe && o.Published.State == wireshare.Whole:
 		return "a pipe is published to"
+	case run.IDFromHost && !elsewhere && (replacesHost || o.Published.State == wireshare.Absent) &&
+		!strings.Contains(line, "--deployment"):
+		return "the command requires --deployment"
+	case run.IDFromHost && !elsewhere && o.Published.State == wireshare.Absent && !continues(o.Local, run.Expected):
+		return "an empty store is filled under an unconfirmed ID"
 	case elsewhere && !strings.Contains(line, "--fingerprint "+run.Expected):
 		return "a controller may publish any authority"
 	case strings.Contains(line, " = ") && !allows(o, run, line):
