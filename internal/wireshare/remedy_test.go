@@ -154,7 +154,7 @@ func (r *recovery) follow(err error) bool {
 	switch damage := refusal.Observed.Local.Damage; situation.Of(refusal, situation.Run{}) {
 	case situation.DamagedWithCopy, situation.DamagedBeforeRetirement, situation.DamagedBeforeRotation:
 		r.adoptAgain(damage)
-	case situation.DamagedWithoutCopy, situation.DamagedWithoutStore:
+	case situation.DamagedWithoutCopy:
 		return r.repairInPlace(damage)
 	case situation.Failed:
 		r.writeID(deploymentIDFile)
