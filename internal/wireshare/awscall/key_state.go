@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // KeyState is why KMS refuses to use a key.
@@ -67,8 +68,7 @@ func IsStoreDenied(err error) bool { return IsDenied(err) && KeyStateOf(err) == 
 func (e *Error) keyRemedy() string {
 	const checkName = "\n\nCheck the KMS key's name and region (kms_key_id or --kms-key-id)"
 	reads := strings.HasPrefix(e.Call, "Get")
-	const ifGone = "If the store's key is gone, publish to a new store from the controller that the " +
-		"nodes are connected to"
+	const ifGone = "If the store's key is gone, publish to a new store from " + wireshare.TrustedController
 	kms := e.failedKey().command
 	switch KeyStateOf(e) {
 	case KeyPendingDeletion:
