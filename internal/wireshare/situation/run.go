@@ -64,8 +64,6 @@ type Spelling struct {
 	use, adopt string
 	// destroy is the hint for a run that has nothing left to delete.
 	destroy string
-	// destroy is the hint for a run that has nothing left to delete.
-	destroy string
 }
 
 // The two spellings. The Ansible collection looks for the flags' names, to name its own variables.
