@@ -139,7 +139,7 @@ func TestAccWireAuthority_RetriesStaleReadAfterWrite(t *testing.T) {
 		harness.Run(t, resource.TestStep{
 			Config: c.In(p, dir, ""),
 			ExpectError: harness.Says("Published authority is not visible yet", "was written",
-				"succeeded. The store accepted the authority"),
+				"succeeded", "#plan-again"),
 		}, resource.TestStep{
 			PreConfig: func() {
 				c.Proxy.Heal()
