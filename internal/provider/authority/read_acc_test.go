@@ -126,7 +126,7 @@ func TestAccWireAuthorityData_ReadsAWSStores(t *testing.T) {
 		c.Proxy.Inject(moto.Deny(p.Read))
 		for _, kind := range []string{"data", "ephemeral"} {
 			s.Configure(c.Provider("skip_credentials_validation = true") + readPublished(kind, p.Object))
-			harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "Deployment: "+wirecerttest.Deployment, "AccessDenied")
+			harness.Wants(t, s.Plan(harness.Refused), "The published authority cannot be read", "AccessDenied", "Deployment: "+wirecerttest.Deployment)
 		}
 		c.WroteNothing(p)
 	})
