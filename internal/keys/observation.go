@@ -166,13 +166,6 @@ func otherEntries(secret *corev1.Secret) []string {
 
 func isImmutable(secret *corev1.Secret) bool { return secret.Immutable != nil && *secret.Immutable }
 
-func controllerOf(secret *corev1.Secret) string {
-	if owner := metav1.GetControllerOfNoCopy(secret); owner != nil {
-		return owner.Kind + "/" + owner.Name
-	}
-	return ""
-}
-
 func observe(secret *corev1.Secret, keys [][]byte) Observation {
 	if secret == nil {
 		return Observation{}
@@ -180,7 +173,10 @@ func observe(secret *corev1.Secret, keys [][]byte) Observation {
 	observed := Observation{
 		Exists: true, Namespace: secret.Namespace, Name: secret.Name, UID: secret.UID,
 		Fingerprints: Fingerprints(keys), Immutable: isImmutable(secret), Finalizers: secret.Finalizers,
-		Labels: secret.Labels, Annotations: secret.Annotations, Controller: controllerOf(secret),
+		Labels: secret.Labels, Annotations: secret.Annotations,
+	}
+	if owner := metav1.GetControllerOfNoCopy(secret); owner != nil {
+		observed.Controller = owner.Kind + "/" + owner.Name
 	}
 	if secret.DeletionTimestamp != nil {
 		observed.Deleting = secret.DeletionTimestamp.Time

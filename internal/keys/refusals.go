@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -125,10 +126,6 @@ func deletingError(observed Observation) error {
 }
 
 func (e *DeletingError) Error() string {
-	waiting := "no finalizers"
-	if len(e.Finalizers) > 0 {
-		waiting = "the finalizers " + strings.Join(e.Finalizers, ", ")
-	}
-	return fmt.Sprintf("the Secret %s/%s has been terminating since %s, and waits for %s",
-		e.Namespace, e.Name, e.Since.UTC().Format(time.RFC3339), waiting)
+	return fmt.Sprintf("the Secret %s/%s has been terminating since %s (finalizers: %s)",
+		e.Namespace, e.Name, e.Since.UTC().Format(time.RFC3339), cmp.Or(strings.Join(e.Finalizers, ", "), "none"))
 }

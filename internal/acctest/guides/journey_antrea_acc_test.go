@@ -168,7 +168,7 @@ func (j antreaJourney) restore(arguments string) string {
 	j.T.Helper()
 	j.paste(0, "key-repair", restoreHeading, "gpg --output")
 	j.set(arguments + guideBlock(j.T, "key-repair", restoreHeading, "terraform"))
-	printed := j.paste(0, "key-repair", restoreHeading, "terraform apply")
+	printed := j.shell(0, manual.Guide(j.T, "key-repair").Section(restoreHeading).CodeWith("terraform apply"))
 	j.set(arguments)
 	j.paste(0, "key-repair", restoreHeading, "rm keys.backup")
 	return printed

@@ -52,7 +52,7 @@ resource "terraform_data" "cluster" {
 			rebuild := fmt.Sprintf("cp %q %q", adminKubeconfig(t, other, dir, "rebuilt"), path)
 			s.Configure(config(rebuild, ""))
 			if !strings.Contains(arguments, allowed) {
-				harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", "rebuilt cluster")
+				harness.Wants(t, s.Apply(harness.Refused), "Memberlist Secret is missing", "allow_replacing_key =")
 				harness.Wants(t, s.Apply(harness.Refused), "terraform untaint")
 				s.Run(0, "untaint", harness.SecretAddress)
 				s.Configure(config(rebuild, fmt.Sprintf("allow_replacing_key = %q", accepted)))

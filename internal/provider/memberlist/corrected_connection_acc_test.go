@@ -51,7 +51,7 @@ func TestAccMemberlistSecret_ReplacementThroughCorrectedConnectionKeepsGuard(t *
 			w.Remove()
 			harness.Wants(t, s.Apply(harness.Refused), "Key in state would be regenerated")
 			s.Run(0, "untaint", harness.SecretAddress)
-			harness.Wants(t, s.Apply(harness.Refused), "held key "+harness.Fingerprint("b"))
+			harness.Wants(t, s.Apply(harness.Refused), "State's key: "+harness.Fingerprint("b"))
 			if w.Secrets() != "" {
 				t.Error("a key was generated without consent")
 			}

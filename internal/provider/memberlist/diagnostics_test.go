@@ -246,7 +246,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide,
 			live: keys.Observation{UID: "UID-1", OtherEntries: []string{"gossip.key"}}}),
 		diag.Diagnostics{
-			forOtherInstance(keyToWrite(a, change{supply: supply{known: true}})),
+			forOtherInstance(in.targetWarnings(&change{supply: supply{known: true}})[1]),
 			backupMayBeNewer(a, restores(newKey, oldKey)),
 			promotionSkippedByRestore(promotes.subject(), restores(oldKey, newKey)),
 			promotionSkippedByRestore(promotes.subject(), restores(oldKey)),

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
@@ -166,13 +167,15 @@ func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagno
 	summary := "Secret may have been written"
 	remedy := "Plan before you consent or rotate again. A new primary key is not written twice. " +
 		"A staged key can be, so check live_key_fingerprints."
-	request, ok := errors.AsType[*keys.RequestError](doubt.WriteErr)
-	if ok && request.Verb == "delete" {
+	if request := as[*keys.RequestError](doubt.WriteErr); request != nil && request.Verb == "delete" {
 		summary = "Secret may have been deleted"
 		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", a)
 	}
-	return errorf(summary, "%s\n\n%s\n\nCause: %s\n\nThe follow-up read failed: %s\n\nSteps: %s",
-		outcome(err), remedy, doubt.WriteErr, doubt.ReadErr, planAgainSection)
+	return report.Refusal(summary, advice.Message{
+		Finding: outcome(err),
+		Facts: []advice.Fact{
+			row("Cause", doubt.WriteErr.Error()), row("The follow-up read failed", doubt.ReadErr.Error())},
+		First: advice.Option{Text: remedy}, Section: planAgainSection})
 }
 
 func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }

@@ -52,6 +52,7 @@ func (f facts) message() diag.Diagnostic {
 	trigger := []advice.Fact{row("Trigger", f.triggerChange.String())}
 	promoted := []advice.Fact{row(promoteAttribute, f.promote.Fingerprint)}
 
+	//exhaustive:enforce
 	switch situationOf(f) {
 	case otherSecretHasData:
 		return f.refuseKey(advice.Message{
@@ -185,7 +186,8 @@ func (f facts) message() diag.Diagnostic {
 				Line: f.writersCommand()},
 			Second: option{Text: "After an undo, or a restore of etcd or Velero, accept the live key:",
 				Line: accept},
-			More: "If the cluster was restored, the key had leaked, or this was a mistake", Section: otherKeySection})
+			More:    "If the cluster was restored, the key had leaked, or this was a mistake",
+			Section: otherKeySection})
 	case pinnedKeyIsSecondary:
 		return f.refuseKey(advice.Message{
 			Finding: "The pinned key is a secondary key of " + secret + ". " + written + checkCluster,
@@ -201,7 +203,8 @@ func (f facts) message() diag.Diagnostic {
 				"live key. " + written,
 			First: option{Text: "If that change was a rotation or an undo, pin the live key:",
 				Line: accept},
-			More: "If the key was overwritten by mistake, put the pinned key back", Section: overwriteSection})
+			More:    "If the key was overwritten by mistake, put the pinned key back",
+			Section: overwriteSection})
 	case pinNamesUnknownKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds the state's key, and only the pin differs. " + written,

@@ -226,7 +226,7 @@ func TestAccMemberlistSecret_HandlesRebuiltCluster(t *testing.T) {
 		accepted := c.Attributes(harness.SecretAddress)["primary_key_fingerprint"]
 		c.replaceCluster(t)
 		harness.Wants(t, c.Plan(harness.Changes), "Cluster may be rebuilt", "set allow_new_cluster")
-		harness.Wants(t, c.ApplySaved(harness.Refused), keyLost, "rebuilt cluster")
+		harness.Wants(t, c.ApplySaved(harness.Refused), keyLost, "allow_replacing_key =")
 		c.configure(allowNew)
 		harness.Wants(t, c.Plan(harness.Refused), keyLost, "no cluster identity yet")
 		c.configure(allowNew + fmt.Sprintf("allow_replacing_key = %q", accepted))
@@ -236,7 +236,7 @@ func TestAccMemberlistSecret_HandlesRebuiltCluster(t *testing.T) {
 	run("triggered without the argument", rebuild{arguments: triggered, unknown: true},
 		func(t *testing.T, c *twoClusters) {
 			c.replaceCluster(t)
-			harness.Wants(t, c.Apply(harness.Refused), "would be regenerated", "rebuilt cluster")
+			harness.Wants(t, c.Apply(harness.Refused), "would be regenerated", "#add-a-moved-block")
 		})
 	run("pins hold", rebuild{arguments: allowNew}, func(t *testing.T, c *twoClusters) {
 		accepted := c.Attributes(harness.SecretAddress)["primary_key_fingerprint"]

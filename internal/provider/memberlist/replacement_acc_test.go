@@ -23,7 +23,7 @@ func TestAccMemberlistSecret_RefusesReplacementThatWouldDeleteSecretItAdopts(t *
 			s.Apply(0)
 			before := w.Secret()
 			harness.Wants(t, s.Run(harness.Refused, "apply", "-auto-approve", "-replace="+harness.SecretAddress),
-				deleting, w.Namespace, "Nothing was written", "retain")
+				deleting, w.Namespace, "Nothing was written", "#add-a-moved-block")
 			w.Unchanged(before)
 			s.Plan(harness.Empty)
 			// Follow the remedy in the error.

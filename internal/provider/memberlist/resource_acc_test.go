@@ -144,7 +144,7 @@ func TestAccMemberlistSecret_RefusesToReplaceLostKeyWithoutConsent(t *testing.T)
 			consent := func(letter string) string {
 				return w.Config(fmt.Sprintf("allow_replacing_key = %q", " "+harness.Fingerprint(letter)+"\n"))
 			}
-			refusal := harness.Says("Error: Memberlist Secret", harness.Fingerprint("a"), "Nothing was written", "allow_replacing_key")
+			refusal := harness.Says("Error: Memberlist Secret", "Nothing was written", harness.Fingerprint("a"), "allow_replacing_key")
 			harness.Run(t, resource.TestStep{Config: w.Config("")},
 				resource.TestStep{
 					PreConfig: func() { lose(w) }, Config: w.Config(""), ExpectError: refusal,

@@ -42,7 +42,12 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	warnings := diag.Diagnostics{warningf("Check the target cluster",
 		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)}
 	if decided != nil && decided.live.Primary() == "" {
-		warnings.Append(keyToWrite(in.subject(), *decided))
+		summary := "A key will be written from keys_wo"
+		if decided.supply.primary() == generated {
+			summary = "A key will be generated"
+		}
+		warnings.Append(warningf(summary,
+			"This plan found no key in %s.%s", in.subject().inCluster(), key))
 	}
 	return warnings
 }
@@ -62,14 +67,6 @@ func ifMisnamed(live keys.Observation) string {
 		return " The Secret has other entries: " + entries + "."
 	}
 	return ""
-}
-
-func keyToWrite(a subject, c change) diag.Diagnostic {
-	summary := "A key will be written from keys_wo"
-	if c.supply.primary() == generated {
-		summary = "A key will be generated"
-	}
-	return warningf(summary, "This plan found no key in %s.%s", a.inCluster(), firstKey(c))
 }
 
 // announceCreate gives a lone new instance one warning. Terraform prints only the first warning of
