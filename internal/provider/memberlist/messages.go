@@ -69,8 +69,9 @@ func (f facts) message() diag.Diagnostic {
 	case secretMissing:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " does not exist. " + written + checkCluster,
-			First: option{Text: "Do not restart the agents or antrea-controller, which restores the " +
-				"Secret. If the Secret stays missing, decrypt your newest backup and set:", Line: supplyBackup},
+			First: option{Text: "Do not restart the agents or antrea-controller. If a running " +
+				"antrea-controller does not restore the Secret, decrypt your newest backup and set:",
+				Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
 			More: "To finish a destroy, add -refresh=false. Steps", Section: restoreSection})
@@ -86,8 +87,9 @@ func (f facts) message() diag.Diagnostic {
 	case secretEmptied:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. " + written + checkCluster,
-			First: option{Text: "Do not restart the agents or antrea-controller, which restores the key. " +
-				"If the key stays lost, decrypt your newest backup and set:", Line: supplyBackup},
+			First: option{Text: "Do not restart the agents or antrea-controller. If a running " +
+				"antrea-controller does not restore the key, decrypt your newest backup and set:",
+				Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
 			Section: restoreSection})
@@ -345,7 +347,7 @@ func (f facts) message() diag.Diagnostic {
 				"the state's key may be retired, so follow the link."},
 			Second: option{Text: "Otherwise point kubectl at this cluster, decrypt your newest backup, " +
 				"and run:", Line: f.restoreCommand(f.stateKey)},
-			More: "For the script, or for a destroy", Section: scriptSection})
+			More: "For a different pin, the script, or a destroy", Section: scriptSection})
 	case invalidWithPin:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,
