@@ -40,7 +40,7 @@ jobs:
       - *micromamba
       # Some tests switch to the user nobody, who must reach the programs in the checkout.
       - run: chmod o+x "$HOME"
-      - run: sudo apt-get update && sudo apt-get install -y bindfs
+      - run: sudo apt-get update && sudo apt-get install -y bindfs zsh
       - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
   # Only the weekly run uses unpinned versions, so that their release cannot block a change.
   latest:

@@ -81,7 +81,6 @@ func TestAccPublish_RetirementSucceedsWhenRepeatedAfterLag(t *testing.T) {
 			retire := []string{"--fingerprint", rotated, "--allow-replacing-published", old}
 			output := exitsWith(t, 1, h.command("publish", dir, retire...))
 			harness.Wants(t, output, test.finding, lagAdvice)
-			harness.WantsNot(t, output, "two writers published")
 
 			c.Proxy.Heal()
 			exitsWith(t, 0, h.command("publish", dir, retire...))

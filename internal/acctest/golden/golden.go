@@ -20,7 +20,7 @@ import (
 // screen is the most lines that a diagnostic may have. Rare remedies belong in a guide.
 const screen = 25
 
-// maxWords is the most words that a refusal may have, without its facts and its lines to paste.
+// maxWords is the most words that an error may have, without its facts and its lines to paste.
 const maxWords = 90
 
 // CheckRefusals is Check, and also checks the shape of each error.
@@ -35,13 +35,19 @@ func CheckRefusals(t *testing.T, name string, diags []diag.Diagnostic) {
 // CheckShape requires a refusal to be short, to offer at most two lines to paste, and to end with a link.
 func CheckShape(t testing.TB, detail string) {
 	t.Helper()
+	checkLength(t, detail)
 	switch refusal := printed.Parse(detail); {
-	case refusal.Words > maxWords:
-		t.Errorf("the refusal has %d words, want at most %d:\n%s", refusal.Words, maxWords, detail)
 	case strings.Count(strings.Join(refusal.Lines, "\n"), "\n") > 1:
 		t.Errorf("the refusal has more than two lines to paste:\n%s", detail)
 	case !strings.HasSuffix(strings.TrimSpace(detail), refusal.Link.String()):
 		t.Errorf("the refusal does not end with a link:\n%s", detail)
+	}
+}
+
+func checkLength(t testing.TB, detail string) {
+	t.Helper()
+	if words := printed.Parse(detail).Words; words > maxWords {
+		t.Errorf("the error has %d words, want at most %d:\n%s", words, maxWords, detail)
 	}
 }
 
@@ -51,6 +57,9 @@ func Check(t *testing.T, name string, diags []diag.Diagnostic) {
 	t.Helper()
 	var text strings.Builder
 	for _, d := range diags {
+		if d.Severity() == diag.SeverityError {
+			checkLength(t, d.Detail())
+		}
 		start := text.Len()
 		fmt.Fprintf(&text, "%s: %s\n\n", d.Severity(), d.Summary())
 		for line := range strings.SplitSeq(paste.Tidy(d.Detail()), "\n") {

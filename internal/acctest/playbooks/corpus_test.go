@@ -15,7 +15,7 @@ import (
 )
 
 // releases holds the commit of each release that has the collection.
-var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558", "41eed184", "12a38c30"}
+var releases = []string{"37d996a", "f886c25", "9670126", "d3a6a3a", "3507f558", "41eed184", "12a38c30", "78ca4f4b"}
 
 // corpusFleet is a directory in testdata/healthy or testdata/unhealthy. Its inventory.yml is laid over
 // an inventory of the controller a and the renewed node n1. Its a.yaml and n1.yaml, if any, replace the
