@@ -1,6 +1,6 @@
-// Package slips_test gives healthy systems one wrong input at a time, and follows the advice that
+// Package remedies_test gives a system one wrong input or one incident, and follows the advice that
 // the provider prints.
-package slips_test
+package remedies_test
 
 import (
 	"os"

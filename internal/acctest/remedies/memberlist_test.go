@@ -1,4 +1,4 @@
-package slips_test
+package remedies_test
 
 import (
 	"cmp"
@@ -171,7 +171,7 @@ var gossipCases = []gossipCase{
 		arrange: func(w *gossipWorld) { w.in.cluster = otherCluster; w.put(newKey) }},
 }
 
-func testMemberlistSlips(t *testing.T) {
+func testGossipCases(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "bash", "kubectl", "openssl")
 	second, err := acctest.StartCluster()

@@ -1,4 +1,4 @@
-package slips_test
+package remedies_test
 
 import (
 	"strings"
