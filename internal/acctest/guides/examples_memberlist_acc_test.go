@@ -138,7 +138,9 @@ func TestAccAdoptExample_ImportsExpectedKeyWithoutWriting(t *testing.T) {
 	agreed := func(letter string) string { return "-var=primary_key=" + harness.Fingerprint(letter) }
 
 	const refusal = "Primary key does not match primary_key_fingerprint"
-	harness.Wants(t, s.Plan(harness.Refused, agreed("b")), refusal, harness.Fingerprint("b"), harness.Fingerprint("a"), "Nothing was written")
+	// The import may have read the wrong cluster, so the refusal must ask about the context.
+	wrongPin := s.Plan(harness.Refused, agreed("b"))
+	harness.Wants(t, wrongPin, refusal, "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b"), "context")
 	bare := strings.TrimPrefix(harness.Fingerprint("a"), "SHA256:")
 	harness.Wants(t, s.Plan(harness.Refused, "-var=primary_key="+bare), "primary_key_fingerprint")
 

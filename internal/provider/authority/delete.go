@@ -69,7 +69,8 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	case next.IsZero(), claim.Accepted == "":
 		return nil
 	case op.state.hasSpent(decided.Spends):
-		return refusedError{spentConsent(fmt.Sprintf("%s = %q", decided.Spends.Attribute, decided.Spends))}
+		assignment := fmt.Sprintf("%s = %q", decided.Spends.Attribute, decided.Spends)
+		return refusedError{spentConsent(assignment)}
 	case decided.Deployment == claim.Name && (sameStore || decided.FromHost) &&
 		decided.Succeeds != nil && !slices.Contains(decided.Succeeds, claim.Accepted):
 		return &claims.ConflictError{Reason: claims.AdoptsDifferent, First: claim,

@@ -157,7 +157,7 @@ func pinSituation(f facts) situation {
 		return otherSecretHasData
 	case f.place == otherCluster:
 		return otherClusterHasData
-	case prior.Accepted == "":
+	case prior.Accepted == "", f.imported && !rotates && f.pinDiffers():
 		return pinWithoutState
 	case pinned == nil && !f.pinDiffers():
 		return rotationHasNoNewKey

@@ -34,6 +34,8 @@ type subject struct {
 	// supplied lists the keys of keys_wo, and is empty while they are unknown.
 	supplied []string
 	place    place
+	// imported means that the state only repeats what an import found, and so confirms nothing.
+	imported bool
 	// lastServer and stateSecret are set if the last apply used a different server or Secret.
 	lastServer, stateSecret string
 	whyNotRebuilt           string
@@ -50,7 +52,7 @@ func (in instance) subject() subject {
 		suppliesKeys: !in.config.KeysWO.IsNull(), supplied: supplyOf(in.config).fingerprints,
 		checksAgents:  plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
 		whyNotRebuilt: in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
-		stateSecret: in.stateSecret,
+		stateSecret: in.stateSecret, imported: in.private.Imported,
 	}
 	a.place, a.lastServer = in.place()
 	a.namespace, a.name = in.where()
