@@ -57,7 +57,7 @@ func failOn(t *testing.T, err error) {
 	}
 }
 
-// upgradeFixture is what a release wrote; see testdata/README.md. HostFiles is keyed by path and
+// upgradeFixture is what a release wrote; see README.md. HostFiles is keyed by path and
 // the other maps by resource name.
 type upgradeFixture struct {
 	config, state string

@@ -25,7 +25,7 @@ import (
 func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 	binary := os.Getenv("RECORD_PROVIDER")
 	if binary == "" {
-		t.Skip("set RECORD_PROVIDER to record upgrade fixtures; see testdata/README.md")
+		t.Skip("set RECORD_PROVIDER to record upgrade fixtures; see README.md")
 	}
 	t.Run("memberlist", func(t *testing.T) { recordMemberlist(t, binary) })
 	t.Run("authority", func(t *testing.T) { recordAuthority(t, binary) })
@@ -105,7 +105,7 @@ func (r fixtureRecorder) importResource(address, id string) {
 
 func (r fixtureRecorder) save(resource string, fixture upgradeFixture) {
 	if !identityInState.MatchString(r.State()) {
-		r.T.Fatal("this CLI stores no resource identity; record with the pinned Terraform, see testdata/README.md")
+		r.T.Fatal("this CLI stores no resource identity; record with the pinned Terraform, see README.md")
 	}
 	state := replacePrivateState(r.State(), func(encoded []byte) string {
 		var outer []byte
