@@ -4,13 +4,13 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
@@ -63,7 +63,7 @@ func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 		if !errors.Is(err, wireshare.ErrLost) {
 			t.Fatal(err)
 		}
-		command := regexp.MustCompile(`mv -T .+`).FindString(err.Error())
+		command := printed.Parse(explained(err.(*wireshare.Refusal))).Find("mv -T")
 		if out, err := programs.Command(t, "sh", "-c", command).CombinedOutput(); command == "" || err != nil {
 			t.Fatalf("%q: %v, %s", command, err, out)
 		}
