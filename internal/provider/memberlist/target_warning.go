@@ -29,7 +29,9 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 	case decided == nil:
 	case decided.live.Primary() != "":
 		verb = "adopts the existing"
-		key = " Its primary key is " + decided.live.Primary() + ", which agents may be using."
+		// If the key vanishes before the apply, Terraform folds the apply's warning into this warning.
+		key = " Its primary key is " + decided.live.Primary() + ", which agents may be using. " +
+			"If apply fails and the key is gone, restore that key before you apply again."
 	case decided.live.UID != "":
 		verb, key = "adds a key to the existing", firstKey(*decided)
 	default:
