@@ -27,7 +27,7 @@ EOF
 
 copy="$scratch/copy"
 mkdir -p "$copy/schema"
-cp -R "$root/templates" "$root/examples" "$copy/"
+cp -R "$root/templates" "$root/examples" "$root/modules" "$copy/"
 cat >"$copy/schema/main.tf" <<'EOF'
 terraform {
   required_providers {
@@ -64,9 +64,11 @@ until grep -qs "TF_REATTACH_PROVIDERS='.*'" "$scratch/served"; do kill -0 $!; sl
 TF_REATTACH_PROVIDERS=$(sed -n "s/.*TF_REATTACH_PROVIDERS='\(.*\)'.*/\1/p" "$scratch/served")
 export TF_REATTACH_PROVIDERS
 find "$copy/examples" -name '*.tf' -exec dirname {} \; | sort -u | while read -r example; do
-    ! grep -q '"hashicorp/' "$example"/*.tf || continue
-    # FINGERPRINT stands for the reader's own fingerprint, and is not a valid pin.
+    ! grep -qE '"hashicorp/|^provider "aws"' "$example"/*.tf || continue
+    # FINGERPRINT and ID stand for the reader's own values, and are not valid as they are.
     sed -i.bak 's/"FINGERPRINT"/"SHA256:47DEQpj8HBSa+\/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"/' "$example"/*.tf
+    sed -i.bak 's/"ID"/"0123456789abcdef0123456789abcdef"/' "$example"/*.tf
+    ! grep -q '^module ' "$example"/*.tf || terraform -chdir="$example" get >/dev/null
     # Resource examples leave the provider's source to examples/provider.
     grep -q required_providers "$example"/*.tf || cp "$copy/schema/main.tf" "$example/source.tf"
     terraform -chdir="$example" validate -no-color >"$scratch/said" 2>&1 || {
