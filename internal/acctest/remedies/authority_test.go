@@ -133,6 +133,9 @@ var authorityCases = []authorityCase{
 	{name: "store and state lost", setups: inCI, store: wiped, then: losesState, want: "OLD", summary: nothingThere, steps: steps(fillsBySection)},
 	{name: "store, state and controllers lost", setups: inCI, host: wiped, peer: wiped, store: wiped, then: losesState, want: "OLD",
 		summary: nothingThere, steps: steps(restoresBackup)},
+	// Terraform plans a create again without its saved plan, so the provider can only warn beside Terraform's error.
+	{name: "store vanishes before a saved adoption", setups: unpinned, then: losesStoreAfterPlan, want: "OLD", command: savedPlan,
+		summary: "Provider produced inconsistent final plan", steps: steps(fillsBySection)},
 	{name: "store vanishes while an apply adopts", setups: unpinned, then: losesStoreDuringApply, want: "OLD", command: savedPlan,
 		summary: "The authority changed since the plan", steps: steps(first(fillsBySection, "^terraform plan$"))},
 
@@ -226,6 +229,12 @@ func nodeHasNotRenewed(w *authorityWorld) { w.issue("OLD") }
 
 func refreshesAndLosesStore(w *authorityWorld) {
 	w.apply("", "-refresh-only")
+	w.put(wiped)
+}
+
+func losesStoreAfterPlan(w *authorityWorld) {
+	losesState(w)
+	w.terraform(w.production, "", "plan", "-out=saved")
 	w.put(wiped)
 }
 

@@ -113,8 +113,8 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If you expected an authority, check the deployment ID and the store. "+
-			"%s%s If the authority was lost: %s", detail, at, at.inEffect(), deployment,
+			"trust a new authority. If you expected an authority, do not apply. Check the deployment ID "+
+			"and the store. %s%s If the authority was lost: %s", detail, at, at.inEffect(), deployment,
 			lifecycle.AskAboutWorkspace, mountHint(m), advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
