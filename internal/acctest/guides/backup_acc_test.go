@@ -61,6 +61,9 @@ func TestAccAuthorityBackup_FailureKeepsGoodBackup(t *testing.T) {
 			for _, read := range []string{
 				"", "\n", "None\n", "{}", document[:len(document)/2], document[:len(document)-1],
 				document + "Connection closed.", fmt.Sprintf("%q", document), `{"fingerprint":"` + rotated + `"}`,
+				// These reads are valid JSON, but cannot be restored.
+				document + document, strings.Replace(document, `"ca.crt"`, `"ca.cr"`, 1),
+				strings.Replace(document, `"ca.key"`, `"ca.key":"","other"`, 1),
 			} {
 				failOn(t, os.WriteFile(c.Store, []byte(read), 0o600))
 				harness.WantsNot(t, m.paste(1, backUp), rotated)
