@@ -164,6 +164,19 @@ func TestAccAuthority_RefusesBadInputsBeforeAnyRequest(t *testing.T) {
 	c.cloud.Asked()
 }
 
+// A default or a placeholder would give two environments one authority.
+func TestAccAuthority_RequiresDeploymentID(t *testing.T) {
+	t.Parallel()
+	c := newCaller(t)
+	for input, want := range map[string]string{
+		"":                  "Missing required argument",
+		`deployment = "ID"`: "Invalid value for variable",
+	} {
+		c.Configure(fmt.Sprintf("module \"billet\" {\nsource = %q\n%s\n%s\n}", inCheckout("authority"), c.file(), input))
+		harness.Wants(t, c.Plan(harness.Refused), want, "deployment")
+	}
+}
+
 func TestAccAuthority_MintsForEachInstanceFromGitURL(t *testing.T) {
 	t.Parallel()
 	s := harness.NewSession(t, "", motoEnvironment(harness.NewCloud(t))...)
