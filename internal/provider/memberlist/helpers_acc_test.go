@@ -5,7 +5,11 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
 // incident is a resource that has adopted the key a.
@@ -50,4 +54,30 @@ func (i incident) endsWith(letters string) {
 
 func ownContext(e *harness.Endpoint) string {
 	return fmt.Sprintf(`kubernetes = { config_path = %q, config_context = "a" }`, e.Context("a"))
+}
+
+func pin(letter string) string {
+	return fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Fingerprint(letter))
+}
+
+// firstCommand returns the first indented paragraph of the error with the summary. People paste
+// that command, also when their situation is not the situation that the message has in mind.
+func firstCommand(t *testing.T, output, summary string) string {
+	t.Helper()
+	_, detail, found := strings.Cut(output, "Error: "+summary)
+	if !found {
+		t.Fatalf("no error %q:\n%s", summary, output)
+	}
+	return printed.Parse(detail).Line(t, "") + "\n"
+}
+
+// stored returns the Secret's keys entry, or "" if there is none.
+func stored(t *testing.T, w *harness.Environment) string {
+	t.Helper()
+	list, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).List(t.Context(),
+		metav1.ListOptions{FieldSelector: "metadata.name=" + keys.DefaultName})
+	if must(t, err); len(list.Items) == 0 {
+		return ""
+	}
+	return string(list.Items[0].Data["keys"])
 }

@@ -2,6 +2,7 @@ package memberlist_test
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -76,4 +77,45 @@ func TestAccMemberlistSecret_DeniedCreateAdoptsConcurrentSecret(t *testing.T) {
 		harness.Wrote(e.RecordingProxy) != 1 {
 		t.Errorf("state %v after %d writes", state, harness.Wrote(e.RecordingProxy))
 	}
+}
+
+// The provider cannot tell an undo or a rotation away from a leaked key from an accident.
+func TestAccChangedKey_SurvivesFirstPrintedCommand(t *testing.T) {
+	t.Parallel()
+	o, w := newOperator(t, rotateAt("1"))
+	o.Configure(w.Config(rotateAt("2") + keysWO("c")))
+	o.Apply(0)
+	o.Configure(w.Config(rotateAt("2") + `labels = { team = "network" }`))
+	o.Plan(harness.Changes)
+	o.Write("keys.backup", harness.KeyLine("c"))
+
+	w.Put(harness.KeyLine("a")) // the undo from a backup
+	if got := firstCommand(t, o.ApplySaved(harness.Refused), "Secret changed since the plan"); strings.TrimSpace(got) != "terraform plan" {
+		t.Errorf("the first command is %q", got)
+	}
+	var restore string
+	for _, situation := range []string{"undone", "recreated"} {
+		if situation == "recreated" {
+			w.Remove()
+			w.Put(harness.KeyLine("a"))
+		}
+		o.Configure(w.Config(rotateAt("2")))
+		output := o.Plan(harness.Changes)
+		harness.Wants(t, output, "Apply accepts the live key")
+		harness.WantsNot(t, output, "kubectl")
+
+		o.Configure(w.Config(rotateAt("2") + pin("c")))
+		output = o.Plan(harness.Refused)
+		first := firstCommand(t, output, "Primary key does not match")
+		o.changesNothing(situation, first)
+		if writers, _ := o.shell(first); !regexp.MustCompile(`^20\S+Z \S+\n`).MatchString(writers) {
+			t.Errorf("%s: the command lists no writer: %q", situation, writers)
+		}
+		message := printed.Parse(output)
+		_, restore, _ = strings.Cut(message.Section(t).CodeWith(restoreScript), "|")
+		restore = strings.NewReplacer(" - kube-system", " keys.backup "+w.Namespace,
+			"FINGERPRINT", message.Fact(t, "Pin"), "UID", message.Fact(t, "UID")).Replace(restore)
+	}
+	o.removeBackup()
+	o.restoresOnly("c", restore)
 }

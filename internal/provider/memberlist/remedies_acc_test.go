@@ -1,6 +1,7 @@
 package memberlist_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
 // restoreScript marks the printed command that runs the script.
@@ -100,6 +102,59 @@ func (o operator) wantsOriginalKeys() {
 	if string(secret.Data["keys"]) != harness.KeyLine("a")+harness.KeyLine("b") || len(secret.Annotations) > 0 {
 		o.T.Fatal("the Secret has different keys, or an annotation that may copy them")
 	}
+}
+
+// changesNothing pastes the command, and fails if the command writes a Secret in the namespace.
+func (o operator) changesNothing(situation, command string) {
+	o.T.Helper()
+	before := o.env.Secrets()
+	if said, _ := o.shell(command); o.env.Secrets() != before {
+		o.T.Errorf("%s: the command wrote a Secret:\n%s\n%s", situation, command, said)
+	}
+}
+
+// sparesOtherCluster pastes the command while kubectl reaches a different Secret with its own key.
+// A second namespace stands in for the second cluster.
+func (o operator) sparesOtherCluster(command string) {
+	o.T.Helper()
+	other := operator{o.Session, harness.NewEnvironment(o.T)} // as an administrator, so RBAC protects nothing
+	other.env.Put(harness.KeyLine("z"))
+	other.changesNothing("wrong context", strings.ReplaceAll(command, o.env.Namespace, other.env.Namespace))
+}
+
+// restoresOnly checks that a restore command writes only the right backup, and only to its Secret.
+func (o operator) restoresOnly(letter, command string) {
+	o.T.Helper()
+	o.changesNothing("no backup", command)
+	for situation, backup := range map[string]string{
+		"empty backup": "", "backup of a retired key": harness.KeyLine("r"),
+		"backup that has the key in second place": harness.KeyLine("r") + harness.KeyLine(letter),
+		"junk in the second line":                 harness.KeyLine(letter) + "junk!\n",
+		"second key of 20 bytes":                  harness.KeyLine(letter) + strings.Repeat("A", 27) + "=\n",
+		"two keys in one line":                    strings.TrimSpace(harness.KeyLine(letter)) + " " + harness.KeyLine("r"),
+	} {
+		o.Write("keys.backup", backup)
+		o.changesNothing(situation, command)
+	}
+	o.Write("keys.backup", harness.KeyLine(letter))
+	o.sparesOtherCluster(command)
+	if said, _ := o.shell(command); stored(o.T, o.env) != harness.KeyLine(letter) {
+		o.T.Fatalf("the right backup was not restored:\n%s", said)
+	}
+	o.env.Remove()
+	o.env.Put(harness.KeyLine("n"))
+	o.changesNothing("antrea-controller has generated a key since", command)
+	o.removeBackup()
+}
+
+func (o operator) rotateElsewhere() {
+	o.env.Put(harness.KeyLine("c"))
+	o.Apply(0, "-refresh-only")
+}
+
+func (o operator) forget(config string) {
+	o.Run(0, "state", "rm", harness.SecretAddress)
+	o.Configure(config)
 }
 
 func TestAccRestoreScript_MakesSecretMutable(t *testing.T) {
@@ -229,4 +284,83 @@ func TestAccPrintedConsent_UnblocksApply(t *testing.T) {
 	s.Configure(w.Config(`primary_key_fingerprint = "` + harness.Fingerprint("a") + `"`))
 	s.Configure(w.Config(harness.Pasted(t, s.Apply(harness.Refused), "primary_key_fingerprint")))
 	s.Apply(0)
+}
+
+func TestAccRestoreScript_RestoresOnlyKeyInUse(t *testing.T) {
+	t.Parallel()
+	const invalid = "Secret has invalid keys"
+	for name, test := range map[string]struct {
+		incident       func(operator)
+		summary, inUse string
+		flags          []string
+	}{
+		"garbled": {func(o operator) { o.env.Put("damaged") }, invalid, "a", nil},
+		"rotated elsewhere, then garbled": {
+			func(o operator) { o.rotateElsewhere(); o.env.Put("damaged") }, invalid, "c", nil},
+		"garbled, pinned, no state": {
+			func(o operator) { o.forget(o.env.Config(pin("a"))); o.env.Put("damaged") }, invalid, "a", nil},
+		"imported, then deleted": {func(o operator) {
+			o.forget(o.env.Config(fmt.Sprintf("kubernetes = { config_path = %q }", o.env.Kubeconfig)))
+			o.Run(0, "import", harness.SecretAddress, o.env.Namespace)
+			o.env.Remove()
+		}, "Imported key is missing", "a", []string{"-refresh=false"}},
+		"moved, pinned, deleted": {func(o operator) {
+			o.RequireMoves()
+			o.forget(fmt.Sprintf(`resource "terraform_data" "test" { input = "%s/%s" }`,
+				o.env.Namespace, keys.DefaultName))
+			o.Apply(0)
+			o.Configure(o.env.Config(pin("a")) + movedFrom("terraform_data"))
+			o.env.Remove()
+		}, "Moved or imported Secret has no key", "a", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o, _ := newOperator(t, "")
+			test.incident(o)
+			o.restoresOnly(test.inUse, firstCommand(t, o.Plan(harness.Refused, test.flags...), test.summary))
+		})
+	}
+}
+
+func TestAccRestoreScript_IsNotOfferedWithoutFingerprint(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put("damaged")
+	output := harness.NewSession(t, w.Config("")).Plan(harness.Refused)
+	harness.Wants(t, output, "Secret has invalid keys")
+	harness.WantsNot(t, output, restoreScript)
+}
+
+func TestAccRestoreScript_SavesOnlyItsOwnSecret(t *testing.T) {
+	t.Parallel()
+	for summary, obstruct := range map[string]func(*harness.Environment){
+		"Secret is immutable": func(w *harness.Environment) {
+			secret := w.Secret()
+			secret.Immutable = new(true)
+			w.Update(secret)
+		},
+		"Secret is being deleted": func(w *harness.Environment) {
+			secret := w.Secret()
+			secret.Finalizers = []string{"example.com/hold"}
+			w.Update(secret)
+			w.Remove()
+		},
+	} {
+		t.Run(summary, func(t *testing.T) {
+			t.Parallel()
+			o, w := newOperator(t, rotateAt("1"))
+			obstruct(w)
+			o.Configure(w.Config(rotateAt("2")))
+			command := firstCommand(t, o.Plan(harness.Refused), summary)
+			o.sparesOtherCluster(command)
+			if _, err := os.Stat(o.Path("keys.backup")); err == nil {
+				t.Error("a different cluster's keys were saved")
+			}
+			o.shell(command)
+			if o.wantsOriginalKeys(); o.backup() != stored(t, w) {
+				t.Error("the keys were not saved")
+			}
+			o.removeBackup()
+		})
+	}
 }

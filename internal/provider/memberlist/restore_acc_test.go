@@ -171,3 +171,50 @@ func TestAccLostDuringAdoption_SaysToRestoreBeforeNextApply(t *testing.T) {
 	must(t, e.HoldsKeys("a")(nil))
 	s.Plan(harness.Empty)
 }
+
+func TestAccRestore_WritesOnlyKeyInUse(t *testing.T) {
+	t.Parallel()
+	const missing, labels = "Memberlist Secret is missing", "labels = { team = \"network\" }\n"
+	for name, test := range map[string]struct {
+		incident            func(operator)
+		summary, inUse, pin string
+	}{
+		"deleted":                         {func(o operator) { o.env.Remove() }, missing, "a", ""},
+		"emptied":                         {func(o operator) { o.env.Put("") }, "Memberlist Secret has lost its key", "a", ""},
+		"rotated elsewhere, then deleted": {func(o operator) { o.rotateElsewhere(); o.env.Remove() }, missing, "c", ""},
+		"deleted, pinned":                 {func(o operator) { o.env.Remove() }, missing, "a", pin("a")},
+		"deleted, pinned, no state": {
+			func(o operator) { o.forget(""); o.env.Remove() }, pinRefusal, "a", pin("a")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o, w := newOperator(t, labels)
+			test.incident(o)
+			o.Configure(w.Config(labels + test.pin))
+			output := o.Plan(harness.Refused)
+			line, before := firstCommand(t, output, test.summary), w.Secrets()
+			if test.summary == pinRefusal { // without a state, the backup may be a different cluster's backup
+				o.changesNothing(name, line)
+				line = harness.Pasted(t, output, "keys_wo")
+			}
+			o.Configure(w.Config(labels + test.pin + line))
+			for backup, refusal := range map[string]string{
+				harness.KeyLine("r"): "keys_wo: " + harness.Fingerprint("r"), harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
+			} {
+				o.Write("keys.backup", backup)
+				if harness.Wants(t, o.Apply(harness.Refused), refusal); w.Secrets() != before {
+					t.Fatalf("the backup that meets %q was written", refusal)
+				}
+			}
+			o.Write("keys.backup", harness.KeyLine(test.inUse)+harness.KeyLine("b"))
+			o.Apply(0)
+			if stored(t, w) != o.backup() || w.Secret().Labels["team"] != "network" {
+				t.Error("one apply did not restore the keys and the labels")
+			}
+			o.removeBackup()
+			o.Configure(w.Config(labels + test.pin))
+			o.Plan(harness.Empty)
+			o.LeaksNothing([]byte(strings.Repeat(test.inUse, 32)))
+		})
+	}
+}

@@ -78,3 +78,40 @@ func TestAccLostTunnel_NamesProxyAndFinishesDestroy(t *testing.T) {
 		})
 	}
 }
+
+// These refusals print a terraform command that ends the management of the Secret. The command may
+// be pasted for a cluster that is only unreachable, or whose agents use the Secret.
+func TestAccMemberlistSecret_PrintedTeardownLeavesKeyInPlace(t *testing.T) {
+	t.Parallel()
+	const keyChanged = "Cannot delete a Secret whose key changed"
+	for name, test := range map[string]struct {
+		arguments func(*harness.Endpoint) string
+		incident  func(*harness.Endpoint)
+		summary   string
+	}{
+		"key changed": {func(e *harness.Endpoint) string { return deletePolicy + ownContext(e) },
+			func(e *harness.Endpoint) { e.Put(harness.KeyLine("b")) }, keyChanged},
+		"write-only credentials": {
+			func(e *harness.Endpoint) string {
+				return deletePolicy + e.ConnectionArgument(fmt.Sprintf("%q", e.Account.Token))
+			}, func(*harness.Endpoint) {}, "Cannot delete the Secret with write-only credentials"},
+		"unreachable, delete": {func(e *harness.Endpoint) string { return deletePolicy + ownContext(e) },
+			func(e *harness.Endpoint) { shutDown(e.RecordingProxy) }, "Kubernetes API request failed"},
+		"unreachable, retain": {ownContext,
+			func(e *harness.Endpoint) { shutDown(e.RecordingProxy) }, "Kubernetes API request failed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			e := harness.NewEndpoint(t)
+			s := harness.NewSession(t, e.TestResource(test.arguments(e)))
+			s.Apply(0)
+			test.incident(e)
+			before := e.Secret()
+			command := firstCommand(t, s.Run(harness.Refused, "destroy", "-auto-approve"), test.summary)
+			e.RecordingProxy.Intercept(nil) // the outage is over
+			words := strings.Fields(strings.ReplaceAll(command, "ADDRESS", harness.SecretAddress))
+			s.Run(0, words[1:]...)
+			e.Unchanged(before)
+		})
+	}
+}

@@ -268,3 +268,58 @@ func TestAuthority_DoesNotRepublishRevertedRotation(t *testing.T) {
 		t.Errorf("it is published again: %s", diags)
 	}
 }
+
+// A consent that is configured before it is needed has not been spent.
+func TestAuthority_ConsentStaysValidUntilUsed(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir, _ := f.Publisher()
+	other := f.Host()
+	foreign := f.Mint(other, wirecerttest.Options{})
+	env := newEnvironment(t, t.TempDir())
+	r := authorityAt("a", dir, f.Store)
+	state := env.mustCreate(terraform.Config{Resources: []terraform.Resource{r}})
+	r.Values["allow_replacing_published"] = foreign
+	config := env.withProvider(terraform.Config{Resources: []terraform.Resource{r}})
+	state, diags := env.core.Run(t.Context(), config, state, terraform.Options{})
+	env.requireNoErrors(diags)
+	f.Publish(other)
+	_, diags = env.core.Run(t.Context(), config, state, terraform.Options{})
+	if diags.HasErrors() {
+		t.Errorf("its first use is refused: %s", diags)
+	}
+}
+
+// A new deployment starts without an accepted authority, even on a former deployment's host.
+func TestAuthority_NewDeploymentOnEmptiedHostSucceeds(t *testing.T) {
+	t.Parallel()
+	root := t.TempDir()
+	env := newEnvironment(t, root)
+	r := authorityAt("a", filepath.Join(root, "state"), filepath.Join(root, "published.json"))
+	state := env.mustCreate(terraform.Config{Resources: []terraform.Resource{r}})
+	for _, gone := range []string{"state", "published.json"} {
+		if err := os.RemoveAll(filepath.Join(root, gone)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.Values["deployment"] = strings.Repeat("ab", len(wirecerttest.Deployment)/2)
+	_, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{r}}), state, terraform.Options{})
+	env.requireNoErrors(diags)
+}
+
+// The second resource waits for the lock, and then finds the authority that the first resource
+// minted.
+func TestAuthority_TwoStoresOfOneHostShareAuthority(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	root := t.TempDir()
+	env := newEnvironment(t, root)
+	dir, second := filepath.Join(root, "state"), filepath.Join(root, "second.json")
+	env.mustCreate(terraform.Config{Resources: []terraform.Resource{
+		authorityAt("a", dir, f.Store), authorityAt("b", dir, second)}})
+	for _, store := range []string{f.Store, second} {
+		if _, err := os.Stat(store); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -204,3 +204,20 @@ func TestAuthority_HostsMayShareStoreWithDeletePublished(t *testing.T) {
 		slices.Reverse(both.Resources)
 	}
 }
+
+// In one run, an existing host publishes to a new store, and a new host adopts from that store.
+func TestAuthority_NewHostAdoptsAuthorityPublishedInSameRun(t *testing.T) {
+	t.Parallel()
+	for _, mints := range []bool{true, false} {
+		root := t.TempDir()
+		env := newEnvironment(t, root)
+		old := authorityAt("old", filepath.Join(root, "old"), filepath.Join(root, "first.json"))
+		state := env.mustCreate(terraform.Config{Resources: []terraform.Resource{old}})
+		old = authorityAt("old", filepath.Join(root, "old"), filepath.Join(root, "second.json"))
+		late := authorityAt("late", filepath.Join(root, "late"), filepath.Join(root, "second.json"), old.Address)
+		late.Values["mint_if_absent"] = mints
+		_, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{old, late}}), state,
+			terraform.Options{})
+		env.requireNoErrors(diags)
+	}
+}

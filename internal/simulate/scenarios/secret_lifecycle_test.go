@@ -312,3 +312,20 @@ func TestSecret_WarnsThatFirstTriggerDoesNotRotate(t *testing.T) {
 		t.Errorf("it is said again: %s", diags)
 	}
 }
+
+// Terraform plans to destroy a resource that left the configuration before refreshing it.
+func TestSecret_DestroyEventuallyForgetsRecreatedSecret(t *testing.T) {
+	t.Parallel()
+	env := newEnvironment(t, "")
+	path := kubeconfigOfOther(t)
+	state, _ := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"deletion_policy": "delete"}), terraform.State{})
+	env.recreateOtherSecret()
+	state, diags := env.core.Run(t.Context(), env.withProvider(terraform.Config{}), state, terraform.Options{})
+	if !diags.HasError("Cannot delete a recreated Secret") {
+		t.Error("somebody else's Secret was deleted")
+	}
+	env.mustApply(env.withProvider(terraform.Config{}), state)
+	if env.other.Secret("kube-system", keys.DefaultName) == nil {
+		t.Error("somebody else's Secret is gone")
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/terraform"
 )
 
@@ -125,4 +126,29 @@ func TestSecret_ReplacementSucceedsThroughCorrectedConnection(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The origin must survive a taint, even if the first apply had the default deletion_policy.
+func TestSecret_TaintPreservesCreatedOrigin(t *testing.T) {
+	t.Parallel()
+	env := newEnvironment(t, "")
+	path := kubeconfigOfOther(t)
+	state, _ := env.mustApply(env.secretViaKubeconfig(path, nil), terraform.State{})
+	state, _ = env.mustApply(env.secretViaKubeconfig(path, nil), state.Taint(secretAddress))
+	state, _ = env.mustApply(env.secretViaKubeconfig(path, map[string]any{"deletion_policy": "delete"}), state)
+	env.mustApply(env.withProvider(terraform.Config{}), state)
+	if env.other.Secret("kube-system", keys.DefaultName) != nil {
+		t.Error("the Secret stays")
+	}
+}
+
+// The configuration's retain policy also protects a tainted instance that changes namespace.
+func TestSecret_NamespaceChangeOfTaintedInstanceHonoursNewRetainPolicy(t *testing.T) {
+	t.Parallel()
+	env := newEnvironment(t, "")
+	env.other.AddNamespace("elsewhere")
+	path := kubeconfigOfOther(t)
+	state, _ := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"deletion_policy": "delete", "keys_wo": suppliedKeys("a")}), terraform.State{})
+	env.mustApply(env.secretViaKubeconfig(path, map[string]any{"namespace": "elsewhere"}), state.Taint(secretAddress))
+	env.assertKeys("a")
 }

@@ -253,3 +253,21 @@ func TestSecret_CredentialLikeAnnotationDoesNotDrift(t *testing.T) {
 		t.Errorf("the plan is not empty: %s", diags)
 	}
 }
+
+// A promote_key that has already been applied has no effect, even together with a rotation.
+func TestSecret_AlreadyAppliedPromoteKeyDoesNotBlockRotation(t *testing.T) {
+	t.Parallel()
+	env := newEnvironment(t, "")
+	path := kubeconfigOfOther(t)
+	state, _ := env.mustApply(env.secretViaKubeconfig(path, map[string]any{"keys_wo": suppliedKeys("a"), "rotate_when_changed": triggerAt("1")}), terraform.State{})
+	state, _ = env.mustApply(env.secretViaKubeconfig(path, map[string]any{"keys_wo": suppliedKeys("b"), "rotate_when_changed": triggerAt("2"),
+		"keep_previous_key": true}), state)
+	promoted := map[string]any{"promote_key": harness.Fingerprint("a"), "rotate_when_changed": triggerAt("2"), "keep_previous_key": true}
+	state, _ = env.mustApply(env.secretViaKubeconfig(path, promoted), state)
+	promoted["keep_previous_key"] = false
+	state, _ = env.mustApply(env.secretViaKubeconfig(path, promoted), state)
+	env.assertKeys("a")
+	promoted["rotate_when_changed"], promoted["keys_wo"] = triggerAt("3"), suppliedKeys("c")
+	env.mustApply(env.secretViaKubeconfig(path, promoted), state)
+	env.assertKeys("c")
+}
