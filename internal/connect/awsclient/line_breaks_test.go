@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/aws/aws-sdk-go-v2/aws"
+	"github.com/aws/aws-sdk-go-v2/credentials"
+
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 )
@@ -87,5 +90,27 @@ func TestOpen_RefusesALineBreakInACredentialAttribute(t *testing.T) {
 		settings.SkipCredentialsValidation = true
 		_, _, err := openAWS(t, settings)
 		wantSettingError(t, err, attribute, "")
+	}
+}
+
+func TestOpen_NamesALineBreakInAProfileName(t *testing.T) {
+	for _, variable := range []string{"AWS_PROFILE", "AWS_DEFAULT_PROFILE"} {
+		sharedFile(t, isolateEnvironment(t), "credentials", profiles("keys"))
+		t.Setenv(variable, "keys\r")
+		_, _, err := openAWS(t, Settings{Region: "eu-west-1", SkipCredentialsValidation: true})
+		wantSettingError(t, err, "profile", variable)
+		if !strings.Contains(err.Error(), "line break") {
+			t.Errorf("%s: %v", variable, err)
+		}
+	}
+}
+
+// The SDK appends a relative URI to the fixed address of ECS, so this test opens no connection.
+func TestCheckCredentialLines_CoversTheRelativeURIOfAContainer(t *testing.T) {
+	const variable = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"
+	o := &opening{env: connecttest.Variables{variable: "/v2/credentials\n"}.Lookup}
+	container := credentials.StaticCredentialsProvider{Source: []aws.CredentialSource{aws.CredentialSourceHTTP}}
+	if err := o.checkCredentialLines(container); err == nil || !strings.Contains(err.Error(), variable) {
+		t.Errorf("got %v, want an error that names %s", err, variable)
 	}
 }
