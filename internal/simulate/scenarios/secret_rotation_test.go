@@ -234,9 +234,8 @@ func TestSecret_RemovingLostSecretAndAddingOneOfSameNameNeedsTwoApplies(t *testi
 	next := secretBlock("")
 	next.Address = "billet_memberlist_secret.next"
 	_, diags := env.core.Plan(t.Context(), env.withProvider(terraform.Config{Resources: []terraform.Resource{next}}), state, terraform.Options{})
-	if text := diags.String(); !diags.HasErrors() || !strings.Contains(text, "may manage the same object") ||
-		strings.Contains(text, "not known yet") {
-		t.Error(text)
+	if !diags.HasError("Key in state may be regenerated") {
+		t.Error(diags)
 	}
 	state, _ = env.mustApply(env.withProvider(terraform.Config{}), state)
 	env.mustApply(env.withProvider(terraform.Config{Resources: []terraform.Resource{next}}), state)
