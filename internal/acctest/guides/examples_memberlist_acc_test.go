@@ -140,7 +140,8 @@ func TestAccAdoptExample_ImportsExpectedKeyWithoutWriting(t *testing.T) {
 	const refusal = "Primary key does not match primary_key_fingerprint"
 	// The import may have read the wrong cluster, so the refusal must ask about the context.
 	wrongPin := s.Plan(harness.Refused, agreed("b"))
-	harness.Wants(t, wrongPin, refusal, "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b"), "context")
+	harness.Wants(t, wrongPin, refusal, "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b"), "the context")
+	harness.WantsNot(t, wrongPin, "State's key:")
 	bare := strings.TrimPrefix(harness.Fingerprint("a"), "SHA256:")
 	harness.Wants(t, s.Plan(harness.Refused, "-var=primary_key="+bare), "primary_key_fingerprint")
 

@@ -214,6 +214,7 @@ func (f facts) message() diag.Diagnostic {
 				"or out of date after a rotation, set:", Line: accept},
 			More: "If this cluster's agents should use the pinned key", Section: otherKeySection})
 	case pinWithoutState:
+		f.stateKey = "" // the key that an import recorded would seem to confirm the live key
 		return f.refuseKey(advice.Message{
 			Finding: "The primary key of " + secret + " is not the pinned key, and no state confirms " +
 				"either key. " + written,
