@@ -188,6 +188,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	pinsLive.config.PrimaryKeyFingerprint = types.StringValue(newKey)
 	movesPinned := pinsLive
 	movesPinned.plan = renamed
+	mayIgnorePin := movesPinned
+	mayIgnorePin.config.PrimaryKeyFingerprint = in.state.PrimaryKeyFingerprint
 	spent := promotes
 	spent.private.Consents.Ledger = spent.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
@@ -235,6 +237,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		moves.secretChanges(destination{read: &readResult{live: rotated}}, a.target),
 		movesAndDeletes.secretChanges(destination{read: &readResult{}}, a.target), moves.secretChanges(destination{}, a.target),
 		movesPinned.secretChanges(destination{read: &readResult{}}, a.target),
+		mayIgnorePin.secretChanges(destination{read: &readResult{}}, a.target),
 		rotationWarning(rotates.subject(), supply{known: true, fingerprints: []string{newKey}}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
 		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),

@@ -121,6 +121,10 @@ func (in instance) outcomeAt(to destination) string {
 	_, refused := offered.decide(read.live, in.asFirstApply().input())
 	effect := "apply generates a new key"
 	switch {
+	case is[*keys.PinnedError](refused) && in.config.accepted() == in.state.accepted():
+		// ignore_changes gives this plan the state's key as the pin, and does not apply to the create.
+		effect = "the replacement is refused if the old key is pinned. Otherwise the resource gets a " +
+			"different key"
 	case refused != nil:
 		effect = "the replacement is refused"
 	case read.live.Primary() != "":
