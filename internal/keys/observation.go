@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -152,6 +153,17 @@ func keysOf(secret *corev1.Secret) ([][]byte, error) {
 // --from-env-file split a bare key at its padding, and so make the key the entry's name.
 var keyInName = regexp.MustCompile(`[A-Za-z0-9]{22,}`)
 
+// urlSafeKeyInName matches a key in URL-safe base64, but also a long name of several words.
+var urlSafeKeyInName = regexp.MustCompile(`[\w-]{22,}`)
+
+// redactName tells a URL-safe key from a name of several words by the key's mixed case.
+func redactName(name string) string {
+	if name != strings.ToLower(name) && name != strings.ToUpper(name) {
+		return urlSafeKeyInName.ReplaceAllString(name, "(redacted)")
+	}
+	return keyInName.ReplaceAllString(name, "(redacted)")
+}
+
 func otherEntries(secret *corev1.Secret) []string {
 	const limit = 5 // a different program's Secret can have hundreds of entries
 	names := Without(slices.Sorted(maps.Keys(secret.Data)), []string{dataEntry})
@@ -159,7 +171,7 @@ func otherEntries(secret *corev1.Secret) []string {
 		names = append(names[:limit], "...")
 	}
 	for i, name := range names {
-		names[i] = keyInName.ReplaceAllString(name, "(redacted)")
+		names[i] = redactName(name)
 	}
 	return names
 }
