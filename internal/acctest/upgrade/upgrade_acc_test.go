@@ -325,6 +325,21 @@ func TestAccUpgrade_FailedAuthorityRefreshKeepsLastRead(t *testing.T) {
 	})
 }
 
+// Without a refresh, only the recorded observation says that a side was damaged.
+func TestAccUpgrade_RecordedDamageLinksToItsRepair(t *testing.T) {
+	forEachFixture(t, unreadFixture, func(t *testing.T, fixture upgradeFixture) {
+		s := newUpgradeStores(t).restore(fixture)
+		for name, section := range map[string]string{
+			"file_store_unread": "#restore-a-damaged-store", "file_host_unread": "#repair-a-damaged-host",
+		} {
+			if !strings.Contains(fixture.state, `"damage"`) { // the release recorded only the error's text
+				section = "#if-a-read-or-write-fails"
+			}
+			harness.Wants(t, s.Plan(harness.Refused, "-refresh=false", "-target=billet_wire_authority."+name), section)
+		}
+	})
+}
+
 // Without a refresh, only the recorded observation says whose authority the store held.
 func TestAccUpgrade_RecordedOverwriteNamesTheOtherDeployment(t *testing.T) {
 	forEachFixture(t, overwrittenFixture, func(t *testing.T, fixture upgradeFixture) {
