@@ -26,7 +26,7 @@ func TestGolden_AdviceForTheWordsOfAWSIsUnchanged(t *testing.T) {
 		Needs: map[string]string{
 			"CreateSecret": "secretsmanager:CreateSecret, and kms:GenerateDataKey and kms:Decrypt",
 			"GetSecretValue": "secretsmanager:GetSecretValue on the secret, and kms:Decrypt on a customer " +
-				"managed key (cross-account reads require such a key)",
+				"managed key",
 		}}
 	response := func(call string, cause failure.Cause, code, message string) error {
 		return site.Fail(call, &failure.Error{Cause: cause, Outcome: failure.Refused,

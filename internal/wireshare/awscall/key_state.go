@@ -85,8 +85,7 @@ func (e *Error) keyRemedy() string {
 		return checkName
 	case KeyDenied:
 		if reads {
-			return "\n\nAllow kms:Decrypt on the store's key, which must be customer managed for a cross-account " +
-				"read. KMS gives the same response for a deleted key"
+			return "\n\nThe call needs " + e.Needs + ". KMS gives the same response for a deleted key"
 		}
 		actions := cmp.Or(strings.Join(kmsAction.FindAllString(e.Needs, -1), ", "), "the call")
 		return checkName + ". If they are right, allow " + actions + " on that key, in the key's " +

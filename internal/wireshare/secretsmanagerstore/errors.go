@@ -21,7 +21,7 @@ const (
 // aws/secretsmanager, needs no KMS permissions.
 var permissions = map[string]string{
 	"GetSecretValue": "secretsmanager:GetSecretValue on the secret, and kms:Decrypt on a customer " +
-		"managed key (cross-account reads require such a key)",
+		"managed key",
 	"DescribeSecret": "secretsmanager:DescribeSecret on the secret",
 	"CreateSecret": "secretsmanager:CreateSecret, secretsmanager:TagResource if tags are set, " +
 		"and kms:GenerateDataKey and kms:Decrypt on a customer managed key",
