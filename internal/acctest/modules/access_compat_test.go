@@ -137,3 +137,20 @@ output "policies" { value = { for kind, access in module.access : kind => access
 		t.Errorf("a file store has the policy %s", policies["file"])
 	}
 }
+
+func TestAccCompatAccess_RefusesWhatIsNoRoleName(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerAWS)
+	s := harness.NewSession(t, fmt.Sprintf(`
+provider "aws" { region = "eu-west-1" }
+variable "role" { type = string }
+module "access" {
+  source     = %q
+  authority  = { deployment = "id", location = { kind = "ssm_parameter", place = "/billet", region = "eu-west-1" } }
+  role_names = [var.role]
+}
+`, inCheckout("controller-access")), append(motoEnvironment(harness.NewCloud(t)), harness.StartedByTerraform)...)
+	s.Plan(harness.Changes, "-var=role=billet-controller_1@eu")
+	for _, role := range []string{"arn:aws:iam::123456789012:role/controller", "billet/controller", ""} {
+		harness.Wants(t, s.Plan(harness.Refused, "-var=role="+role), "Invalid value for variable")
+	}
+}
