@@ -325,14 +325,14 @@ func TestAccUpgrade_FailedAuthorityRefreshKeepsLastRead(t *testing.T) {
 	})
 }
 
-// Without a refresh, only the recorded observation says that a side was damaged.
+// Without a refresh, the link comes from the recorded damage, or else from the recorded read failure.
 func TestAccUpgrade_RecordedDamageLinksToItsRepair(t *testing.T) {
 	forEachFixture(t, unreadFixture, func(t *testing.T, fixture upgradeFixture) {
 		s := newUpgradeStores(t).restore(fixture)
 		for name, section := range map[string]string{
 			"file_store_unread": "#restore-a-damaged-store", "file_host_unread": "#repair-a-damaged-host",
 		} {
-			if !strings.Contains(fixture.state, `"damage"`) { // the release recorded only the error's text
+			if !strings.Contains(fixture.state, `"Link"`) { // the release recorded only the error's text
 				section = "#if-a-read-or-write-fails"
 			}
 			harness.Wants(t, s.Plan(harness.Refused, "-refresh=false", "-target=billet_wire_authority."+name), section)
