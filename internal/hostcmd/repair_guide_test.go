@@ -173,3 +173,22 @@ func TestStatus_PrintsAnAdoptionThatWorksWithoutTheDeploymentFlag(t *testing.T) 
 	exitsWith(t, 0, s.command(words[0], standby, words[1:]...))
 	exitsWith(t, 0, s.command("status", standby))
 }
+
+func TestCommands_PrintNoLineThatOverridesAnUnknownFingerprint(t *testing.T) {
+	s := newSite(t)
+	standby := t.TempDir()
+	s.run(changed, "adopt", standby)
+	unknown := s.fleet.Mint(t.TempDir(), wirecerttest.Options{})
+	wantNoLine := func(status int, command, dir string) {
+		t.Helper()
+		if lines := printed.Parse(exitsWith(t, status, s.command(command, dir, "--fingerprint", unknown))).Lines; len(lines) > 0 {
+			t.Errorf("%s printed %q", command, lines)
+		}
+	}
+	s.fleet.Rotate(s.controller)
+	wantNoLine(1, "publish", s.controller)
+	wantNoLine(2, "status", s.controller)
+	s.run(changed, "publish", s.controller)
+	wantNoLine(1, "adopt", standby)
+	wantNoLine(2, "status", standby)
+}

@@ -177,6 +177,8 @@ func (i incident) ofUnexpected() Situation {
 			return FingerprintBehind
 		}
 		return FingerprintDiffers
+	case !i.isExpected(i.host) && !i.isExpected(i.store):
+		return FingerprintDiffers // a line that follows a rotation would override --fingerprint
 	}
 	_, err := wireshare.Decide(i.Observed, "", wireshare.Settings{}, time.Time{})
 	different, _ := errors.AsType[*wireshare.Refusal](err) // different keys always need a consent

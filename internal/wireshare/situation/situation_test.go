@@ -110,6 +110,7 @@ func refusalsOf(o wireshare.Observation, run situation.Run) iter.Seq[*wireshare.
 		add(unexpected(o.Local) && o.Published.State == wireshare.Absent, o.Refuse(wireshare.ErrPredecessorMissing))
 		add(o.Published.State == wireshare.Absent && o.Local.Err() == nil, o.Refuse(wireshare.ErrNoAuthority))
 		add(o.Local.State == wireshare.Absent, o.Refuse(wireshare.ErrNothingToPublish))
+		add(run.IDFromHost && o.Published.State == wireshare.Absent, o.Refuse(wireshare.ErrDeploymentUnconfirmed))
 	}
 	return slices.Values(found)
 }
@@ -204,6 +205,10 @@ func withheld(r *wireshare.Refusal, run situation.Run, message advice.Message) s
 		return "the live authority cannot be accepted"
 	case r.Err == wireshare.ErrPublishedMissing && strings.Contains(lines, "publish") != (r.Observed.Earlier.Fingerprint == ""):
 		return "the empty store must be filled, unless it last held a different authority"
+	case r.Err == wireshare.ErrUnexpected && r.Observed.Local.State == wireshare.Whole && r.Observed.Published.State == wireshare.Whole &&
+		!continues(r.Observed.Local, run.Expected) && !continues(r.Observed.Published, run.Expected) &&
+		situation.Of(r, run) != situation.FingerprintDiffers:
+		return "a fingerprint that neither side knows is not questioned"
 	case situation.Of(r, run) == situation.Failed && r.Cause == nil:
 		return "the reason has no situation"
 	}
