@@ -99,7 +99,8 @@ func (op *operation) decisionClaim(
 
 // warnOfSharing warns if a new instance has the deployment of a second instance, as when a module's
 // default gives two environments one ID. Instances with state_dir are the hosts of one deployment,
-// and share its authority on purpose.
+// and share its authority on purpose. A refused plan warns too, because the refusal takes the new
+// instance for a rename or a move, and does not name the ID.
 func (op *operation) warnOfSharing() {
 	deployment, intent := op.assumed.Deployment.ValueString(), claims.Keep
 	// The first plan of a replacement has already counted the instance.
@@ -116,9 +117,9 @@ func (op *operation) warnOfSharing() {
 
 func sharedAuthority(deployment string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Two resources will share one authority", advice.Message{
-		Finding: fmt.Sprintf("A new resource and a second resource both have the deployment ID %s, so "+
-			"they share one CA and its private key. If they are separate environments, give the new "+
-			"environment its own ID.", deployment),
+		Finding: fmt.Sprintf("A new resource and a second resource both have the deployment ID %s. "+
+			"Resources with one ID must share one CA and its private key. If they are separate "+
+			"environments, give the new environment its own ID before you follow any other advice.", deployment),
 		Section: "controllers.md#add-a-second-deployment",
 	}.String())
 }

@@ -27,4 +27,11 @@ resource "billet_wire_authority" "test" {
 	s.Configure(instances(2))
 	harness.Wants(t, s.Apply(0), warning)
 	harness.WantsNot(t, s.Plan(harness.Empty), warning)
+	s.Configure(instances(2) + fmt.Sprintf(`
+resource "billet_wire_authority" "staging" {
+  depends_on = [billet_wire_authority.test]
+  deployment = %q
+  store      = { file = { path = %q } }
+}`, wirecerttest.Deployment, f.Store+".staging"))
+	harness.Wants(t, s.Plan(harness.Refused), warning)
 }

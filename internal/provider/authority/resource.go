@@ -123,7 +123,7 @@ func (r *authority) ModifyPlan(
 	default:
 		err = op.planUpdate(ctx)
 	}
-	if err == nil && !req.Plan.Raw.IsNull() {
+	if !req.Plan.Raw.IsNull() {
 		op.warnOfSharing()
 	}
 	op.finish(ctx, err, resp.Private)

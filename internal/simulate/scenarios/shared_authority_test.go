@@ -29,6 +29,28 @@ func (env *environment) authoritiesNamed(names string) terraform.Config {
 	return env.withProvider(terraform.Config{Resources: resources})
 }
 
+// A refused refresh cannot tell a kept resource from a renamed resource, and the resource's plan does
+// not follow. That refusal's section therefore names the ID in place of the warning.
+func TestAuthority_WarnsOfSharedDeploymentInRefusedPlan(t *testing.T) {
+	t.Parallel()
+	for name, before := range map[string]string{"beside a kept resource": "a", "both are new": ""} {
+		for order, pick := range orders {
+			t.Run(name+"/"+order, func(t *testing.T) {
+				env := newEnvironment(t, t.TempDir())
+				state, _ := env.mustApply(env.authoritiesNamed(before), terraform.State{})
+				config := env.authoritiesNamed("a b:staging")
+				config.Resources[1].Values["deployment"] = config.Resources[0].Values["deployment"]
+				env.core.Pick = pick
+				_, diags := env.core.Plan(t.Context(), config, state, terraform.Options{})
+				refreshRefused := diags.HasError("Key in state would be regenerated")
+				if !diags.HasErrors() || !refreshRefused && !strings.Contains(diags.String(), sharingWarning) {
+					t.Errorf("want a refusal and the warning:\n%s", diags)
+				}
+			})
+		}
+	}
+}
+
 func TestAuthority_WarnsOnlyIfNewResourceSharesDeployment(t *testing.T) {
 	t.Parallel()
 	const a, b = "billet_wire_authority.a", "billet_wire_authority.b"
