@@ -195,7 +195,7 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
 	switch {
 	case r.StoreCreated && o.inAWS():
-		r.Message = messageStoreCreated + messageApplySettings
+		r.Message = messageStoreCreated + messageCreatedInAWS
 	case r.StoreCreated:
 		r.Message = messageStoreCreated
 	case err == nil && r.Changed && o.command == adopt:

@@ -17,10 +17,10 @@ import (
 
 const (
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
-		"If you expected an authority there, check --store and --region. A copy in the wrong store " +
+		"If you expected an authority there, check --store. A copy in the wrong store " +
 		"holds the private keys: delete that copy."
-	messageApplySettings = " If the store is right, apply in Terraform, which sets the store's KMS key, " +
-		"description and tags."
+	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
+		"store's KMS key, description and tags."
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."

@@ -41,7 +41,8 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		diags.AddError("(host command)", errorText(err))
 	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
-	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated, warningDefaultKey} {
+	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,
+		messageStoreCreated + messageCreatedInAWS, warningDefaultKey} {
 		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)
