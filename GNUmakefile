@@ -26,7 +26,8 @@ RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn
 # -count 1 disables Go's test cache, which does not notice a new version of Terraform or moto.
 # -vet=off is safe because the linters run vet. GOGC=400 saves time: most test programs are
 # short-lived, and would spend an eighth of their time on garbage collection.
-TEST = GOGC=400 go test -count 1 -vet=off -timeout 25m -parallel 6
+# The timeout only ends a hang. On two busy cores, the playbook tests take about 20 minutes.
+TEST = GOGC=400 go test -count 1 -vet=off -timeout 45m -parallel 6
 # A lock file holds the binary's checksum, so the bytes must not depend on the directory, git, a C
 # compiler or personal Go settings. GOFLAGS has a value, because an empty GOFLAGS would not override
 # go env -w. The build ID is left out, because it changes with the source's line endings.
