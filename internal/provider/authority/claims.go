@@ -119,7 +119,8 @@ func sharedAuthority(deployment string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Two resources will share one authority", advice.Message{
 		Finding: fmt.Sprintf("A new resource and a second resource both have the deployment ID %s. "+
 			"Resources with one ID must share one CA and its private key. If they are separate "+
-			"environments, give the new environment its own ID before you follow any other advice.", deployment),
+			"environments, give the new environment its own ID before you follow any other advice.",
+			deployment),
 		Section: "controllers.md#add-a-second-deployment",
 	}.String())
 }
