@@ -63,7 +63,9 @@ func buildProvider(ctx context.Context, mirror string) (err error) {
 			return err
 		}
 	}
-	build := exec.CommandContext(ctx, "go", "build",
+	// Test packages share the binary. With git's stamp, a commit or a new file would change its
+	// checksum, and fail every running test that has a lock file.
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false",
 		"-ldflags", "-s -w -X main.version="+providerVersion, "-o", built, ".")
 	build.Dir = Root()
 	if output, err := build.CombinedOutput(); err != nil {
