@@ -5,6 +5,6 @@ provider "aws" {
 
 module "billet_access" {
   source     = "../../modules/controller-access"
-  authority  = module.billet
+  authority  = module.billet_authority
   role_names = ["ROLE"]
 }

@@ -12,12 +12,12 @@ provider "billet" {
   }
 }
 
-module "billet" {
+module "billet_authority" {
   source     = "../../modules/authority"
   deployment = "ID"
   region     = "eu-west-1"
 }
 
 output "ansible_vars" {
-  value = module.billet.ansible_vars
+  value = module.billet_authority.ansible_vars
 }

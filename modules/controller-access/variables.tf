@@ -1,5 +1,5 @@
 variable "authority" {
-  description = "The whole authority module, such as module.billet."
+  description = "The whole authority module, such as module.billet_authority."
   type = object({
     deployment = string
     location   = object({ kind = string, place = string, region = string })

@@ -12,7 +12,7 @@ provider "billet" {
   }
 }
 
-module "billet" {
+module "billet_authority" {
   source      = "../../../modules/authority"
   deployment  = "ID"
   region      = "eu-west-1"
@@ -20,5 +20,5 @@ module "billet" {
 }
 
 output "ansible_vars" {
-  value = module.billet.ansible_vars
+  value = module.billet_authority.ansible_vars
 }

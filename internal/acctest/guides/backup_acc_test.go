@@ -123,7 +123,7 @@ func TestAccJourney_RestoresStoreAndControllersFromBackup(t *testing.T) {
 				s.Configure(c.Provider(`default_tags = { service = "billet" }`) +
 					fmt.Sprintf("\n%s\ndeployment = %q\n%s\n}", header, m.id, input))
 			}
-			const module = "module \"billet\" {\nsource = \"./authority\"\n"
+			const module = "module \"billet_authority\" {\nsource = \"./authority\"\n"
 			if test.hasStateDir {
 				failOn(t, os.MkdirAll(m.stateDir("HOST"), 0o700))
 				configure(fmt.Sprintf("resource \"billet_wire_authority\" \"test\" {\nstate_dir = %q", m.stateDir("HOST")))

@@ -103,7 +103,7 @@ output "policy" { value = module.billet_access.policy }`)
 	wantRequests(t, c, "secretsmanager", statement.Action)
 
 	// The policy follows the store.
-	s.Apply(0, "-target=module.billet") // accepts the rotation
+	s.Apply(0, "-target=module.billet_authority") // accepts the rotation
 	store = "ssm_parameter=" + c.Prefix
 	authority("publish")
 	setExampleStore(s, fmt.Sprintf("store = { ssm_parameter = { prefix = %q, region = %q } }", c.Prefix+"/", harness.TestRegion))
@@ -120,7 +120,7 @@ output "policy" { value = module.billet_access.policy }`)
 
 	store = "secrets_manager=" + secretARN
 	authority("publish")
-	s.Apply(0, "-target=module.billet")
+	s.Apply(0, "-target=module.billet_authority")
 	setExampleStore(s, fmt.Sprintf("store = { secrets_manager = { secret_id = %q } }", secretARN))
 	s.Apply(0)
 	if got := controllerPolicy(t, s)[0].Resource; !slices.Equal(got, []string{secretARN}) {

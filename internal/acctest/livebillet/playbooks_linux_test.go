@@ -16,14 +16,14 @@ import (
 const terraformConfig = `
 variable "pin" {}
 variable "consent" { default = null }
-module "billet" {
+module "billet_authority" {
   source                = %q
   deployment            = %q
   store                 = { file = { path = %q } }
   fingerprint           = var.pin
   allow_replacing_local = var.consent
 }
-output "ansible_vars" { value = module.billet.ansible_vars }
+output "ansible_vars" { value = module.billet_authority.ansible_vars }
 `
 
 // pin sets the module's fingerprint to the value of a placeholder, such as OLD.

@@ -80,11 +80,11 @@ resource "aws_iam_role" "controller" {
   assume_role_policy = local.trust
 }
 output "generated" { value = aws_iam_role.controller.name }
-output "fingerprints" { value = { for name, authority in module.billet : name => authority.fingerprint } }
+output "fingerprints" { value = { for name, authority in module.billet_authority : name => authority.fingerprint } }
 `, ids["production"], ids["staging"])+
 		fromGit(t, "authority", repository,
 			`"ID"`, "each.value\nfor_each = local.deployments", `"FINGERPRINT"`, "try(var.pins[each.key], null)")+
-		fromGit(t, "controller-access", repository, "module.billet", "each.value\nfor_each = module.billet",
+		fromGit(t, "controller-access", repository, "module.billet_authority", "each.value\nfor_each = module.billet_authority",
 			`"ROLE"`, `aws_iam_role.named[each.key].name, aws_iam_role.named["shared"].name`)+
 		strings.Replace(manual.Read(t, "modules/controller-access/README.md").CodeWith("aws_iam_role_policy"),
 			"billet_access", `billet_access["staging"]`, 1),

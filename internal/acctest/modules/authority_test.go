@@ -32,12 +32,12 @@ func newCaller(t *testing.T) caller {
 
 func (c caller) call(inputs ...string) {
 	c.Configure(fmt.Sprintf(`
-module "billet" {
+module "billet_authority" {
   source     = %q
   deployment = %q
   %s
 }
-output "ansible_vars" { value = module.billet.ansible_vars }
+output "ansible_vars" { value = module.billet_authority.ansible_vars }
 `, inCheckout("authority"), wirecerttest.Deployment, strings.Join(inputs, "\n")))
 }
 
@@ -119,7 +119,7 @@ func TestAccPin_IsCheckedAtApplyIfStoreIsUnknown(t *testing.T) {
 	c.cloud.Publish(c.host)
 	defer harness.Untouched(t, c.cloud.Store)()
 	c.Write("others.tf", fmt.Sprintf(`resource "terraform_data" "path" { input = %q }
-resource "terraform_data" "access" { input = module.billet.location }`, c.cloud.Store))
+resource "terraform_data" "access" { input = module.billet_authority.location }`, c.cloud.Store))
 	c.call("store = { file = { path = terraform_data.path.output } }", pin(harness.Fingerprint("a")))
 	applied := c.Apply(harness.Refused)
 	harness.Wants(t, applied, pinRefusal)
@@ -172,7 +172,7 @@ func TestAccAuthority_RequiresDeploymentID(t *testing.T) {
 		"":                  "Missing required argument",
 		`deployment = "ID"`: "Invalid value for variable",
 	} {
-		c.Configure(fmt.Sprintf("module \"billet\" {\nsource = %q\n%s\n%s\n}", inCheckout("authority"), c.file(), input))
+		c.Configure(fmt.Sprintf("module \"billet_authority\" {\nsource = %q\n%s\n%s\n}", inCheckout("authority"), c.file(), input))
 		harness.Wants(t, c.Plan(harness.Refused), want, "deployment")
 	}
 }
@@ -182,7 +182,7 @@ func TestAccAuthority_MintsForEachInstanceFromGitURL(t *testing.T) {
 	s := harness.NewSession(t, "", motoEnvironment(harness.NewCloud(t))...)
 	s.Configure(fromGit(t, "authority", gitRepository(t),
 		`"ID"`, fmt.Sprintf("md5(\"%s${each.key}\")\nfor_each = toset([\"a\", \"b\"])", s.Path("")), `"FINGERPRINT"`, "null") +
-		`output "fingerprints" { value = toset(values(module.billet)[*].fingerprint) }`)
+		`output "fingerprints" { value = toset(values(module.billet_authority)[*].fingerprint) }`)
 	s.Run(0, "init")
 	s.Apply(0)
 	if got := output[[]string](s, "fingerprints"); len(got) != 2 {

@@ -236,7 +236,7 @@ func (w *authorityWorld) configure(in authorityInputs, settings string) {
 		settings += "\n" + manual.Read(w.t, "internal/acctest/guides/testdata/pasted/guards.hcl").Text
 		w.session.Write("authority.json", fmt.Sprintf(`{"authority_fingerprint": %q}`, in.fingerprint))
 	} else if w.pinned {
-		block, settings = `module "billet"`, settings+fmt.Sprintf("\nsource = \"./authority\"\nfingerprint = %q", in.fingerprint)
+		block, settings = `module "billet_authority"`, settings+fmt.Sprintf("\nsource = \"./authority\"\nfingerprint = %q", in.fingerprint)
 	}
 	w.session.Configure(provider + fmt.Sprintf(`
 %s {
