@@ -40,7 +40,7 @@ func shellIn(t *testing.T, dir, script string) {
 // repairFromGuide runs the guide's commands for a damaged host, without the final adoption.
 func repairFromGuide(t *testing.T, dir string) {
 	t.Helper()
-	script := manual.Guide(t, "ca-repair").Section("Repair a damaged host").CodeWith("authority adopt")
+	script := manual.Guide(t, "ca-repair").Section("Adopt again").CodeWith("authority adopt")
 	shellIn(t, dir, strings.NewReplacer("/var/lib/billet/server", paste.Quote(dir),
 		"DEPLOYMENT_ID", wirecerttest.Deployment, "authority adopt", "true").Replace(script))
 }

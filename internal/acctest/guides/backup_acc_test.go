@@ -94,10 +94,11 @@ func TestAccJourney_RestoresStoreAndControllersFromBackup(t *testing.T) {
 		kind, shell             string
 		losesState, hasStateDir bool
 	}{
-		"secret":           {kind: harness.InSecretsManager, shell: "zsh"},
+		"secret":           {kind: harness.InSecretsManager, shell: "bash"},
 		"secret and state": {kind: harness.InSecretsManager, shell: "bash", losesState: true},
 		"parameter":        {kind: harness.InParameterStore, shell: "sh"},
 		"file":             {kind: inFile, shell: "bash"},
+		"file, in zsh":     {kind: inFile, shell: "zsh"},
 		"state_dir":        {kind: inFile, shell: "sh", hasStateDir: true},
 	} {
 		t.Run(name, func(t *testing.T) {

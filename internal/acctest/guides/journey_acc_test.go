@@ -195,10 +195,11 @@ func (j journey) committedFingerprint() string {
 func (j journey) undo(old, version string) {
 	t, rotated := j.T, j.fingerprint()
 	page := manual.Guide(t, "ca-repair").Section("Undo a rotation")
-	values := strings.NewReplacer("OLD", old, "NEW", rotated, "NAME", j.cloud.Name, "REGION", harness.TestRegion,
-		"CURRENT_VERSION", j.cloud.At("AWSCURRENT"), "VERSION", version)
-	j.run(0, values.Replace(page.CodeWith("check()")+
-		printedBlock(t, "stores", "Restore a damaged store", "update-secret-version-stage")))
+	values := strings.NewReplacer("OLD", old, "NEW", rotated, "NAME", j.cloud.Name, "REGION", harness.TestRegion)
+	restore := manual.EarlierVersion{Kind: harness.InSecretsManager, Name: j.cloud.Name, Region: harness.TestRegion,
+		Deployment: j.id, Version: version, CurrentVersion: j.cloud.At("AWSCURRENT"), Fingerprint: old}.Restore(t)
+	installed := strings.TrimSpace(j.run(0, manual.Guide(t, "ca-repair").Find("`(find -L .*?)`")))
+	j.run(0, strings.Replace(restore, "terraform-provider-billet", paste.Quote(installed), 1))
 	j.run(0, values.Replace(`authority() { terraform-provider-billet "$@" --deployment ID `+
 		"--state-dir /var/lib/billet/server --store secrets_manager=NAME --region REGION; }\n"+page.CodeWith("authority adopt")))
 

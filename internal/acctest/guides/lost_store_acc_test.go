@@ -214,7 +214,7 @@ func TestAccRepairGuide_LostStoreGetsItsSettingsBack(t *testing.T) {
 				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN", "#a-lost-store")
 				l.configureARN()
 			}
-			harness.Wants(t, l.guideStep("terraform", key), "terraform apply")
+			manual.Guide(t, "ca-repair").Section("A lost store").Find("#update-terraform")
 			l.Apply(0)
 			l.wantSettings(test.storeSetup)
 		})

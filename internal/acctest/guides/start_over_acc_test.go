@@ -66,7 +66,8 @@ output "ansible_vars" { value = module.billet.ansible_vars }`, wirecerttest.Depl
 			for _, entry := range []string{page.Find("move `([^`]+)`"), page.Find("move `[^`]+`, `([^`]+)`")} {
 				failOn(t, os.Rename(filepath.Join(host, entry), filepath.Join(aside, entry)))
 			}
-			s.Run(0, "state", "rm", page.Find("`(module\\.[^`]+)`"))
+			address := strings.TrimSpace(runInSession(s, 0, page.Find("`(terraform state list)`")))
+			runInSession(s, 0, strings.Replace(page.Find("`(terraform state rm .*?)`"), "ADDRESS", address, 1))
 			s.Plan(harness.Refused) // the pin outlasts the state
 			configure(page.Find("`(mint_if_absent[^`]+)`"))
 			s.Apply(0)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -104,22 +105,20 @@ func TestUndo_RestoresAnAWSStoreFromItsHistoryAfterRetiring(t *testing.T) {
 				"AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test-secret-key",
 				"AWS_REGION=eu-west-1", "AWS_DEFAULT_REGION=eu-west-1")
 			o.provision(h)
-			o.values["REGION"] = "eu-west-1"
-			const restoreHeading = "Restore a damaged store"
-			block := blockOf(t, "stores", restoreHeading, "aws ssm")
-			o.values["NAME"], o.values["VERSION"], o.values["KEY"] = place+"/node-wire-authority", "1", "alias/aws/ssm"
+			o.values["NAME"] = place
+			first := manual.EarlierVersion{Kind: kind, Name: place + "/node-wire-authority", Region: "eu-west-1",
+				Deployment: wirecerttest.Deployment, Version: "1", Fingerprint: "NEW"}
 			if kind == "secrets_manager" {
-				block, o.values["NAME"] = blockOf(t, "stores", restoreHeading, "aws secretsmanager"), place
-				o.values["VERSION"] = strings.TrimSpace(o.run(h, currentVersion))
+				first.Name, first.Version = place, strings.TrimSpace(o.run(h, currentVersion))
 			}
-			block = guideBlock(t, undoHeading, "check()") + block
 			o.simulateRotation(h)
 			o.simulateRetirement(h)
 			if kind == "secrets_manager" {
-				o.values["CURRENT_VERSION"] = strings.TrimSpace(o.run(h, currentVersion))
+				first.CurrentVersion = strings.TrimSpace(o.run(h, currentVersion))
 			}
-			o.wantFailure(h, strings.Replace(block, "OLD", "NEW", 1))
-			o.undo(func() { o.run(h, block) }, h)
+			o.find("Stop:", o.wantFailure(h, first.Restore(t)))
+			first.Fingerprint = "OLD"
+			o.undo(func() { o.run(h, first.Restore(t)) }, h)
 		})
 	}
 }

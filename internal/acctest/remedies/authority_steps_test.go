@@ -144,7 +144,7 @@ func fillsBySection(w *authorityWorld, message printed.Advice) {
 }
 
 func publishesRotation(w *authorityWorld, message printed.Advice) {
-	w.mustRun(w.production.on(w.peer), w.fill(message.Section(w.t).CodeWith("authority publish")))
+	w.mustRun(w.production.on(w.peer), w.fill(w.linked(message, "ca-repair", "catch-up").CodeWith("authority publish")))
 }
 
 // linked returns the section, to which the message or the message's own section must link.

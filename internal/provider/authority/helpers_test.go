@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 )
 
@@ -22,10 +23,11 @@ func importOf(id string) string {
 	return fmt.Sprintf("\nimport {\n  to = %s\n  id = %q\n}\n", harness.Authority, id)
 }
 
-// wantDestroyAdvice checks that a refusal or its section leads to the steps for a destroy.
+// wantDestroyAdvice checks that a refusal or the linked page leads to the steps for a destroy.
 func wantDestroyAdvice(t *testing.T, refusal string) {
 	t.Helper()
 	if !strings.Contains(refusal, "-refresh=false") {
-		harness.Wants(t, printed.Parse(refusal).Section(t).Text, "#if-the-run-was-a-destroy")
+		guide, _, _ := strings.Cut(string(printed.Parse(refusal).Link), ".md")
+		harness.Wants(t, manual.Guide(t, guide).Text, "#if-the-run-was-a-destroy")
 	}
 }

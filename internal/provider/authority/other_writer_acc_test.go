@@ -66,23 +66,20 @@ func (p production) onHost(dir string, arguments ...string) string {
 
 // overwrite replaces the store's value, and returns a function that takes the guide's way back.
 func (p production) overwrite(value string) (restore func()) {
-	t, script, values := p.t, storesGuide(p.t, "check() {"), []string{"/var/lib/billet/server", paste.Quote(p.controller)}
-	switch p.place.Kind {
-	case harness.InSecretsManager:
-		good := p.At("AWSCURRENT")
-		overwrite(t, p.Cloud, p.place, value)
-		script += storesGuide(t, "update-secret-version-stage")
-		values = append(values, "NAME", p.Name, "CURRENT_VERSION", p.At("AWSCURRENT"), "VERSION", good)
-	case harness.InParameterStore:
-		overwrite(t, p.Cloud, p.place, value)
-		script += storesGuide(t, "put-parameter")
-		values = append(values, "NAME", p.Prefix+"/node-wire-authority", "VERSION", "1", "KEY", "alias/aws/ssm")
-	default:
+	t, good := p.t, "1"
+	if p.place.Kind == "file" {
 		prepare(t, os.WriteFile(p.Store, []byte(value), 0o600))
-		script = storesGuide(t, "STORE_FILE")
-		values = append(values, "STORE_FILE", p.Store, "FINGERPRINT", p.fingerprint, "ID", wirecerttest.Deployment)
+		script := `authority() { terraform-provider-billet "$@" ` +
+			paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", p.controller, "--store", p.store) + "; }\n" +
+			strings.NewReplacer("STORE_FILE", p.Store, "FINGERPRINT", p.fingerprint).Replace(storesGuide(t, "STORE_FILE"))
+		return func() { t.Log(runPasted(t, p.Proxy.URL, script)) }
 	}
-	return func() { t.Log(runPasted(t, p.Proxy.URL, strings.NewReplacer(values...).Replace(script))) }
+	if p.place.Kind == harness.InSecretsManager {
+		good = p.At("AWSCURRENT")
+	}
+	overwrite(t, p.Cloud, p.place, value)
+	script := earlierVersion(p.Cloud, p.place.Kind, good, p.fingerprint).Restore(t)
+	return func() { t.Log(runPasted(t, p.Proxy.URL, script)) }
 }
 
 func mintStaging(t *testing.T) (*wirecert.Authority, []byte) {

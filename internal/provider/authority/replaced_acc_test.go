@@ -25,9 +25,7 @@ type conflict struct {
 	dir, local, published string
 	// store is the value of --store, and name is the store's name in AWS.
 	store, name string
-	// fetch marks the guide's command that reads a replaced document.
-	fetch  string
-	config func(arguments string) string
+	config      func(arguments string) string
 }
 
 func newConflict(t *testing.T, kind string) conflict {
@@ -38,11 +36,11 @@ func newConflict(t *testing.T, kind string) conflict {
 	c.config = func(arguments string) string { return c.In(place, c.dir, arguments) }
 	switch kind {
 	case harness.InSecretsManager:
-		place, c.store, c.name, c.fetch = c.Secret(), kind+"="+c.Name, c.Name, "get-secret-value"
+		place, c.store, c.name = c.Secret(), kind+"="+c.Name, c.Name
 	case harness.InParameterStore:
-		place, c.store, c.name, c.fetch = c.Parameter(), kind+"="+c.Prefix, c.Prefix+"/node-wire-authority", "get-parameter"
+		place, c.store, c.name = c.Parameter(), kind+"="+c.Prefix, c.Prefix+"/node-wire-authority"
 	default:
-		c.store, c.fetch = kind+"="+c.Store, "take <"
+		c.store = kind + "=" + c.Store
 		c.config = func(arguments string) string { return c.Config(c.dir, arguments) }
 	}
 	c.published = c.Mint(c.dir, wirecerttest.Options{})
@@ -64,14 +62,29 @@ func (c conflict) run(script string) string {
 	return output
 }
 
-// getBack follows the guide from the block with the marker, and requires both sides to hold old.
-func (c conflict) getBack(marker, kept, old, mistaken string) {
+// getBack runs the guide's blocks with the markers, and requires both sides to hold wanted.
+func (c conflict) getBack(saved, wanted, unused string, markers ...string) {
 	c.t.Helper()
 	section := manual.Guide(c.t, "ca-repair").Section("Get a replaced authority back")
-	fill := strings.NewReplacer("SAVED", paste.Quote(kept), "OLD", old, "NEW", mistaken, "NAME", c.name,
-		"ID", wirecerttest.Deployment, "REGION", harness.TestRegion, "/var/lib/billet/server", paste.Quote(c.dir))
-	c.run(fill.Replace(section.CodeWith("take() {") + section.CodeWith(marker) + section.CodeWith("authority publish") +
-		"authority adopt --fingerprint OLD\nauthority status --fingerprint OLD"))
+	fill := strings.NewReplacer("SAVED", paste.Quote(saved), "WANTED", wanted, "UNUSED", unused,
+		"/var/lib/billet/server", paste.Quote(c.dir))
+	for _, marker := range markers {
+		c.run(fill.Replace(section.CodeWith(marker)))
+	}
+	c.run("authority status --fingerprint " + wanted)
+}
+
+// getVersionBack recovers an authority that no controller holds.
+func (c conflict) getVersionBack(version, wanted string) {
+	c.t.Helper()
+	kind, _, _ := strings.Cut(c.store, "=")
+	c.run(earlierVersion(c.Cloud, kind, version, wanted).Restore(c.t))
+	c.getBack(version, wanted, c.local, "authority adopt")
+}
+
+func (c conflict) getDirectoryBack(saved string) {
+	c.t.Helper()
+	c.getBack(saved, c.local, c.published, "mv -T", "authority publish")
 }
 
 func (c conflict) find(pattern, output string) string {
@@ -100,10 +113,10 @@ func TestAccMistakenConsent_OldKeyComesBackFromThePlaceInTheOutput(t *testing.T)
 	const movedAside = `(/.*/ca\.superseded-\d.*)`
 	mistakes := map[string]func(conflict){
 		"allow_replacing_published": func(c conflict) {
-			c.getBack(c.fetch, c.keptAs(c.apply("allow_replacing_published", c.published)), c.published, c.local)
+			c.getVersionBack(c.keptAs(c.apply("allow_replacing_published", c.published)), c.published)
 		},
 		"publish": func(c conflict) {
-			c.getBack(c.fetch, c.keptAs(c.run("authority publish --allow-replacing-published "+c.published)), c.published, c.local)
+			c.getVersionBack(c.keptAs(c.run("authority publish --allow-replacing-published "+c.published)), c.published)
 		},
 		"publish with JSON": func(c conflict) {
 			var report struct{ Replaced map[string]string }
@@ -112,16 +125,16 @@ func TestAccMistakenConsent_OldKeyComesBackFromThePlaceInTheOutput(t *testing.T)
 			if c.name == "" {
 				field = "copy"
 			}
-			c.getBack(c.fetch, report.Replaced[field], report.Replaced["fingerprint"], c.local)
+			c.getVersionBack(report.Replaced[field], report.Replaced["fingerprint"])
 			if c.Local(c.dir) != c.published {
 				c.t.Error("the JSON names a different authority than the replaced authority")
 			}
 		},
 		"allow_replacing_local": func(c conflict) {
-			c.getBack("mv -T", c.find(movedAside, c.apply("allow_replacing_local", c.local)), c.local, c.published)
+			c.getDirectoryBack(c.find(movedAside, c.apply("allow_replacing_local", c.local)))
 		},
 		"adopt": func(c conflict) {
-			c.getBack("mv -T", c.find(movedAside, c.run("authority adopt --allow-replacing-local "+c.local)), c.local, c.published)
+			c.getDirectoryBack(c.find(movedAside, c.run("authority adopt --allow-replacing-local "+c.local)))
 		},
 	}
 	for _, kind := range []string{"file", harness.InSecretsManager, harness.InParameterStore} {

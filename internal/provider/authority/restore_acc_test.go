@@ -16,7 +16,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -83,6 +82,19 @@ func storesGuide(t *testing.T, text string) string {
 	return strings.ReplaceAll(manual.Guide(t, "stores").CodeWith(text), "REGION", harness.TestRegion)
 }
 
+// earlierVersion describes a version of the cloud's store that must hold only the given authority.
+func earlierVersion(c *harness.Cloud, kind, version, fingerprint string) manual.EarlierVersion {
+	v := manual.EarlierVersion{Kind: kind, Name: c.Store, Region: harness.TestRegion,
+		Deployment: wirecerttest.Deployment, Version: version, Fingerprint: fingerprint}
+	switch kind {
+	case harness.InSecretsManager:
+		v.Name, v.CurrentVersion = c.Name, c.At("AWSCURRENT")
+	case harness.InParameterStore:
+		v.Name = c.Prefix + "/node-wire-authority"
+	}
+	return v
+}
+
 // The history holds the overlap, with its retired key, and the authority in use.
 func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) {
 	t.Parallel()
@@ -106,14 +118,8 @@ func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) 
 		harness.Wants(t, output, "#restore-a-damaged-store")
 		harness.WantsNot(t, output, "aws ")
 
-		restore, name, current := storesGuide(t, "put-parameter"), c.Prefix+"/node-wire-authority", ""
-		if p.Kind == harness.InSecretsManager {
-			restore, name, current = storesGuide(t, "update-secret-version-stage"), c.Name, c.At("AWSCURRENT")
-		}
 		for i, version := range versions {
-			fill := strings.NewReplacer("NAME", name, "CURRENT_VERSION", current, "VERSION", version,
-				"KEY", "alias/aws/ssm", "/var/lib/billet/server", paste.Quote(controller))
-			printed := runPasted(t, c.Proxy.URL, inOtherRegion+fill.Replace(storesGuide(t, "check() {")+restore))
+			printed := runPasted(t, c.Proxy.URL, inOtherRegion+earlierVersion(c, p.Kind, version, c.Local(controller)).Restore(t))
 			harness.WantsNot(t, printed, "LS0tLS1")
 			if restored := c.PublishedDocument(p) != damaged; restored != (i == len(versions)-1) {
 				t.Fatalf("version %d: restored is %t:\n%s", i+1, restored, printed)
