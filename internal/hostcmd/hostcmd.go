@@ -229,6 +229,7 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 	}
 	r := c.newReport(observation, decision.Warnings)
 	r.Outcome = outcomeDiffer
+	difference := wireshare.Command{Expected: c.fingerprint}.Compare(observation, time.Now())
 	switch {
 	case r.Inaccessible != nil && errors.Is(observation.Local.Err(), fs.ErrPermission) &&
 		observation.Published.Err() == nil:
@@ -238,19 +239,12 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 			r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)
 		}
 		return r, refusal
-	case observation.Published.State == wireshare.Absent:
-		r.Message = c.refusalText("No authority is published.", observation.Refuse(wireshare.ErrNoAuthority), &r)
-	case c.fingerprint != "" && c.fingerprint != observation.Published.Info.Fingerprint:
-		r.Message = c.refusalText("The published authority is not the expected "+c.fingerprint+".",
-			observation.Refuse(wireshare.ErrUnexpected), &r)
-	case observation.Agree() && !observation.Local.DeploymentIDMissing:
-		r.Outcome = outcomeAgree
-	case refusal != nil:
-		r.Message = c.refusalText("", refusal, &r)
-	case observation.Local.State == wireshare.Whole:
+	case difference != nil:
+		r.Message = c.refusalText(c.statusSummary(difference), difference, &r)
+	case observation.Local.DeploymentIDMissing:
 		r.Message = "This host lacks deployment-id. Run adopt."
 	default:
-		r.Message = c.refusalText("This host lacks the authority.", observation.Refuse(wireshare.ErrNothingToPublish), &r)
+		r.Outcome = outcomeAgree
 	}
 	if r.Inaccessible != nil {
 		r.Outcome, r.Message = outcomeDiffer, r.Inaccessible.Remedy+r.Message

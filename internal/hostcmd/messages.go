@@ -78,6 +78,19 @@ func (c *invocation) explain(r *report, err error) {
 	}
 }
 
+// statusSummary returns "" if the refusal's own reason also suits status.
+func (o options) statusSummary(difference error) string {
+	switch {
+	case errors.Is(difference, wireshare.ErrNoAuthority):
+		return "No authority is published."
+	case errors.Is(difference, wireshare.ErrUnexpected):
+		return "The published authority is not the expected " + o.fingerprint + "."
+	case errors.Is(difference, wireshare.ErrNothingToPublish):
+		return "This host lacks the authority."
+	}
+	return ""
+}
+
 // refusalText returns the message of a *wireshare.Refusal. The summary defaults to the refusal's reason.
 func (c *invocation) refusalText(summary string, err error, r *report) string {
 	refusal, _ := errors.AsType[*wireshare.Refusal](err)

@@ -93,3 +93,14 @@ func CertificateFingerprint(pemText []byte) (string, error) {
 	}
 	return fingerprint(cert), nil
 }
+
+// NamedPredecessor returns the fingerprint that the certificate in pemText claims to have replaced. It
+// returns "" unless pemText is a certificate of the authority, and makes such a claim.
+func NamedPredecessor(pemText []byte, authority string) string {
+	cert, err := parseCertificate("certificate", pemText)
+	if err != nil || fingerprint(cert) != authority {
+		return ""
+	}
+	predecessor, _ := replaces("certificate", cert) // a malformed claim names nothing
+	return predecessor
+}

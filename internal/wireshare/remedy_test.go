@@ -152,7 +152,8 @@ func (i incident) storeHolds(a *wirecert.Authority) bool {
 func (r *recovery) follow(err error) bool {
 	refusal, _ := errors.AsType[*wireshare.Refusal](err)
 	switch damage := refusal.Observed.Local.Damage; situation.Of(refusal, situation.Run{}) {
-	case situation.DamagedWithCopy, situation.DamagedBeforeRetirement, situation.DamagedBeforeRotation:
+	case situation.DamagedWithCopy, situation.DamagedAfterRetirement, situation.DamagedBeforeRetirement,
+		situation.DamagedBeforeRotation:
 		r.adoptAgain(damage)
 	case situation.DamagedWithoutCopy:
 		return r.repairInPlace(damage)

@@ -26,14 +26,14 @@ func (o Observation) Refuse(reason error) error {
 
 // PublishNeedsConsent reports whether the publish command refuses the observation without a consent.
 func (o Observation) PublishNeedsConsent() bool {
-	_, err := Command{}.decide(ActionPublish, o, time.Time{})
+	_, err := Command{}.Decide(ActionPublish, o, time.Time{})
 	return err != nil
 }
 
 // Request is what the caller of Publish or Adopt consents to: a Command or a Plan.
 type Request interface {
-	// decide consults the decision table. direction is ActionPublish or ActionAdopt.
-	decide(direction Action, o Observation, now time.Time) (Decision, error)
+	// Decide consults the decision table. direction is ActionPublish or ActionAdopt.
+	Decide(direction Action, o Observation, now time.Time) (Decision, error)
 }
 
 // Plan is the request of a Terraform resource. The direction follows from the decision table.
@@ -45,7 +45,8 @@ type Plan struct {
 	Reviewed *Reviewed
 }
 
-func (p Plan) decide(_ Action, o Observation, now time.Time) (Decision, error) {
+// Decide implements Request.
+func (p Plan) Decide(_ Action, o Observation, now time.Time) (Decision, error) {
 	return Decide(o, p.Accepted, p.Settings, now)
 }
 
@@ -60,7 +61,26 @@ type Command struct {
 	Consent string
 }
 
-func (c Command) decide(direction Action, o Observation, now time.Time) (Decision, error) {
+// Compare returns the *Refusal that describes a difference between two readable sides, or between the
+// store and Expected. Compare returns nil if all agree.
+func (c Command) Compare(o Observation, now time.Time) error {
+	switch {
+	case o.Published.State == Absent:
+		return o.Refuse(ErrNoAuthority)
+	case c.Expected != "" && c.Expected != o.Published.Info.Fingerprint:
+		return o.Refuse(ErrUnexpected)
+	case o.Agree() && !o.Local.DeploymentIDMissing:
+		return nil
+	}
+	_, err := Decide(o, "", Settings{}, now)
+	if err == nil && o.Local.State != Whole {
+		return o.Refuse(ErrNothingToPublish)
+	}
+	return err
+}
+
+// Decide implements Request.
+func (c Command) Decide(direction Action, o Observation, now time.Time) (Decision, error) {
 	source, adopts := sourceSide(o, Decision{Action: direction}), direction == ActionAdopt
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)

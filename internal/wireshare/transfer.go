@@ -51,7 +51,7 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
-		switch d, err := t.request.decide(t.direction, observed, t.now()); {
+		switch d, err := t.request.Decide(t.direction, observed, t.now()); {
 		case err != nil:
 			return Result{Observation: observed, Decision: d}, err
 		case d.Action == actionNone:
@@ -103,7 +103,7 @@ func (t *transfer) converge(ctx context.Context, write writeFunc) (Result, error
 		if plan.Reviewed == nil && reviewed.restedOnStaleRead(found.Observation) {
 			reviewed.Observation.Published = found.Published
 		}
-		d, err := t.request.decide(t.direction, found.Observation, t.now())
+		d, err := t.request.Decide(t.direction, found.Observation, t.now())
 		if err == nil {
 			err = review(reviewed, found.Observation, d)
 		}

@@ -176,7 +176,7 @@ func TestAccWireAuthority_RefusesHostThatPresentsRetiredAuthority(t *testing.T) 
 	f.Publish(dir)
 	untouched := harness.Untouched(t, other)
 	f.Refuses(other, "", "still presents a retired authority",
-		"Only if no node needs the previous authority", "allow_replacing_local", old)
+		"Only if no node still uses the retired authority", "allow_replacing_local", old)
 	untouched()
 	consented := f.Config(other, fmt.Sprintf("allow_replacing_local = %q", old))
 	harness.Run(t, resource.TestStep{Config: consented, ConfigStateChecks: []statecheck.StateCheck{

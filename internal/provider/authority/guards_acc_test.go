@@ -301,7 +301,7 @@ func TestAccWireAuthority_RefusesRetirementOnOneSideOnly(t *testing.T) {
 	other.Apply(0)
 	other.Plan(harness.Empty)
 	harness.Wants(t, s.Plan(harness.Refused), "Host still presents a retired authority",
-		"Only if no node needs the previous authority", "allow_replacing_local")
+		"Only if no node still uses the retired authority", "allow_replacing_local")
 	// A resource whose state never recorded the previous authority must not drop that authority from
 	// the store.
 	f.Publish(dir)

@@ -36,7 +36,9 @@ type model struct {
 	TagsAll                      types.Map      `tfsdk:"tags_all"`
 	RefreshFailedAt              types.String   `tfsdk:"refresh_failed_at"`
 
-	appliedScope awsScope // set only for a state; not an attribute
+	// These fields are not attributes. They are set only for a state, from its private state.
+	appliedScope    awsScope
+	appliedPrevious *string
 }
 
 // store returns the store argument. For a state, the result includes the last applied AWS scope.

@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
@@ -29,6 +30,11 @@ func describeRun(planned, state model) situation.Run {
 		Spelling: situation.Terraform, Deployment: planned.Deployment.ValueString(),
 		StateDir: planned.dir(), Store: store.kind + "=" + store.place, StoreName: store.String(),
 		KMSKeyID: store.kmsKeyID, Expected: attrs.Fingerprint(state.Fingerprint),
+	}
+	run.ExpectedReplaces = wirecert.NamedPredecessor([]byte(state.CertificatePEM.ValueString()), run.Expected)
+	// The import of an unpublished rotation accepts the host's previous authority.
+	if previous := state.appliedPrevious; previous != nil && run.Expected != "" && *previous != run.Expected {
+		run.ExpectedPrevious = *previous
 	}
 	if store.kind != inFile && store.locationKnown {
 		run.Medium, run.StoreName = situation.AWS, now.String()

@@ -103,6 +103,11 @@ func (r *refusalRecord) recordStoreOnly() {
 
 	r.plan(situation.AcceptedReplaced, same, sideNoHost, sideOther)
 	r.plan(situation.AcceptedReplaced, change{unconfirmed, unconfirmed}, sideNoHost, sideOther)
+	overlap := state
+	overlap.Fingerprint, overlap.appliedPrevious = types.StringValue(newPrint), new(oldPrint)
+	r.plan(situation.StoreRolledBack, change{overlap, overlap}, sideNoHost, sideOld)
+	r.plan(situation.AcceptedReplaced, change{overlap, overlap}, sideNoHost, sideOther)
+	r.plan(situation.StoreLost, change{overlap, overlap}, sideNoHost, sideAbsent)
 	r.plan(situation.OtherStore, moved, sideNoHost, sideOther)
 	r.plan(situation.StoreLost, same, sideNoHost, sideAbsent)
 	r.plan(situation.NewStoreEmpty, moved, sideNoHost, sideAbsent)
@@ -130,7 +135,8 @@ func (r *refusalRecord) recordWithHost() {
 	r.plan(situation.HostDiffers, same, sideOther, sideOld)
 	r.plan(situation.StoreOverwritten, same, sideOld, sideOther)
 	r.plan(situation.HostAhead, same, sideRotating, sideOld)
-	r.plan(situation.HostAhead, same, successor, sideOld)
+	r.plan(situation.HostAheadAndRetired, same, successor, sideOld)
+	r.plan(situation.StoreAheadAndRetired, same, sideOld, successor)
 	r.plan(situation.StoreAhead, moved, sideOld, sideRotating)
 	r.plan(situation.StoreAhead, same, sideAbsent, sideRotating)
 	r.plan(situation.RetirementUnpublished, same, sideOld, sideWith(oldPrint, otherPrint))
@@ -164,6 +170,7 @@ func (r *refusalRecord) recordDamage() {
 	noMarker := damaged(wirecert.RestoreMarker, "authority-created: "+wirecert.ErrNoMarker.Error(), oldPrint)
 
 	r.plan(situation.DamagedWithCopy, same, noKey, sideRetired)
+	r.plan(situation.DamagedAfterRetirement, same, noKey, sideRotating)
 	r.plan(situation.DamagedBeforeRetirement, same, noMarker, sideRetired)
 	r.plan(situation.DamagedBeforeRotation, same, noKey, sideWith(otherPrint, newPrint))
 	r.plan(situation.DamagedWithoutCopy, same, noKey, sideOld)
@@ -194,6 +201,10 @@ func (r *refusalRecord) recordCommands() {
 	r.command(situation.HostAhead, plain, status(sideRotating, sideOld))
 	r.command(situation.StoreAhead, pinned, observing(sideOld, sideRotating).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.FingerprintBehind, pinned, observing(sideAbsent, sideRotating).Refuse(wireshare.ErrUnexpected))
+	successor := sideRetired
+	successor.Info.Replaces = oldPrint
+	r.command(situation.FingerprintRetired, pinned, observing(sideAbsent, successor).Refuse(wireshare.ErrUnexpected))
+	r.command(situation.RetirementUnpublished, plain, status(sideRetired, sideRotating))
 	r.command(situation.UnacceptedOnlyOnHost, pinned, observing(sideOther, sideAbsent).Refuse(wireshare.ErrUnexpected))
 	r.command(situation.PipeBehind, piped, status(sideRotating, sideOld))
 	r.command(situation.PipeInvalid, piped, status(sideOld, sideInvalid))

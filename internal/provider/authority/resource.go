@@ -221,7 +221,7 @@ func (r *authority) load(
 	op := &operation{authority: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state.appliedScope = op.private.Home
+	op.state.appliedScope, op.state.appliedPrevious = op.private.Home, op.private.AppliedPrevious
 	op.state.restoreLastRead(op.private.LastRead)
 	op.settings = op.loadSettings()
 	op.assumed = op.plan

@@ -20,7 +20,10 @@ func Explain(refusal *wireshare.Refusal, run Run) advice.Message {
 	return message
 }
 
-const checkNode = "To check a node, and for other cases"
+const (
+	checkNode       = "To check the nodes, and for other cases"
+	checkNodeOrUndo = "To check the nodes, or to undo the rotation"
+)
 
 func (i incident) message(situation Situation) advice.Message {
 	var (
@@ -29,6 +32,11 @@ func (i incident) message(situation Situation) advice.Message {
 		checkStore     = i.run.checkStore()
 		keepStore      = i.consent(wireshare.AllowReplacingLocal)
 		keepHost       = i.consent(wireshare.AllowReplacingPublished)
+		known          = i.holdings()
+		useHosts       = i.nodesUse(known.host, hostsAuthority)
+		usePublished   = i.nodesUse(known.store, publishedAuthority)
+		useExpected    = i.nodesUse(known.expected, i.run.expectedAuthority)
+		onHolder       = "run on a controller that holds " + known.expected.pick(i.run.expectedAgain) + ":"
 	)
 	//exhaustive:enforce
 	switch situation {
@@ -37,8 +45,7 @@ func (i incident) message(situation Situation) advice.Message {
 			Finding: "This host lacks the authority that the store holds. " + written,
 			First:   say("If this is the wrong host or " + dir + ", correct it."),
 			Second: step("Otherwise this host missed a rotation, was restored, or minted its own authority. "+
-				"Adopting keeps the old files. If its nodes have certificates from the published authority, "+use,
-				keepStore),
+				"Adopting keeps the old files. Ask this host's nodes. If "+usePublished+", "+use, keepStore),
 			More: checkNode, Section: Resolve,
 		}
 	case StoreDiffers:
@@ -52,17 +59,16 @@ func (i incident) message(situation Situation) advice.Message {
 	case StoreOverwritten:
 		return advice.Message{
 			Finding: "Someone overwrote the store, or this host missed a rotation. " + written + checkStore,
-			First:   step("If the nodes have certificates from this host's authority, "+use, keepHost),
-			Second:  step("If the nodes have certificates from the published authority, "+use, keepStore),
+			First:   step("If "+useHosts+", "+use, keepHost),
+			Second:  step("If "+usePublished+", "+use, keepStore),
 			More:    checkNode, Section: Resolve,
 		}
 	case AcceptedReplaced:
 		return advice.Message{
 			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + checkStore,
-			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
-				"holds it:", i.publishExpected()),
-			Second: step("If the nodes have certificates from the published authority, "+use, keepStore),
-			More:   checkNode, Section: Resolve,
+			First:   step("If "+useExpected+", "+onHolder, i.publishExpected()),
+			Second:  step("If "+usePublished+", "+use, keepStore),
+			More:    checkNode, Section: Resolve,
 		}
 	case OtherStore:
 		return advice.Message{
@@ -84,8 +90,8 @@ func (i incident) message(situation Situation) advice.Message {
 			Finding: written + i.lag(),
 			First: say("Check --fingerprint, which may be another deployment's, or out of date after a rotation " +
 				"or an undo. Then check " + store + "."),
-			Second: say("If the nodes have certificates from the expected authority, someone has overwritten " +
-				"that authority."),
+			Second: say("If any node has a certificate from the expected authority, that authority was " +
+				"overwritten or rolled back."),
 			More: checkNode, Section: Resolve,
 		}
 	case Contradiction:
@@ -96,6 +102,13 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: Resolve,
 		}
 
+	case StoreRolledBack:
+		return advice.Message{
+			Finding: "The store is back at the authority from before the accepted rotation. " + written + checkStore,
+			First:   step("Unless you are undoing the rotation, "+onHolder, i.publishOverlap()),
+			Second:  step("If you are undoing the rotation, and "+usePublished+", "+use, keepStore),
+			More:    checkNode, Section: rolledBack,
+		}
 	case HostAhead:
 		return advice.Message{
 			Finding: "This host's rotation is not in the store. " + i.blocker() + written + i.lag(),
@@ -103,11 +116,24 @@ func (i incident) message(situation Situation) advice.Message {
 			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
 			Section: followRotation,
 		}
+	case HostAheadAndRetired:
+		return advice.Message{
+			Finding: "This host has rotated, and has retired an authority that the store still holds. " + written +
+				i.lag(),
+			First: step("Only if no node still uses the retired authority, "+use, keepHost),
+			More:  checkNodeOrUndo, Section: followRotation,
+		}
 	case StoreAhead:
 		return advice.Message{
 			Finding: "The store holds a rotation that was missed here. " + written,
 			First:   step("Unless you are undoing the rotation, "+use, keepStore),
 			Section: followRotation,
+		}
+	case StoreAheadAndRetired:
+		return advice.Message{
+			Finding: "The store holds a rotation and a retirement that were missed here. " + written,
+			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
+			More:    checkNodeOrUndo, Section: followRotation,
 		}
 	case FingerprintBehind:
 		return advice.Message{
@@ -116,32 +142,42 @@ func (i incident) message(situation Situation) advice.Message {
 				"--fingerprint "+i.Published),
 			Section: followRotation,
 		}
+	case FingerprintRetired:
+		return advice.Message{
+			Finding: "The expected authority is retired, and the store holds only its successor. " + written,
+			First: step("Only if no node still uses the retired authority, repeat the command with this value "+
+				"instead:", "--fingerprint "+i.Published),
+			More: checkNodeOrUndo, Section: followRotation,
+		}
 	case PipeBehind:
 		return advice.Message{
 			Finding: "The piped document may be older than this host's files. " + written,
-			First: say("If the document is out of date, leave this host as it is. If the store is out of date " +
-				"too, run publish with the store itself in --store."),
+			First: say("If the document is out of date, leave this host as it is. To check the store too, " +
+				"run status with the store itself in --store."),
 			Section: followRotation,
 		}
 	case RetirementUnpublished:
 		return advice.Message{
-			Finding: "Publishing would drop the store's previous authority. " + written + i.lag(),
-			First:   step("Only if no node needs the previous authority, "+use, keepHost),
-			More:    checkNode, Section: followRotation,
+			Finding: "The store still holds an authority that this host has retired. " + written + i.lag(),
+			First:   step("Only if no node still uses the retired authority, "+use, keepHost),
+			Second: say("If that authority was retired too early, and has not leaked, stop billet, move ca/ aside, " +
+				i.run.adopt + ", and start billet."),
+			More: checkNode, Section: retiredEarly,
 		}
 	case RetirementMissed:
 		return advice.Message{
 			Finding: "This host missed the retirement of its previous authority. " + written,
-			First:   step("Only if no node needs the previous authority, "+use, keepStore),
-			More:    checkNode, Section: followRotation,
+			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
+			More:    checkNode, Section: retiredEarly,
 		}
 	case RetiredIsBack:
 		return advice.Message{
-			Finding: "This host has lost its files, and the store carries a previous authority that this host " +
+			Finding: "This host has no authority, and the store carries a previous authority that this host " +
 				"did not have at the last apply. " + written,
-			First:   say("If a different host has retired the previous authority, publish from that host."),
-			Second:  step("Only if no other host has retired the previous authority, "+use, keepStore),
-			Section: followRotation,
+			First: say("If a different host has retired that authority, and no node still uses it, publish from " +
+				"that host."),
+			Second: step("Otherwise, if the retired authority has not leaked, "+use, keepStore),
+			More:   checkNode, Section: retiredEarly,
 		}
 	case PreviousDiffer:
 		return advice.Message{
@@ -151,8 +187,8 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: followRotation,
 		}
 	case Reissued:
-		newer := step("To keep this host's certificate, "+use, keepHost)
-		older := step("To keep the published certificate, "+use, keepStore)
+		newer := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
+		older := step("To keep the published certificate"+i.ifPreviousMayChange(known.store)+", "+use, keepStore)
 		if i.store.Info.NotBefore.After(i.host.Info.NotBefore) {
 			newer, older = older, newer
 		}
@@ -164,8 +200,7 @@ func (i incident) message(situation Situation) advice.Message {
 	case StoreLost:
 		return advice.Message{
 			Finding: "The store is empty. " + written + checkStore + i.lag(),
-			First: step("If the nodes have certificates from the accepted authority, run on a controller that "+
-				"holds it:", i.publishExpected()),
+			First:   step("If "+useExpected+", "+onHolder, i.publishExpected()),
 			Second:  say(i.run.destroy),
 			Section: lostStore,
 		}
@@ -173,16 +208,14 @@ func (i incident) message(situation Situation) advice.Message {
 		return advice.Message{
 			Finding: "This run names a different store than the last apply, and that store is empty. " + written +
 				i.lag(),
-			First: say("Check the workspace, the variables, and " + store + "."),
-			Second: step("If you are moving to this store, and the nodes have certificates from the accepted "+
-				"authority, run on a controller that holds it:", i.publishExpected()),
+			First:   say("Check the workspace, the variables, and " + store + "."),
+			Second:  step("If you are moving to this store, and "+useExpected+", "+onHolder, i.publishExpected()),
 			Section: lostStore,
 		}
 	case ExpectedNotPublished:
 		return advice.Message{
 			Finding: written + " Check " + id + ", then " + store + "." + i.lag(),
-			First: step("If they are right, and the nodes have certificates from the expected authority, run on a "+
-				"controller that holds it:", i.publishExpected()),
+			First:   step("If they are right, and "+useExpected+", "+onHolder, i.publishExpected()),
 			Section: lostStore,
 		}
 	case NothingPublished:
@@ -191,32 +224,31 @@ func (i incident) message(situation Situation) advice.Message {
 				store + "." + i.lag(),
 			First: say("If the deployment has nodes, publish from a controller that holds their authority, or " +
 				"restore a backup."),
-			Second: say("Only for a new deployment, run terraform apply once with mint_if_absent = true. An " +
-				"imported or moved resource never mints."),
+			Second: say("Only for a new deployment, run terraform apply once with mint_if_absent = true, and then " +
+				"set it to false. An imported or moved resource never mints."),
 			Section: lostStore,
 		}
 	case OnlyOnHost:
 		return advice.Message{
 			Finding: "The store is empty. " + written + " Check " + store + ", then the host and --state-dir." + i.lag(),
-			First: step("If they are right, and the nodes have certificates from this host's current or previous "+
-				"authority, "+use, keepHost),
+			First:   step("If they are right, and "+useHosts+", "+use, keepHost),
 			Section: lostStore,
 		}
 	case UnacceptedOnlyOnHost:
 		return advice.Message{
 			Finding: "The store is empty, and this host holds a different authority. " + written +
 				" Check the host and " + dir + "." + checkStore,
-			First: step("If the store is right, and the nodes have certificates from the "+
-				strings.ToLower(i.run.expected)+" authority, run on a controller that holds it:", i.publishExpected()),
-			Second:  step("If the store is right, and their certificates are from this host's authority, "+use, keepHost),
+			First:   step("If they are right, and "+useExpected+", "+onHolder, i.publishExpected()),
+			Second:  step("If they are right, and "+useHosts+", "+use, keepHost),
 			Section: lostStore,
 		}
 	case Overtaken:
 		return advice.Message{
-			Finding: "The store is empty, and a different authority was last published. " + written + checkStore,
-			First:   say("If any node needs the last published authority, publish from a host that holds it."),
-			Second:  step("If the store is right, and no node needs that authority, "+use, keepHost),
-			More:    checkNode, Section: lostStore,
+			Finding: "This empty store lacks the last published authority. " + written + checkStore,
+			First: say("If " + i.nodesUse(known.earlier, lastPublished) + ", publish from a host that holds " +
+				known.earlier.pick(phrase{"it.", "both."})),
+			Second: step("If the store is right, and "+i.everyNodeUses(known.host, hostsAuthority)+", "+use, keepHost),
+			More:   checkNode, Section: lostStore,
 		}
 	case BothLost:
 		return advice.Message{
@@ -313,11 +345,19 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   say("To repair the host, " + i.adoptAgain()),
 			Section: damagedHost,
 		}
+	case DamagedAfterRetirement:
+		return advice.Message{
+			Finding: i.cause() + "The store also holds a previous authority that this host lacks. " + written,
+			First: say("If the previous authority has not leaked, " + i.adoptAgain() + " If that authority was " +
+				"retired, retire it again."),
+			Section: damagedHost,
+		}
 	case DamagedBeforeRetirement:
 		return advice.Message{
-			Finding: i.cause() + "The store holds this host's current authority, and no previous authority. " + written,
-			First:   say("If no node needs the previous authority, " + i.adoptAgain()),
-			More:    checkNode, Section: damagedHost,
+			Finding: i.cause() + "The store holds this host's current authority, but not its previous authority. " +
+				written,
+			First: say("If no node still uses that authority, " + i.adoptAgain()),
+			More:  checkNode, Section: damagedHost,
 		}
 	case DamagedBeforeRotation:
 		return advice.Message{
@@ -388,7 +428,7 @@ func step(text, line string) advice.Option {
 func (r Run) checkStore() string {
 	switch {
 	case r.History == Confirmed:
-		return " The store is the same as at the last apply."
+		return " The store's name, region and account are unchanged."
 	case r.History == Changed:
 		return " This is not the last apply's store. Check " + r.stores[r.Medium] + ", and the workspace."
 	case r.History == SameName && r.Medium == File:
@@ -429,9 +469,10 @@ func (i incident) blocker() string {
 // The move comes first, because a marker beside half of an adoption looks like a retirement.
 func (i incident) adoptAgain() string {
 	if i.host.Damage.NoMarker {
-		return "stop billet, move ca/ aside, write the deployment ID into authority-created, and " + i.run.adopt + "."
+		return "stop billet, move ca/ aside, write the deployment ID into authority-created, " + i.run.adopt +
+			", and start billet."
 	}
-	return "stop billet, move ca/ aside, and " + i.run.adopt + "."
+	return "stop billet, move ca/ aside, " + i.run.adopt + ", and start billet."
 }
 
 // repairInPlace begins with a copy, because the damaged directory may hold the only copy of a key.

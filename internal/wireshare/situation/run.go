@@ -2,6 +2,7 @@ package situation
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,7 +24,10 @@ type Run struct {
 	IDFromHost bool
 	// Expected is the accepted fingerprint, the value of --fingerprint, or "".
 	Expected string
-	History  History
+	// ExpectedPrevious is the previous authority at the last apply, and ExpectedReplaces is the predecessor
+	// that the accepted certificate names. A host command knows neither.
+	ExpectedPrevious, ExpectedReplaces string
+	History                            History
 	// StoreName describes the store. LastStoreName and LastStateDir are the state's values, if they differ.
 	StoreName, LastStoreName, LastStateDir string
 	// Written says whether anything was written. Remedy is the caller's advice in the situation Failed.
@@ -58,6 +62,8 @@ func (r Run) isStateStore() bool { return r.History == SameName || r.History == 
 // Spelling holds the words in which Terraform and the host commands differ.
 type Spelling struct {
 	id, dir, expected string
+	// expectedAuthority names that authority in a condition, and expectedAgain later in the same sentence.
+	expectedAuthority, expectedAgain phrase
 	// stores names the inputs that select a store, by Medium.
 	stores [3]string
 	// use introduces a consent, and adopt is the action that installs the published authority.
@@ -69,9 +75,14 @@ type Spelling struct {
 // The two spellings. The Ansible collection looks for the flags' names, to name its own variables.
 var (
 	Terraform = Spelling{id: "the deployment ID", dir: "state_dir", expected: "Accepted",
-		stores: [3]string{File: "the store's path", AWS: "the store's name, region and account"},
-		use:    "set:", adopt: "apply", destroy: "To finish a destroy, add -refresh=false."}
+		expectedAuthority: phrase{"the accepted authority", "either accepted authority"},
+		expectedAgain:     phrase{"it", "both accepted authorities"},
+		stores:            [3]string{File: "the store's path", AWS: "the store's name, region and account"},
+		use:               "set:", adopt: "apply", destroy: "To finish a destroy, add -refresh=false."}
 	Commands = Spelling{id: "--deployment", dir: "--state-dir", expected: "Expected",
+		// --fingerprint does not say whether the overlap has ended.
+		expectedAuthority: phrase{steady: "the expected authority (or its predecessor)"},
+		expectedAgain:     phrase{steady: "the expected authority"},
 		stores: [3]string{File: "--store", AWS: "--store, --region and the AWS account",
 			Pipe: "the piped document, which may be an old backup"},
 		use: "run with your other flags:", adopt: "run adopt"}
@@ -94,6 +105,7 @@ func (i incident) facts() []advice.Fact {
 	add("Host's ID", i.host.Other.Deployment)
 	add("Store's ID", i.store.Other.Deployment)
 	add(i.run.expected, i.run.Expected)
+	add(i.run.expected+" previous", i.run.ExpectedPrevious)
 	add("This host", i.Local)
 	add("Host previous", i.LocalPrevious)
 	if damage := i.host.Damage; damage != nil {
@@ -102,9 +114,11 @@ func (i incident) facts() []advice.Fact {
 	}
 	add("Published", i.Published)
 	add("Store previous", i.PublishedPrevious)
-	if earlier := i.Observed.Earlier.Fingerprint; earlier != i.run.Expected {
-		add("Last published", earlier)
+	if earlier := i.Observed.Earlier; earlier.Fingerprint != i.run.Expected || errors.Is(i.Err, wireshare.ErrOvertaken) {
+		add("Last published", earlier.Fingerprint)
+		add("Last previous", earlier.PreviousFingerprint)
 	}
+	add("Retired", i.retired()...)
 	for _, used := range i.Used {
 		add("Spent consent", used.Attribute, "used or superseded on "+used.Last.Format(time.DateOnly))
 	}
@@ -164,7 +178,13 @@ func (i incident) consentCommand(attribute, value string) string {
 
 // publishExpected returns the command with which a controller publishes the expected authority or its
 // successor, and nothing else. It returns "" if no authority is expected.
-func (i incident) publishExpected() string {
+func (i incident) publishExpected() string { return i.publishReplacing(i.Published) }
+
+// publishOverlap is publishExpected without the consent, so that the command fails on a controller that
+// has retired the published authority.
+func (i incident) publishOverlap() string { return i.publishReplacing("") }
+
+func (i incident) publishReplacing(published string) string {
 	if i.run.Expected == "" {
 		return ""
 	}
@@ -180,7 +200,7 @@ func (i incident) publishExpected() string {
 	words := []string{"terraform-provider-billet", "publish"}
 	for flag := range slices.Chunk([]string{"--deployment", i.run.Deployment, "--state-dir", dir, "--store", store,
 		"--region", i.run.Region, "--kms-key-id", i.run.KMSKeyID, "--fingerprint", i.run.Expected,
-		"--allow-replacing-published", i.Published}, 2) {
+		"--allow-replacing-published", published}, 2) {
 		if flag[1] != "" {
 			words = append(words, flag...)
 		}

@@ -17,6 +17,8 @@ const (
 	PlanAgain       advice.Section = "ca-repair.md#plan-again"
 	Destroy         advice.Section = "ca-repair.md#if-the-run-was-a-destroy"
 	followRotation  advice.Section = "ca-repair.md#follow-a-rotation"
+	rolledBack      advice.Section = "ca-repair.md#the-store-was-rolled-back"
+	retiredEarly    advice.Section = "ca-repair.md#an-authority-was-retired-too-early"
 	lostStore       advice.Section = "ca-repair.md#a-lost-store"
 	deletedSecret   advice.Section = "ca-repair.md#a-deleted-secret"
 	otherDeployment advice.Section = "ca-repair.md#if-the-deployment-ids-differ"

@@ -32,9 +32,13 @@ const (
 	Contradiction
 
 	// A rotation.
+	StoreRolledBack
 	HostAhead
+	HostAheadAndRetired
 	StoreAhead
+	StoreAheadAndRetired
 	FingerprintBehind
+	FingerprintRetired
 	PipeBehind
 	RetirementUnpublished
 	RetirementMissed
@@ -66,6 +70,7 @@ const (
 
 	// Damaged files.
 	DamagedWithCopy
+	DamagedAfterRetirement
 	DamagedBeforeRetirement
 	DamagedBeforeRotation
 	DamagedWithoutCopy
@@ -115,11 +120,11 @@ func (i incident) ofReason(reason error) Situation {
 		wireshare.ErrNothingToAdopt, wireshare.ErrNothingToPublish:
 		return i.ofEmpty()
 	case wireshare.ErrLocalAhead:
-		return i.unlessPiped(HostAhead, PipeBehind)
+		return i.unlessPiped(i.ofHostAhead(), PipeBehind)
 	case wireshare.ErrPublishedPresents:
 		return i.unlessPiped(RetirementUnpublished, PipeBehind)
 	case wireshare.ErrLocalBehind:
-		return StoreAhead
+		return i.ofStoreAhead(i.holdings().host)
 	case wireshare.ErrRetiredElsewhere:
 		return RetirementMissed
 	case wireshare.ErrOlderCopy:
@@ -146,6 +151,40 @@ func (i incident) ofReason(reason error) Situation {
 	}
 }
 
+func (i incident) ofHostAhead() Situation {
+	if known := i.holdings(); known.host.drops(known.store) {
+		return HostAheadAndRetired
+	}
+	return HostAhead
+}
+
+func (i incident) ofStoreAhead(behind holding) Situation {
+	if i.holdings().store.drops(behind) {
+		return StoreAheadAndRetired
+	}
+	return StoreAhead
+}
+
+func (i incident) ofFingerprint() Situation {
+	switch known := i.holdings(); {
+	case known.store.has(i.run.Expected):
+		return FingerprintBehind
+	case known.store.continues(i.run.Expected):
+		return FingerprintRetired
+	default:
+		return FingerprintDiffers
+	}
+}
+
+// ofAcceptedReplaced is for the state's store, if neither side holds the accepted authority. Only a
+// rollback can be told from a second rotation that has finished.
+func (i incident) ofAcceptedReplaced() Situation {
+	if i.Published == i.run.ExpectedPrevious && i.PublishedPrevious == "" {
+		return StoreRolledBack
+	}
+	return AcceptedReplaced
+}
+
 // ofUnrelated is for a host and a store of which neither holds or names the other's authority.
 func (i incident) ofUnrelated() Situation {
 	onHost, inStore := i.isExpected(i.host), i.isExpected(i.store)
@@ -157,7 +196,7 @@ func (i incident) ofUnrelated() Situation {
 	case i.run.isStateStore() && onHost:
 		return StoreOverwritten
 	case i.run.isStateStore():
-		return AcceptedReplaced
+		return i.ofAcceptedReplaced()
 	case onHost:
 		return StoreDiffers
 	default:
@@ -173,10 +212,7 @@ func (i incident) ofUnexpected() Situation {
 	case i.host.Other.Deployment != "", i.store.Other.Deployment != "":
 		return i.ofUnreadable()
 	case i.Local == "", i.Published == "", i.Local == i.Published:
-		if i.isExpected(i.store) {
-			return FingerprintBehind
-		}
-		return FingerprintDiffers
+		return i.ofFingerprint()
 	case !i.isExpected(i.host) && !i.isExpected(i.store):
 		return FingerprintDiffers // a line that follows a rotation would override --fingerprint
 	}
@@ -190,9 +226,9 @@ func (i incident) ofAcceptedGone() Situation {
 	case i.store.State == wireshare.Absent:
 		return UnacceptedOnlyOnHost
 	case i.isExpected(i.store):
-		return StoreAhead
+		return i.ofStoreAhead(i.holdings().expected)
 	case i.run.isStateStore():
-		return AcceptedReplaced
+		return i.ofAcceptedReplaced()
 	default:
 		return OtherStore
 	}
@@ -278,16 +314,20 @@ func (i incident) ofDamage() Situation {
 	unpublished := func(fingerprint string) bool {
 		return fingerprint != i.Published && fingerprint != i.PublishedPrevious
 	}
+	missedRotation := slices.Contains(current, i.PublishedPrevious)
 	switch lacksPrevious := slices.ContainsFunc(previous, unpublished); {
 	case i.store.State != wireshare.Whole, slices.ContainsFunc(current, unpublished):
 		return DamagedWithoutCopy
-	case slices.Contains(current, i.PublishedPrevious):
+	case missedRotation && !lacksPrevious:
 		return DamagedBeforeRotation
-	case lacksPrevious && len(current) > 0 && i.PublishedPrevious == "":
+	case missedRotation, lacksPrevious && len(current) > 0 && i.PublishedPrevious == "":
 		return DamagedBeforeRetirement
 	// Without a current file, only a shared previous authority shows that the host had the published rotation.
 	case lacksPrevious, len(current) == 0 && !slices.Contains(previous, i.PublishedPrevious):
 		return DamagedWithoutCopy
+	// Without the marker, the previous pair is missing because an adoption was interrupted.
+	case len(previous) == 0 && i.PublishedPrevious != "" && !i.host.Damage.NoMarker:
+		return DamagedAfterRetirement
 	default:
 		return DamagedWithCopy
 	}

@@ -82,11 +82,18 @@ func runs() (all []situation.Run) {
 			}
 		}
 	}
+	for _, run := range all {
+		if rotating, retired := run, run; run.History != situation.Unrecorded {
+			rotating.ExpectedPrevious, retired.ExpectedReplaces = fingerprint("B"), fingerprint("B")
+			all = append(all, rotating, retired)
+		}
+	}
 	return all
 }
 
 func settingsOf(run situation.Run) wireshare.Settings {
-	return wireshare.Settings{Remembers: run.History != situation.Unrecorded, NewStore: run.History == situation.Changed}
+	return wireshare.Settings{Remembers: run.History != situation.Unrecorded, NewStore: run.History == situation.Changed,
+		PriorLocalPrevious: run.ExpectedPrevious}
 }
 
 // refusalsOf yields the refusals of a plan, or of the three host commands.
