@@ -189,7 +189,8 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 		err = result.Observation.Refuse(wireshare.ErrNoAuthority)
 	}
 	r := o.newReport(result.Observation, result.Decision.Warnings)
-	r.Outcome, r.MovedAside, r.Replaced = result.Outcome, result.MovedAside, result.Replaced
+	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
+	r.keptReport = newKeptReport(result.Kept)
 	r.Changed = result.Writes.MayHaveWritten()
 	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })

@@ -40,13 +40,12 @@ type report struct {
 	// StoreCreated says that publish found no authority in the store.
 	StoreCreated bool          `json:"store_created,omitempty"`
 	Inaccessible *inaccessible `json:"inaccessible,omitempty"`
+	keptReport
 
 	// refused means that Error already names the store, and says whether anything was written.
 	refused bool
 	// steps is the section of the manual for any other failure, except a mistake in the command line.
 	steps advice.Section
-	// Replaced is also set after a failure that may have replaced the published authority.
-	Replaced wireshare.Replaced `json:"replaced,omitzero"`
 }
 
 // side describes the host or the store. The zero value means that the side was not read.
@@ -157,14 +156,7 @@ func (r *report) printText(w io.Writer) error {
 	for _, path := range r.MovedAside {
 		fmt.Fprintln(&b, "Moved aside:", path)
 	}
-	if old := r.Replaced; old.Fingerprint != "" {
-		label := "Replaced: "
-		if r.Error != "" {
-			label = "Possibly replaced:"
-		}
-		fmt.Fprintf(&b, "%s %s\nKept as:   %s\nTo undo:   %s\n", label, old.Fingerprint, old.Place(),
-			wireshare.GetReplacedBack)
-	}
+	b.WriteString(r.keptLines(r.Outcome))
 	if r.Message != "" {
 		fmt.Fprintf(&b, "\n%s\n", r.Message)
 	}

@@ -97,7 +97,9 @@ before billet first starts, and restart billet-server after any later change.`,
 	},
 	publish: {
 		description: `Publish this host's rotation or retirement, or fill an empty store with this
-host's authority. publish never mints and never changes the host's authority.`,
+host's authority. publish never mints and never changes the host's authority.
+If publish drops an authority from the store, the output names the copy or the
+version that keeps the old document.`,
 		flags: []flagSpec{
 			stateDirFlag,
 			{name: "store", value: "KIND=PLACE", required: true, help: storeKinds},

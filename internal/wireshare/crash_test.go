@@ -39,7 +39,8 @@ func crashes(t *testing.T) []crash {
 	two := newAuthority(t, wirecerttest.Options{}, nil)
 	old, err := wirecerttest.NewPair(wirecerttest.Options{})
 	must(t, err)
-	rotated := newAuthority(t, wirecerttest.Options{Replaces: old.Fingerprint}, &old)
+	successor := newPair(t, wirecerttest.Options{Replaces: old.Fingerprint})
+	rotated := whole(t, successor, &old)
 	none := func(_, _ string) wireshare.Settings { return wireshare.Settings{} }
 	letLocalGo := func(local, _ string) wireshare.Settings {
 		return wireshare.Settings{AllowReplacingLocal: local}
@@ -56,6 +57,9 @@ func crashes(t *testing.T) []crash {
 		{"replace the published one", one, two, func(_, published string) wireshare.Settings {
 			return wireshare.Settings{AllowReplacingPublished: published}
 		}, one.Info().Fingerprint, false},
+		{"publish a retirement", whole(t, successor, nil), rotated, func(_, _ string) wireshare.Settings {
+			return wireshare.Settings{PriorLocalPrevious: old.Fingerprint}
+		}, successor.Fingerprint, false},
 	}
 }
 

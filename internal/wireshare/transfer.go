@@ -24,10 +24,10 @@ type transfer struct {
 	lockWait             time.Duration
 	now                  func() time.Time
 
-	// writes, movedAside and replaced record what the transfer has done so far.
+	// writes, movedAside and kept record what the transfer has done so far.
 	writes     failure.Writes
 	movedAside []string
-	replaced   Replaced
+	kept       Kept
 }
 
 func newTransfer(direction Action, store Store, stateDir, deployment string, r Request) *transfer {
@@ -65,7 +65,7 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 	if err != nil { // the unlock can fail after a success
 		result.Outcome, result.Fingerprint = "", ""
 	}
-	result.Writes, result.MovedAside, result.Replaced = t.writes, t.movedAside, t.replaced
+	result.Writes, result.MovedAside, result.Kept = t.writes, t.movedAside, t.kept
 	return result, failure.SetWrites(err, t.writes)
 }
 

@@ -106,8 +106,8 @@ type Result struct {
 	Writes failure.Writes
 	// MovedAside lists the new paths of a replaced authority and of files that were in the way.
 	MovedAside []string
-	// Replaced is set if the call took the current authority out of the store, or may have.
-	Replaced Replaced
+	// Kept is set if the call took an authority out of the store, or may have.
+	Kept Kept
 }
 
 // HalfMinted is a failure after which the store holds, or may hold, a new authority that is not on

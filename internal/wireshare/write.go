@@ -74,8 +74,8 @@ func (t *transfer) writeStore(ctx context.Context, found *snapshot, a *wirecert.
 	if err := safefile.StepOf(ctx).Before("put"); err != nil {
 		return err
 	}
-	if displaces(a.Info(), found.stored.side) {
-		t.replaced, err = swapKeeping(ctx, t.store, body, found.stored, publishedAt)
+	if dropped := droppedBy(a.Info(), found.stored.side.Info); dropped != (Dropped{}) {
+		t.kept, err = swapKeeping(ctx, t.store, body, found.stored.version, dropped, publishedAt)
 	} else {
 		err = swap(ctx, t.store, body, found.stored.version)
 	}

@@ -1,13 +1,16 @@
 package playbooks_test
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 )
 
@@ -33,6 +36,42 @@ func TestRetire_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	f.wantNodesConnect()
 	f.applyTerraform()
 	f.terraform.Plan(harness.Empty)
+}
+
+func TestRetire_FailsIfTheStoreCannotKeepACopyAndFinishesWhenRepeated(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, laterStandIn), "a")
+	n := f.addNode("linux", "n1")
+	f.rotateByHand()
+	n.renew()
+	f.applyTerraform()
+	overlap, err := os.ReadFile(f.store)
+	must(t, err)
+
+	// The limit leaves room for a document with one authority, but not for the copy, which has two.
+	const blockSize = 512
+	binary := f.variables.Binary
+	f.variables.Binary = filepath.Join(t.TempDir(), "limited")
+	must(t, os.WriteFile(f.variables.Binary, fmt.Appendf(nil, "#!/bin/sh\nulimit -f %d\nexec %s \"$@\"\n",
+		(len(overlap)-1)/blockSize, paste.Quote(binary)), 0o755))
+	storeUntouched := harness.Untouched(t, f.store)
+	f.fails("retire", "keep a copy of the published authority")
+	storeUntouched()
+	f.wantRestarts()
+	f.wantNodesConnect()
+
+	f.variables.Binary = binary
+	output := f.play("retire")
+	f.wantAuthority(f.variables.Fingerprint, "")
+	f.wantRestarts("a")
+	copies, err := filepath.Glob(f.store + ".*-*")
+	if err != nil || len(copies) != 1 {
+		t.Fatalf("the files beside the store are %v, want one copy: %v", copies, err)
+	}
+	harness.Wants(t, output, "old document as "+copies[0]+",", "once every node has reconnected")
+	if kept, err := os.ReadFile(copies[0]); err != nil || !bytes.Equal(kept, overlap) {
+		t.Errorf("the copy is not the document of the overlap: %v", err)
+	}
 }
 
 func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) {

@@ -200,7 +200,7 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	where, copies := at.String(), "Hosts keep their copies."+at.inEffect()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
-	} else if !w.Drops && !w.Carried && w.Other != w.Fingerprint {
+	} else if w.Along != "" || !w.Carried && w.Other != w.Fingerprint {
 		copies = keptInStore(at.storeID) + " " + copies
 	}
 	if w.Drops {
@@ -364,30 +364,41 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 		diags.AddWarning("Old authority files were moved aside", "The old files are now at:"+
 			paste.Block(result.MovedAside...)+"An old authority is kept with its private keys. "+remedy)
 	}
-	if result.Replaced.Fingerprint != "" {
-		diags.Append(replacedKept(m, result.Replaced, err))
+	if result.Kept != (wireshare.Kept{}) {
+		diags.Append(documentKept(m, result.Kept, err))
 	}
 	return diags
 }
 
-// replacedKept says where the store keeps the authority that an apply has replaced.
-func replacedKept(m model, old wireshare.Replaced, failed error) diag.Diagnostic {
-	finding := "The apply replaced the authority at %s."
+// documentKept says where the store keeps the authorities that an apply has dropped.
+func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
+	subject := "The apply"
 	if failed != nil {
-		finding = "The failed apply may have replaced the authority at %s."
+		subject = "The failed apply may have"
 	}
-	return diag.NewWarningDiagnostic("Replaced authority was kept", advice.Message{
-		Finding: fmt.Sprintf(finding, m.store()) + " The old authority is kept with its private keys.",
+	summary, message := "Replaced authority was kept", advice.Message{
+		Finding: fmt.Sprintf("%s replaced the authority at %s. The old authority is kept with its "+
+			"private keys.", subject, m.store()),
 		Facts: []advice.Fact{
-			{Label: "Replaced", Value: old.Fingerprint}, {Label: "Kept as", Value: old.Place()},
+			{Label: "Replaced", Value: kept.Dropped.Current},
+			{Label: "Dropped", Value: kept.Dropped.Previous},
+			{Label: "Kept as", Value: kept.Place()},
 		},
 		More: "To undo the replacement", Section: wireshare.GetReplacedBack,
-	}.String())
+	}
+	if kept.Dropped.Current == "" {
+		summary, message.More = "Previous authority was kept", "If a node still needs the dropped authority"
+		message.Finding = fmt.Sprintf("%s dropped the previous authority from %s. The old document is "+
+			"kept. It holds the dropped private key, and a private key that is still in use.",
+			subject, m.store())
+	}
+	return diag.NewWarningDiagnostic(summary, message.String())
 }
 
-// copiesLeft names the copies of replaced authorities, which a deletion leaves in place.
+// copiesLeft names the copies of earlier documents, which a deletion leaves in place.
 func copiesLeft(paths []string, err error) diag.Diagnostics {
-	detail := "These copies hold private keys:" + paste.Block(paths...)
+	detail := "These copies hold private keys, and the copy that a retirement leaves also holds the " +
+		"key that stayed in use:" + paste.Block(paths...)
 	if err != nil {
 		detail = fmt.Sprintf("The copies, which hold private keys, could not be listed: %v. ", err)
 	} else if len(paths) == 0 {

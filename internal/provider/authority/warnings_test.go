@@ -14,10 +14,12 @@ import (
 func TestGolden_WarningsAboutWrittenFilesAreUnchanged(t *testing.T) {
 	host, storeOnly, _ := exampleStates()
 	kept := host.store().place + ".superseded-20310301T120000Z"
+	replaced, retired := wireshare.Dropped{Current: oldPrint}, wireshare.Dropped{Previous: oldPrint}
 	golden.Check(t, "authority_written_files", slices.Concat(
-		applyWarnings(host, wireshare.Result{Replaced: wireshare.Replaced{Fingerprint: oldPrint, Copy: kept}}, nil),
-		applyWarnings(storeOnly, wireshare.Result{Replaced: wireshare.Replaced{Fingerprint: oldPrint, Version: "7"}},
+		applyWarnings(host, wireshare.Result{Kept: wireshare.Kept{Dropped: replaced, Copy: kept}}, nil),
+		applyWarnings(storeOnly, wireshare.Result{Kept: wireshare.Kept{Dropped: replaced, Version: "7"}},
 			wireshare.ErrPublishUnknown),
+		applyWarnings(host, wireshare.Result{Kept: wireshare.Kept{Dropped: retired, Copy: kept}}, nil),
 		copiesLeft([]string{kept}, nil), copiesLeft(nil, os.ErrPermission), copiesLeft(nil, nil),
 		diag.Diagnostics{diag.NewWarningDiagnostic(warningText(host, destination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun}))},
 	))

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -30,39 +31,53 @@ func fileHolds(t *testing.T, path string, a *wirecert.Authority) bool {
 	return bytes.Equal(body, encode(t, a))
 }
 
-func TestPublish_CopiesOnlyADocumentWhoseCurrentKeyIsNotCarried(t *testing.T) {
+// A side is written as one letter for its current authority, and one for its previous authority. Four
+// authorities give every way in which two sides can overlap.
+func TestPublish_KeepsTheDocumentExactlyIfItDropsAnAuthority(t *testing.T) {
 	t.Parallel()
-	first, other := newPair(t, wirecerttest.Options{}), newPair(t, wirecerttest.Options{})
-	second := newPair(t, wirecerttest.Options{Replaces: first.Fingerprint})
-	third := newPair(t, wirecerttest.Options{Replaces: second.Fingerprint})
-	steady, overlap, retired := whole(t, first, nil), whole(t, second, &first), whole(t, second, nil)
-	for name, test := range map[string]struct {
-		published, local *wirecert.Authority
-		copied           bool
-	}{
-		"no change":                     {published: steady, local: steady},
-		"rotation":                      {published: steady, local: overlap},
-		"retirement":                    {published: overlap, local: retired},
-		"rotation over an overlap":      {published: overlap, local: whole(t, third, &second)},
-		"rotation and retirement":       {published: steady, local: retired, copied: true},
-		"unrelated key":                 {published: steady, local: whole(t, other, nil), copied: true},
-		"unrelated key over an overlap": {published: overlap, local: whole(t, other, nil), copied: true},
-		"competing rotation":            {published: overlap, local: whole(t, other, &first), copied: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			store, _ := fileWith(t, test.published)
-			old := test.published.Info().Fingerprint
-			result, err := wireshare.Publish(t.Context(), store, install(t, test.local), deployment, wireshare.Command{Consent: old})
-			must(t, err)
-			copies, err := store.Copies(t.Context())
-			must(t, err)
-			switch got := result.Replaced; {
-			case !test.copied && (got != wireshare.Replaced{} || len(copies) > 0):
-				t.Errorf("%+v and the copies %v, want none", got, copies)
-			case test.copied && (got.Fingerprint != old || !slices.Equal(copies, []string{got.Copy}) || !fileHolds(t, got.Copy, test.published)):
-				t.Errorf("%+v and the copies %v, want one copy of %s", got, copies, old)
+	pairs, sides := map[rune]wirecerttest.Pair{}, map[string]*wirecert.Authority{}
+	for _, name := range "ABCD" {
+		pairs[name] = newPair(t, wirecerttest.Options{})
+	}
+	for name, current := range pairs {
+		sides[string(name)] = whole(t, current, nil)
+		for previousName, previous := range pairs {
+			if previousName != name {
+				sides[string(name)+string(previousName)] = whole(t, current, &previous)
 			}
-		})
+		}
+	}
+	// For each store, the hosts that no consent lets publish.
+	for published, refused := range map[string][]string{"A": {"AB", "AC", "AD"}, "AB": {"AC", "AD", "B", "BC", "BD"}} {
+		for local, authority := range sides {
+			t.Run(local+" over "+published, func(t *testing.T) {
+				var lost [2]string
+				for role, name := range published {
+					if !strings.ContainsRune(local, name) && !slices.Contains(refused, local) {
+						lost[role] = pairs[name].Fingerprint
+					}
+				}
+				store, _ := fileWith(t, sides[published])
+				consent := pairs['A'].Fingerprint
+				if local == "A" {
+					consent = pairs['B'].Fingerprint
+				}
+				result, err := wireshare.Publish(t.Context(), store, install(t, authority), deployment, wireshare.Command{Consent: consent})
+				if (err != nil) != slices.Contains(refused, local) {
+					t.Fatalf("error %v, but the refused hosts are %v", err, refused)
+				}
+				copies, err := store.Copies(t.Context())
+				must(t, err)
+				switch got, want := result.Kept, (wireshare.Dropped{Current: lost[0], Previous: lost[1]}); {
+				case want == wireshare.Dropped{}:
+					if got != (wireshare.Kept{}) || len(copies) > 0 {
+						t.Errorf("%+v and the copies %v, want none", got, copies)
+					}
+				case got.Dropped != want || !slices.Equal(copies, []string{got.Copy}) || !fileHolds(t, got.Copy, sides[published]):
+					t.Errorf("%+v and the copies %v, want one copy for %+v", got, copies, want)
+				}
+			})
+		}
 	}
 }
 
@@ -87,7 +102,7 @@ func TestPublish_FailureLeavesACopyAndSpendsTheConsentOnlyAfterTheReplacement(t 
 		must(t, err)
 		replaced := !fileHolds(t, path, old)
 		seen[replaced] = true
-		signs := []bool{len(left) > 0, result.Spent != nil, result.Replaced.Copy != "", result.Writes.MayHaveWritten()}
+		signs := []bool{len(left) > 0, result.Spent != nil, result.Kept.Copy != "", result.Writes.MayHaveWritten()}
 		if failed == nil || slices.Contains(signs, !replaced) {
 			t.Errorf("%v: replaced is %t, but files left, consent spent, copy named and written are %v", failed, replaced, signs)
 		}
@@ -104,15 +119,15 @@ func (versioned) VersionID(read wireshare.Version) string { return string(read) 
 func TestPublish_FailureNamesTheVersionOnlyIfItMayBeReplaced(t *testing.T) {
 	t.Parallel()
 	old, dir := newAuthority(t, wirecerttest.Options{}, nil), install(t, newAuthority(t, wirecerttest.Options{}, nil))
-	for outcome, want := range map[failure.Outcome]wireshare.Replaced{
+	for outcome, want := range map[failure.Outcome]wireshare.Kept{
 		failure.Refused: {},
-		failure.Unknown: {Fingerprint: old.Info().Fingerprint, Version: "7"},
+		failure.Unknown: {Dropped: wireshare.Dropped{Current: old.Info().Fingerprint}, Version: "7"},
 	} {
 		store := versioned{&memory{body: encode(t, old), revision: 7,
 			swap: func(*memory, []byte) error { return afterWrite(errors.New("failed"), outcome) }}}
 		result, err := wireshare.Publish(t.Context(), store, dir, deployment, wireshare.Command{Consent: old.Info().Fingerprint})
-		if err == nil || result.Replaced != want {
-			t.Errorf("%v: %+v, %v; want %+v", outcome, result.Replaced, err, want)
+		if err == nil || result.Kept != want {
+			t.Errorf("%v: %+v, %v; want %+v", outcome, result.Kept, err, want)
 		}
 	}
 }
