@@ -1,12 +1,17 @@
 package hostcmd_test
 
 import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 func document(t *testing.T, f *harness.Fleet) []byte {
@@ -23,6 +28,40 @@ func TestStdin_AdoptAndStatusReadTheDocument(t *testing.T) {
 	harness.Wants(t, h.run(changed, "adopt", dir, "--fingerprint", f.Local(source)), `"store":"file=-"`)
 	h.run(unchanged, "status", dir)
 	harness.Wants(t, h.run(failed, "publish", dir), "only adopt and status")
+}
+
+func TestStdin_TextAroundTheDocumentLeavesTheRowsIntactAndTheKeyRedacted(t *testing.T) {
+	f := harness.NewFleet(t)
+	dir, fingerprint := f.Publisher()
+	whole := string(document(t, f))
+	var indented bytes.Buffer
+	must(t, json.Indent(&indented, []byte(whole), "", "    "))
+	var fields struct{ Files map[string]string }
+	must(t, json.Unmarshal([]byte(whole), &fields))
+	const token = "Zk3vQ8mTx1Wp9rLc2yHd"
+	for name, input := range map[string]string{
+		"banner":            "Welcome to Ubuntu 24.04\n" + token + "\n" + whole,
+		"banner in Latin-1": "Bienvenue \xe0 Paris\r\n" + token + "\r\n" + indented.String(),
+		"byte order mark":   "\ufeff" + whole,
+		"footer":            whole + "\nSee you soon.\n\n        " + token + "\n",
+		"two documents":     whole + indented.String(),
+		"lost beginning":    whole[5:],
+		"lines of base64":   regexp.MustCompile(`.{76}`).ReplaceAllString(base64.StdEncoding.EncodeToString([]byte(whole)), "$0\n"),
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := &hosts{t: t, store: "file=-", stdin: []byte(input)}
+			output := h.run(failed, "status", dir, "--fingerprint", fingerprint)
+			harness.Wants(t, output, "Deployment:", "Directory:", "This host:", fingerprint)
+			harness.WantsNot(t, output, redact.Placeholder)
+
+			// No message quotes the input, so only the redactor shows that the secrets are still registered.
+			redactor := redact.New()
+			redactor.AddStoreValue(input)
+			if !redactor.Holds(fields.Files["ca.key"][60:80]) || redactor.Holds(token) != strings.Contains(input, token) {
+				t.Error("the key or the token is not redacted")
+			}
+		})
+	}
 }
 
 func TestStdin_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {

@@ -15,6 +15,11 @@ var (
 	// documentFile matches a base64-encoded file in a published authority's JSON document. It
 	// requires 44 characters so that a fingerprint, which has 43, does not match.
 	documentFile = regexp.MustCompile(`[A-Za-z0-9+/=]{44,}`)
+	// publicField matches the fields of a document that hold no key, if their values have the right
+	// form. The file authority-created holds the deployment ID and a line break.
+	publicField = regexp.MustCompile(`"(deployment"\s*:\s*"[0-9a-f]{32}|` +
+		`fingerprint"\s*:\s*"SHA256:[A-Za-z0-9+/]{43}|published_at"\s*:\s*"[0-9T:Z-]{20}|` +
+		`authority-created"\s*:\s*"[A-Za-z0-9+/]{44})"`)
 )
 
 // AddQuotedPrivateKeys registers any private key in the text of a service's error. An error may
@@ -38,9 +43,10 @@ func (r *Redactor) AddStoreValue(value string) {
 	var document struct{ Files map[string]string }
 	// A decoder finds the keys even if other text follows the document.
 	decoder := json.NewDecoder(strings.NewReader(value))
+	decoded, notBase64 := base64.StdEncoding.DecodeString(value)
 	switch {
 	case decoder.Decode(&document) == nil && len(document.Files) > 0:
-		r.Add(strings.TrimSpace(truncate(value[decoder.InputOffset():])))
+		r.Add(withoutPublicParts(truncate(value[decoder.InputOffset():])))
 		for name, encoded := range document.Files {
 			if strings.HasSuffix(name, ".key") {
 				r.Add(encoded)
@@ -58,7 +64,20 @@ func (r *Redactor) AddStoreValue(value string) {
 				r.AddPEM(string(content))
 			}
 		}
+	case publicField.MatchString(value):
+		// Something precedes the document, such as a login banner or a byte order mark.
+		r.AddText(withoutPublicParts(truncate(value)))
+	case publicField.Match(decoded) && notBase64 == nil:
+		r.Add(truncate(value))
+		r.AddStoreValue(string(decoded))
 	case !strings.HasPrefix(value, "-----BEGIN CERTIFICATE-----") || strings.Contains(value, "PRIVATE KEY"):
 		r.AddText(truncate(value))
 	}
+}
+
+// withoutPublicParts removes a document's public fields, and the text's line breaks and indentation.
+// A message has the same ID, fingerprints and white space in its rows, and would lose them if they
+// were registered. Valid JSON stays valid, so that AddText still finds credentials by their names.
+func withoutPublicParts(text string) string {
+	return strings.Join(strings.Fields(publicField.ReplaceAllString(text, `"":""`)), " ")
 }
