@@ -201,6 +201,8 @@ func (o options) transfer(ctx context.Context, store wireshare.Store) (report, e
 		r.Message = messageStoreCreated
 	case err == nil && r.Changed && o.command == adopt:
 		r.Message = "Restart billet-server on this host if it is running."
+	case err == nil && r.Outcome == wireshare.OutcomePublished:
+		r.Message = messagePublished
 	}
 	if r.Inaccessible != nil {
 		r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)

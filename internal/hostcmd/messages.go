@@ -21,6 +21,9 @@ const (
 		"holds the private keys: delete that copy."
 	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
 		"store's KMS key, description and tags."
+	messagePublished = "Run status on every other controller. Once they agree with the store, restart " +
+		"billet-server wherever the authority's files have changed, the standby first. Then apply in " +
+		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."

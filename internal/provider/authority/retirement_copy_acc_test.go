@@ -54,7 +54,9 @@ func TestAccRetirement_OverlapComesBackFromThePlaceInTheOutput(t *testing.T) {
 				c := newConflict(t, kind)
 				c.run("authority publish --allow-replacing-published " + c.published)
 				old, current := c.Rotate(c.dir)
-				harness.WantsNot(t, c.run("authority publish"), "Kept as")
+				rotation := c.run("authority publish")
+				harness.Wants(t, rotation, "every other controller", "restart billet-server", "move any pin")
+				harness.WantsNot(t, rotation, "Kept as")
 				kept := retire(c)
 
 				read := paste.Command("cat", kept)

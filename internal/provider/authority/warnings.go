@@ -29,7 +29,9 @@ const (
 	storeUnknown = "The store is unknown until apply"
 	// Provider processes cannot see each other's claims, so a rename across provider instances
 	// is not refused.
-	ifRenamed = "If this is a rename, add a moved block instead of applying."
+	ifRenamed = "A rename needs a moved block, which prevents this deletion."
+	// An old pin passes throughout the overlap, so nothing else asks for this step before the retirement.
+	movePin = " Any pin, and the playbooks' authority.json, must then name the new fingerprint."
 )
 
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
@@ -99,7 +101,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	switch w.Kind {
 	case wireshare.WarnRotated:
 		return "Published authority was rotated", fmt.Sprintf("%s is the successor of %s. Applying "+
-			"accepts the successor and writes nothing.", w.Fingerprint, w.Other)
+			"accepts the successor and writes nothing.", w.Fingerprint, w.Other) + movePin
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
 			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
@@ -113,12 +115,14 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
-			"trust a new authority. If you expected an authority, do not apply. Check the deployment ID "+
-			"and the store. %s%s If the authority was lost: %s", detail, at, at.inEffect(), deployment,
-			lifecycle.AskAboutWorkspace, mountHint(m), advice.Guides+"ca-repair.md#a-lost-store")
+			"trust a new authority, so minting is safe only for a new deployment. If you expected an "+
+			"authority, check the deployment ID and the store. %s%s If the authority was lost: %s",
+			detail, at, at.inEffect(), deployment, lifecycle.AskAboutWorkspace, mountHint(m),
+			advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
-			"Applying publishes %s there.%s%s If this host has missed a rotation, publish from %s instead.",
+			"Applying publishes %s there.%s%s If this host has missed a rotation, that authority is out "+
+			"of date, and the store needs a publish from %s.",
 			at, w.Fingerprint, at.inEffect(), mountHint(m), wireshare.TrustedController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
@@ -144,7 +148,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			dir + ". If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
-			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other)
+			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
@@ -366,6 +370,11 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 	}
 	if result.Kept != (wireshare.Kept{}) {
 		diags.Append(documentKept(m, result.Kept, err))
+	}
+	if result.Spent != nil && err == nil {
+		diags.AddWarning("Remove the used consent", fmt.Sprintf("Remove %s, and apply again, so that the "+
+			"next plan is empty. Only the state records that the consent is spent, so a lost state would "+
+			"let the consent work again.", result.Spent.Attribute))
 	}
 	return diags
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -20,6 +21,7 @@ func TestGolden_WarningsAboutWrittenFilesAreUnchanged(t *testing.T) {
 		applyWarnings(storeOnly, wireshare.Result{Kept: wireshare.Kept{Dropped: replaced, Version: "7"}},
 			wireshare.ErrPublishUnknown),
 		applyWarnings(host, wireshare.Result{Kept: wireshare.Kept{Dropped: retired, Copy: kept}}, nil),
+		applyWarnings(host, wireshare.Result{Spent: &consent.Use{Attribute: wireshare.AllowReplacingLocal}}, nil),
 		copiesLeft([]string{kept}, nil), copiesLeft(nil, os.ErrPermission), copiesLeft(nil, nil),
 		diag.Diagnostics{diag.NewWarningDiagnostic(warningText(host, destination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun}))},
 	))
