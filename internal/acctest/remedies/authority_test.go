@@ -271,15 +271,19 @@ func startsEarly(w *authorityWorld) {
 	w.mint(w.production.stateDir, mistypedID)
 }
 
-func testAuthorityCases(t *testing.T) {
-	t.Parallel()
-	bySetup := map[authoritySetup][]authorityCase{}
-	for _, c := range authorityCases {
+func bySetup(cases []authorityCase) map[authoritySetup][]authorityCase {
+	grouped := map[authoritySetup][]authorityCase{}
+	for _, c := range cases {
 		for _, setup := range c.setups {
-			bySetup[setup] = append(bySetup[setup], c)
+			grouped[setup] = append(grouped[setup], c)
 		}
 	}
-	for setup, cases := range bySetup {
+	return grouped
+}
+
+func testAuthorityCases(t *testing.T) {
+	t.Parallel()
+	for setup, cases := range bySetup(authorityCases) {
 		t.Run(fmt.Sprintf("%+v", setup), func(t *testing.T) {
 			t.Parallel()
 			healthy := newAuthorityWorld(t, setup)

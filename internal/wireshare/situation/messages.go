@@ -158,10 +158,10 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case RetirementUnpublished:
 		return advice.Message{
-			Finding: "The store still holds an authority that this host has retired. " + written + i.lag(),
+			Finding: "This host has retired an authority. " + written + i.lag(),
 			First:   step("Only if no node still uses the retired authority, "+use, keepHost),
 			Second: say("If that authority was retired too early, and has not leaked, stop billet, move ca/ aside, " +
-				i.run.adopt + ", and start billet."),
+				i.run.adopt + ", and start billet. Then reissue node certificates newer than the retirement."),
 			More: checkNode, Section: retiredEarly,
 		}
 	case RetirementMissed:
@@ -430,7 +430,7 @@ func (r Run) checkStore() string {
 	case r.History == Confirmed:
 		return " The store's name, region and account are unchanged."
 	case r.History == Changed:
-		return " This is not the last apply's store. Check " + r.stores[r.Medium] + ", and the workspace."
+		return " This is not the last apply's store. Check the workspace and " + r.stores[r.Medium] + "."
 	case r.History == SameName && r.Medium == File:
 		return " Check the store's mount."
 	case r.History == SameName:

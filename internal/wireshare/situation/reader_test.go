@@ -117,6 +117,7 @@ func remarks() (all []clause) {
 		"Otherwise this host missed a rotation, was restored, or minted its own authority. Adopting keeps the old files",
 		"this host missed a rotation, was restored or minted its own authority, or someone overwrote the store",
 		"either someone overwrote the store, or this host and --fingerprint missed a rotation",
+		"Then reissue node certificates newer than the retirement",
 		"Ask this host's nodes", "A node's certificate shows which authority to keep",
 		// Both sides are empty, so these steps can replace nothing.
 		"the deployment has nodes, publish from a controller that holds their authority, or restore a backup",
