@@ -29,11 +29,13 @@ resource "billet_wire_authority" "this" {
   timeouts              = var.timeouts
 
   # Terraform 1.8 cannot compare two variables in a validation, so preconditions compare them.
+  # Terraform withholds a message that depends on a sensitive input, and warns even if the condition holds.
+  # nonsensitive reveals only the kind of store and the deployment ID, which the resource's id shows anyway.
   lifecycle {
     # A module cannot read the provider's region, and a guess could send the controllers to a different store.
     precondition {
       condition     = local.kind == "file" || local.region != null
-      error_message = "The controllers need the store's region. Set region ${var.store == null ? "in the module call" : "inside store.${local.kind}"}."
+      error_message = "The controllers need the store's region. Set region ${nonsensitive(var.store == null ? "in the module call" : "inside store.${local.kind}")}."
     }
 
     precondition {
@@ -48,22 +50,25 @@ resource "billet_wire_authority" "this" {
 
     # The bundle holds both authorities of an overlap. published_previous_fingerprint would not do:
     # it is unknown in a plan that changes the store, and null after a failed refresh.
+    # Under mock_provider the bundle is random text, so the fingerprint counts too.
     # The parentheses around self keep Terraform from printing the whole bundle in the error.
     postcondition {
-      condition = local.pin == null ? true : contains([
+      condition = local.pin == null ? true : (self).fingerprint == local.pin || contains([
         for pem in regexall("(?s)-----BEGIN.+?END CERTIFICATE-----", (self).trust_bundle_pem) :
         provider::billet::ca_fingerprint(pem)
       ], local.pin)
       error_message = <<-TEXT
         The store does not hold the authority that the module's fingerprint pins.
 
-            Deployment:  ${self.deployment}
+            Deployment:  ${nonsensitive(self.deployment)}
             Pinned:      ${coalesce(local.pin, "none")}
             Found:       ${coalesce(self.fingerprint, "none")}
 
         Check that the workspace, the ID, the store and the pin belong to one deployment.
 
-        Move the pin to the authority that was found only if you have rotated to that authority, or have returned to it with an undo.
+        Move the pin only if your latest rotation or undo ended at the authority that was found.
+
+        Otherwise the store may have been rolled back or overwritten. Keep the pin and repair the store, even if some nodes still use the authority that was found.
 
         Steps: https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/controllers.md#if-the-postcondition-fails
       TEXT

@@ -127,6 +127,46 @@ resource "terraform_data" "access" { input = module.billet_authority.location }`
 	harness.Wants(t, c.Plan(harness.Refused), pinRefusal)
 }
 
+func TestAccPin_PassesUnderMockOfTheSameFingerprint(t *testing.T) {
+	t.Parallel()
+	c := newCaller(t)
+	recipe := manual.Guide(t, "recipes").Section("Mock the provider under OpenTofu")
+	mock, _, _ := strings.Cut(recipe.CodeWith("mock_provider"), "run ")
+	c.call(`region = "eu-west-1"`, pin(c.first))
+	c.Write("main.tftest.hcl", mock+`run "pinned" {}`)
+	harness.Wants(t, c.Run(1, "test"), pinRefusal, c.first)
+	c.Write("main.tftest.hcl", strings.ReplaceAll(mock, recipe.Find(`SHA256:[^"]+`), c.first)+`run "pinned" {}`)
+	harness.Wants(t, c.Run(0, "test"), "1 passed")
+	c.cloud.Asked()
+}
+
+func TestAccPin_ShowsItsErrorAndNoWarningWithSensitiveInputs(t *testing.T) {
+	t.Parallel()
+	c := newCaller(t)
+	c.cloud.PublishTo(c.cloud.Secret(), c.host)
+	const withheld, key = "refers to sensitive values", "alias/aws/secretsmanager"
+	call := func(store, fingerprint string) {
+		c.call(store, pin(fingerprint))
+		edit(c.Session, "main.tf", `deployment = "\w+"`, fmt.Sprintf("deployment = sensitive(%q)", wirecerttest.Deployment))
+		edit(c.Session, "main.tf", `^output .*`,
+			"output \"ansible_vars\" {\nvalue = module.billet_authority.ansible_vars\nsensitive = true\n}")
+	}
+	call(`store = sensitive({ ssm_parameter = { prefix = "/billet" } })`, c.first)
+	harness.Wants(t, c.Plan(harness.Refused), "Set region inside store.ssm_parameter")
+
+	store := c.secret(fmt.Sprintf(`kms_key_id = sensitive(%q), tags = { team = sensitive("ci") }`, key))
+	call(store, c.first)
+	applied := c.Apply(0)
+	harness.WantsNot(t, applied, withheld)
+	harness.WantsNot(t, applied, key)
+	harness.WantsNot(t, c.Plan(harness.Empty), "Warning")
+	c.wantAccepted(c.first)
+
+	wrong := harness.Fingerprint("a")
+	call(store, wrong)
+	harness.Wants(t, c.Plan(harness.Refused), pinRefusal, "Pinned: "+wrong, "Found: "+c.first)
+}
+
 func TestAccAuthority_DestroyFollowsDeletionPolicyUnderPin(t *testing.T) {
 	t.Parallel()
 	c := newCaller(t)
