@@ -3,6 +3,8 @@ package acctest
 import (
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -14,4 +16,11 @@ func ExampleText(t *testing.T, path string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+var gitSource = regexp.MustCompile(`git::https://github\.com/billetdev/terraform-provider-billet\.git/(/modules/[a-z-]+)\?ref=COMMIT`)
+
+// WithLocalModules points the module calls of a printed configuration at this checkout.
+func WithLocalModules(configuration string) string {
+	return strings.ReplaceAll(gitSource.ReplaceAllString(configuration, "CHECKOUT$1"), "CHECKOUT", Root())
 }

@@ -46,7 +46,8 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 }
 
 func TestReadme_QuotesRealDiagnostic(t *testing.T) {
-	blocks := manual.Read(t, "README.md").Code("text")
+	readme := manual.Read(t, "README.md")
+	blocks := append(readme.Section("Antrea").Code("text"), readme.Section("billet").Code("text")...)
 	if len(blocks) != 2 {
 		t.Fatalf("the README shows %d refusals, want one for each resource", len(blocks))
 	}

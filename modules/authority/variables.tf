@@ -33,7 +33,7 @@ variable "fingerprint" {
 }
 
 variable "store" {
-  description = "A store in place of the default secret, passed unchanged to billet_wire_authority. An AWS store must have its own region, or be a secret's ARN."
+  description = "A store in place of the default secret, passed unchanged to billet_wire_authority. An AWS store must have its own region, or be a secret's ARN. Give ssm_parameter your own kms_key_id, or runner hosts may be able to read the private key: https://github.com/billetdev/terraform-provider-billet/blob/main/docs/guides/permissions.md#parameter-store"
   type = object({
     secrets_manager = optional(object({
       secret_id   = string

@@ -13,7 +13,7 @@ variable "authority" {
 }
 
 variable "role_names" {
-  description = "Names of the controllers' IAM roles, such as role_name of billet's control-plane-postgres module. The names must be known at plan time. Without roles, the module only outputs the policy."
+  description = "Names of the controllers' IAM roles. The names must be known at plan time. For a role that your configuration creates, attach the output policy to the role's id instead."
   type        = set(string)
   default     = []
   nullable    = false

@@ -16,10 +16,14 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 
-// readmeConfiguration joins the README's configurations, as printed.
+// readmeConfiguration joins the README's configurations for a real set-up, as printed.
 func readmeConfiguration(t *testing.T) string {
 	t.Helper()
-	return strings.Join(manual.Read(t, "README.md").Code("terraform"), "")
+	var blocks []string
+	for _, heading := range []string{"Set up", "Antrea", "billet"} {
+		blocks = append(blocks, manual.Read(t, "README.md").Section(heading).Code("terraform")...)
+	}
+	return strings.Join(blocks, "")
 }
 
 func TestAccReadme_ConfigurationWorksAsPrinted(t *testing.T) {

@@ -74,9 +74,10 @@ func TestAccReadme_ResourceMovesIntoTheModule(t *testing.T) {
 	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
 	c.WroteNothing(c.Secret())
 
-	// The controller guide takes only the moved block, and its default store is the same secret.
+	// The controller guide's default store is the same secret.
 	s.Write("terraform.tfstate", bare)
-	s.Configure(fillIn(printedBlock(t, "controllers", createHeading, "required_providers"), id) + call[strings.Index(call, "moved {"):])
+	s.Configure(fillIn(printedBlock(t, "controllers", createHeading, "required_providers"), id) +
+		printedBlock(t, "controllers", "Continue from the README", "moved"))
 	harness.Wants(t, s.Apply(0), "0 added, 1 changed, 0 destroyed")
 	s.Plan(harness.Empty)
 }

@@ -14,7 +14,7 @@ const modulePinRefusal = "Resource postcondition failed"
 
 // fillIn returns a page's configuration for this checkout and the deployment.
 func fillIn(configuration, id string) string {
-	return strings.ReplaceAll(regexp.MustCompile(`\bID\b`).ReplaceAllLiteralString(configuration, id), "CHECKOUT", acctest.Root())
+	return acctest.WithLocalModules(regexp.MustCompile(`\bID\b`).ReplaceAllLiteralString(configuration, id))
 }
 
 // controllersExample returns examples/controllers without access.tf, which needs hashicorp/aws.

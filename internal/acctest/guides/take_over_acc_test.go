@@ -136,12 +136,13 @@ func TestAccJourney_TakesOverBilletsOwnParameter(t *testing.T) {
 	j := newTakeOver(t)
 	j.installBinary()
 	variant := manual.Guide(t, "take-over").Section("With aws-ssm")
-	values := strings.NewReplacer("PREFIX", j.cloud.Prefix, "REGION", harness.TestRegion)
+	const key = "arn:aws:kms:eu-west-1:123456789012:key/11111111-2222-3333-4444-555555555555"
+	values := strings.NewReplacer("PREFIX", j.cloud.Prefix, "REGION", harness.TestRegion, "KEY_ARN", key)
 	j.page.Text = regexp.MustCompile(`--store \S+`).
 		ReplaceAllLiteralString(j.page.Text, values.Replace(variant.Find("`(--store .*?)`")))
 
 	publish := j.page.CodeWith(" publish --")
-	j.onController(0, publish) // in billet's place
+	j.onController(0, strings.TrimSpace(publish)+" --kms-key-id "+key) // in billet's place
 	j.configure(j.onController(0, strings.Replace(publish, " publish ", " status ", 1)))
 	setExampleStore(j.Session, values.Replace(variant.Find("`(store = .*?)`")))
 	j.finish()

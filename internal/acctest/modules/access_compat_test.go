@@ -119,6 +119,40 @@ output "fingerprints" { value = { for name, authority in module.billet_authority
 	s.Plan(harness.Empty)
 }
 
+func TestAccCompatAccess_PolicyOutputSurvivesWhatRoleNamesDoesNot(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerAWS)
+	c, repository, id := harness.NewCloud(t), gitRepository(t), strings.Repeat("d", 32)
+	c.Name = "billet/" + id + "/node-wire-authority"
+	role := func(name string, blocks ...string) string {
+		return fmt.Sprintf("resource \"aws_iam_role\" %[1]q {\nname = %[1]q\nassume_role_policy = local.trust\n%s}\n",
+			name, strings.Join(blocks, ""))
+	}
+	const ownPolicy = `inline_policy {
+  name   = "own"
+  policy = jsonencode({ Version = "2012-10-17", Statement = [{ Effect = "Allow", Action = "s3:ListBucket", Resource = ["arn:aws:s3:::own"] }] })
+}
+`
+	s := harness.NewSession(t, existingRepository+role("controller")+role("by_name")+role("inline_by_name", ownPolicy)+
+		role("inline", ownPolicy, "inline_policy {\nname = \"billet\"\npolicy = module.billet_access.policy\n}\n")+
+		fromGit(t, "authority", repository, "ID", id, `"FINGERPRINT"`, "null")+
+		fromGit(t, "controller-access", repository, `"ROLE"`, "aws_iam_role.by_name.name, aws_iam_role.inline_by_name.name")+
+		manual.Read(t, "modules/controller-access/README.md").CodeWith("aws_iam_role_policy"),
+		append(motoEnvironment(c), harness.StartedByTerraform)...)
+	wantAccess := func(roles map[string]bool) {
+		t.Helper()
+		for name, want := range roles {
+			if got := reaches(t, c, name, *c.Described().ARN); got != want {
+				t.Errorf("role %s reaches the store: %t, want %t", name, got, want)
+			}
+		}
+	}
+	s.Apply(0)
+	s.Apply(0, "-replace=aws_iam_role.controller", "-replace=aws_iam_role.by_name")
+	wantAccess(map[string]bool{"controller": true, "inline": true, "by_name": false, "inline_by_name": false})
+	s.Apply(0)
+	wantAccess(map[string]bool{"by_name": true, "inline_by_name": true})
+}
+
 func TestAccCompatAccess_OutputsPolicyInProvidersPartition(t *testing.T) {
 	acctest.RequirePeers(t, acctest.PeerAWS)
 	s := harness.NewSession(t, fmt.Sprintf(`

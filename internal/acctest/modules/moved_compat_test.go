@@ -71,8 +71,8 @@ func TestAccCompatUpgrade_MovesPastedConfigurationWithoutChange(t *testing.T) {
 	edit(s, "controllers.tf", "^# Read from the resource.*", "")
 	edit(s, "access.tf", "^variable .*?^}|^data .*", "")
 	blocks := manual.Read(t, "UPGRADING.md").Section("Move to the modules").Code("terraform")
-	s.Write("modules.tf", strings.NewReplacer("CHECKOUT", acctest.Root(), "ID", id, "ROLE", role,
-		"FINGERPRINT", before["authority_fingerprint"]).Replace(strings.Join(blocks, "")))
+	s.Write("modules.tf", acctest.WithLocalModules(strings.NewReplacer("ID", id, "ROLE", role,
+		"FINGERPRINT", before["authority_fingerprint"]).Replace(strings.Join(blocks, ""))))
 	s.Run(0, "init")
 	harness.Wants(t, s.Apply(0), "has moved to", "has moved to", "0 added, 0 changed, 0 destroyed")
 	if after := output[map[string]string](s, "ansible_vars"); !maps.Equal(after, before) {

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	"github.com/hashicorp/terraform-plugin-framework/types/basetypes"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
@@ -53,8 +54,9 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		"state_dir": schema.StringAttribute{
 			Optional: true, PlanModifiers: replace, Validators: []validator.String{attrs.AbsolutePath()},
 			MarkdownDescription: "billet's `server.state_dir` or `server.identity_dir`, absolute or " +
-				"starting with `~/`. Omit it to manage only the store, for example from CI. Adding or " +
-				"removing it keeps the accepted authority; changing it replaces the resource.",
+				"starting with `~/`. With it, a plan compares this host with the store. Without it, as " +
+				"in CI, a plan checks only the store. Adding or removing it keeps the accepted " +
+				"authority; changing it replaces the resource.",
 		},
 		"store": storeAttribute(storeField("Where the authority is published. Set exactly one kind. " +
 			"After a change, the old store keeps its copy; without `state_dir`, the new store must " +
@@ -119,6 +121,8 @@ var storePlaces = map[string]string{
 	secretsManager: "secret_id", ssmParameter: "prefix", inFile: "path",
 }
 
+const parameterPermissions = advice.Guides + "permissions.md#parameter-store"
+
 // storeField describes the store argument, which selects where the authority is published.
 func storeField(description string) attrs.Field {
 	region := attrs.Field{Description: "Overrides the provider's region.",
@@ -139,7 +143,8 @@ func storeField(description string) attrs.Field {
 					"region": region,
 				}},
 			ssmParameter: {Kind: attrs.Object, Description: "The SSM SecureString " +
-				"`PREFIX/node-wire-authority`.",
+				"`PREFIX/node-wire-authority`. Unless the parameter has your own KMS key, " +
+				"[runner hosts may be able to read the private key](" + parameterPermissions + ").",
 				Fields: map[string]attrs.Field{
 					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
 						Description: "Path prefix, such as `/billet`. If billet has `identity.backend: aws-ssm`, " +
@@ -147,8 +152,7 @@ func storeField(description string) attrs.Field {
 					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter, " +
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +
-						"[look up that key](https://github.com/billetdev/terraform-provider-billet/blob/main/" +
-						"docs/guides/permissions.md#parameter-store), and otherwise may use `aws/ssm`."},
+						"[look up that key](" + parameterPermissions + "), and otherwise may use `aws/ssm`."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the parameter. `default_tags` are added only if at least one tag " +
 							"is set here. Other tags are preserved."},

@@ -1,0 +1,6 @@
+# Both paths get the private key, so apply this file only in a temporary directory.
+resource "billet_wire_authority" "trial" {
+  deployment = "00000000000000000000000000000000" # a throwaway ID
+  state_dir  = abspath("controller")
+  store      = { file = { path = abspath("store.json") } }
+}

@@ -1,0 +1,82 @@
+package guides_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
+	t.Parallel()
+	for _, page := range []string{"README.md", "docs/resources/wire_authority.md"} {
+		if got := manual.Read(t, page).CodeWith(`"trial"`); got != acctest.ExampleText(t, "trial/main.tf") {
+			t.Errorf("%s differs from examples/trial:\n%s", page, got)
+		}
+	}
+}
+
+func TestAccReadme_TrialEndsInTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
+	t.Parallel()
+	page := manual.Read(t, "README.md").Section("Try it")
+	checkout, temporary := harness.NewSession(t, "", harness.StartedByTerraform), filepath.Join(t.TempDir(), "my files")
+	failOn(t, os.Mkdir(temporary, 0o700))
+	failOn(t, os.CopyFS(checkout.Path("examples/trial"), os.DirFS(filepath.Join(acctest.Root(), "examples", "trial"))))
+	defer harness.Untouched(t, checkout.Path("examples"))()
+	trial := ""
+	run := func(status int, script string) string {
+		t.Helper()
+		return runInSession(checkout, status, "unset TF_CLI_ARGS_apply\n"+script,
+			"TMPDIR="+temporary, "trial="+trial, wirecert.HostRootVariable+"="+t.TempDir())
+	}
+
+	_, trial, _ = strings.Cut(run(0, page.CodeWith("mktemp")+`printf 'trial=%s' "$trial"`), "trial=")
+	fingerprintOf := func(name string) string {
+		return run(0, `terraform -chdir="$trial/`+name+`" show | grep -o 'SHA256:[^"]*' | head -1`)
+	}
+	quoted := strings.NewReplacer("SHA256:OURS\n", fingerprintOf("ours"), "SHA256:OTHER\n", fingerprintOf("other")).
+		Replace(page.CodeWith("Error: "))
+	for range 2 { // a reader may paste the step again
+		harness.Wants(t, run(harness.Refused, page.CodeWith(" plan")), strings.Split(quoted, "...")...)
+	}
+
+	run(0, page.Code("shell")[2])
+	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
+		t.Errorf("the clean-up left %v: %v", left, err)
+	}
+}
+
+func TestAccReadme_OnlyStatusChecksControllerWithoutStateDir(t *testing.T) {
+	t.Parallel()
+	f, host := harness.NewFleet(t), filepath.Join(t.TempDir(), "server")
+	_, published := f.Publisher()
+	own := f.Mint(host, wirecerttest.Options{})
+	s := harness.NewSession(t, fmt.Sprintf("resource \"billet_wire_authority\" \"this\" {\ndeployment = %q\nstore = %s\n}",
+		wirecerttest.Deployment, f.Object()))
+	s.Apply(0)
+	harness.Wants(t, s.Plan(harness.Empty), manual.Read(t, "README.md").Find(`The plan says "(.*?)"`))
+	harness.Wants(t, onController(t, host, 2, fmt.Sprintf(
+		"terraform-provider-billet status --deployment ID --state-dir /var/lib/billet/server --store file=%q", f.Store)), own, published)
+}
+
+// If this test fails, Terraform has started to report such keys, and the README's limit is out of date.
+func TestAccReadme_TerraformDropsMisspeltKeys(t *testing.T) {
+	t.Parallel()
+	s := harness.NewSession(t, fmt.Sprintf(`
+provider "billet" {
+  kubernetes = { config_path = "kubeconfig", context = "prod" }
+  aws        = { region = "eu-west-1", allowed_accounts = ["123456789012"] }
+}
+resource "billet_wire_authority" "this" {
+  deployment = %q
+  store      = { secrets_manager = { secret_id = "billet", kms_key = "alias/own" } }
+}`, wirecerttest.Deployment))
+	harness.WantsNot(t, s.Run(0, "validate"), "Warning")
+}
