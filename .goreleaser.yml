@@ -41,7 +41,8 @@ checksum:
 # The release workflow signs and uploads, because some files are built after GoReleaser has finished.
 release:
   disable: true
+# A pre-release does not meet the modules' version constraint, so SNAPSHOT_VERSION can name a plain version.
 snapshot:
-  version_template: "{{ .Version }}-snapshot"
+  version_template: '{{ envOrDefault "SNAPSHOT_VERSION" (print .Version "-snapshot") }}'
 changelog:
   disable: true

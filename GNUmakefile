@@ -171,5 +171,5 @@ bench: build-for-checks ## CPU, memory and requests beside hashicorp/kubernetes;
 	go build -o $(BIN)/bench ./internal/acctest/bench
 	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 
-release-snapshot: ## the files of a release, unsigned, in dist/
+release-snapshot: ## the files of a release, unsigned, in dist/; SNAPSHOT_VERSION=0.1.0 sets a version that the modules accept
 	tools/goreleaser/release.sh --snapshot

@@ -3,7 +3,7 @@
 # the files, and internal/acctest/programs/table.go pins the programs.
 #
 #   release.sh               builds the tagged commit, as the release workflow does
-#   release.sh --snapshot    builds any commit
+#   release.sh --snapshot    builds any commit, as version SNAPSHOT_VERSION if that variable is set
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 mkdir -p .cache/bin
