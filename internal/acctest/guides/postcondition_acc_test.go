@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -37,10 +38,13 @@ func TestAccPostconditionGuide_KeepsPinAfterRollbackAndMovesOutdatedPin(t *testi
 	harness.Wants(t, refusal, modulePinRefusal, "Found: "+old, "Keep the pin")
 	page := printed.Parse(refusal).Section(t)
 	harness.Wants(t, onHost(2, page.CodeWith(" status ")), "This host: "+rotated, page.Find("`(rotating from )FOUND`")+old)
-	steps := page.Section("The store was rolled back")
-	onHost(0, strings.Replace(steps.CodeWith(" publish "), "PINNED", rotated, 1))
+	repair := manual.Guide(t, "ca-repair")
+	publish := repair.At(page.Find(`rotating from FOUND.*ca-repair.md#(.*)\)`)).CodeWith("authority publish")
+	onHost(0, strings.NewReplacer("DEPLOYMENT_ID", wirecerttest.Deployment, "NEW", rotated, "/usr/local/bin/", "").
+		Replace(repair.Section("Before you start").CodeWith("authority()")+publish))
+	update := repair.Section("Update Terraform")
 	setInput(s, "main.tf", pinTo(rotated), "allow_replacing_local")
-	runInSession(s, harness.Empty, steps.CodeWith("terraform plan"))
+	runInSession(s, harness.Empty, update.CodeWith("terraform plan"))
 
 	// A second rotation finishes before anyone moves the pin.
 	f.Retire(host)
@@ -50,11 +54,10 @@ func TestAccPostconditionGuide_KeepsPinAfterRollbackAndMovesOutdatedPin(t *testi
 	setInput(s, "main.tf", consentTo(rotated))
 	harness.Wants(t, s.Plan(harness.Refused), modulePinRefusal, "Found: "+latest)
 	harness.Wants(t, onHost(0, page.CodeWith(" status ")), "This host: "+latest)
-	steps = page.Section("The pin is out of date")
-	moved := strings.Replace(steps.Find("`(fingerprint = .*?)`"), "FOUND", latest, 1)
+	moved := strings.Replace(page.Find("`(fingerprint = .*?)`"), "FOUND", latest, 1)
 	setInput(s, "main.tf", moved)
-	s.Apply(0)
+	runInSession(s, 0, update.CodeWith(">authority.json"))
 	setInput(s, "main.tf", moved, "allow_replacing_local")
-	runInSession(s, harness.Empty, steps.CodeWith("terraform plan"))
+	runInSession(s, harness.Empty, update.CodeWith("terraform plan"))
 	harness.Wants(t, runInSession(s, 0, "cat authority.json"), latest)
 }
