@@ -184,6 +184,18 @@ func TestAccUpgrade_LostAuthoritiesAreNotMintedAgain(t *testing.T) {
 	})
 }
 
+func TestAccUpgrade_RefusalNamesTheAcceptedPreviousAuthority(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, release string) {
+		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+		fixture.HostFiles, fixture.Documents = nil, nil
+		rows, before := map[string]string{}, upgradeResources(t, fixture.state)
+		for _, kind := range upgradeStoreKinds {
+			rows[kind+"_rotating"] = "Accepted previous:  " + before[kind+"_rotating"].PublishedPrevious
+		}
+		wantRefusals(stores.restore(fixture), rows)
+	})
+}
+
 func TestAccUpgrade_SpentAuthorityConsentStaysSpent(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, release string) {
 		if release == firstRelease {
