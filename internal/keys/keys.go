@@ -7,8 +7,8 @@
 // Outside this package, keys are known only by their fingerprints.
 //
 // EnsureSecret reads the Secret, decides, writes, and reads back a write that failed. Decide is its
-// decision table, and RemedyOf returns the way out of a refusal. Run watches the Secret afterwards
-// and restores lost keys. DeleteAccepted deletes the Secret, and Reveal only reads it.
+// decision table. Run watches the Secret afterwards and restores lost keys. DeleteAccepted deletes
+// the Secret, and Reveal only reads it.
 package keys
 
 import (

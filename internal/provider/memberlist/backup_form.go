@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/yaml"
+
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
@@ -19,6 +21,7 @@ const (
 	otherForm backupForm = iota
 	emptyForm
 	manifestForm
+	stringDataForm
 	encodedForm
 	encryptedForm
 )
@@ -57,6 +60,8 @@ func formOf(text string) backupForm {
 	switch {
 	case strings.TrimSpace(text) == "":
 		return emptyForm
+	case secretKind.MatchString(text) && hasStringData(text):
+		return stringDataForm
 	case secretKind.MatchString(text):
 		return manifestForm
 	case err == nil && holdsKeys(decoded):
@@ -66,6 +71,14 @@ func formOf(text string) backupForm {
 		return encryptedForm
 	}
 	return otherForm
+}
+
+// hasStringData parses the manifest, because kubectl's annotation can also mention stringData.
+func hasStringData(manifest string) bool {
+	var parsed struct {
+		StringData map[string]string `json:"stringData"`
+	}
+	return yaml.Unmarshal([]byte(manifest), &parsed) == nil && parsed.StringData["keys"] != ""
 }
 
 // isEncrypted recognizes the output of gpg and of openssl enc.
@@ -93,11 +106,16 @@ func (f backupForm) remedy() advice.Option {
 			"decrypt it. Check gpg's error, and decrypt the backup again where the private key is."}
 	case manifestForm:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys encoded in " +
-			"data.keys. If the manifest is in " + backupFile + ", set:",
+			"data.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
 			Line: "keys_wo = [base64decode(yamldecode(sensitive(" + file + ")).data.keys)]"}
+	case stringDataForm:
+		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys in " +
+			"stringData.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
+			Line: "keys_wo = [yamldecode(sensitive(" + file + ")).stringData.keys]"}
 	case encodedForm:
 		return advice.Option{Text: "The value is still encoded, as data.keys is in kubectl's output. " +
-			"If the value is in " + backupFile + ", set:", Line: "keys_wo = [base64decode(" + file + ")]"}
+			"If the value is in " + backupFile + ", set, for this instance only:",
+			Line: "keys_wo = [base64decode(" + file + ")]"}
 	case encryptedForm:
 		return advice.Option{Text: "The value is still encrypted. Decrypt the backup to another " +
 			"file, and read that file with file()."}

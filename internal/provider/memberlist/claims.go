@@ -1,7 +1,6 @@
 package memberlist
 
 import (
-	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/types"
 	ktypes "k8s.io/apimachinery/pkg/types"
 
@@ -23,8 +22,6 @@ type PriorState struct {
 	lastRead keys.Observation
 	// destination passes from the first plan of a replacement to the plan of its create.
 	destination *destination
-	// heldBack passes from the plan of one new instance to the next; see announceCreate.
-	heldBack *diag.Diagnostics
 }
 
 type priorRecord = claims.Prior[PriorState]

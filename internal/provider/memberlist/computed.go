@@ -133,7 +133,7 @@ func (in instance) planUnread(unknown []string) (p proposal) {
 		warn(mayPromoteKey(a))
 	}
 	if mayReplace && accepted != "" {
-		warn(mayReplaceKey(a, cmp.Or(consented, inUse)))
+		warn(mayReplaceKey(a, cmp.Or(consented, inUse), supplyOf(in.config)))
 	}
 	if kept := a.history.Kept; len(kept) > 0 && !a.keep.ValueBool() {
 		warn(mayDrop(a, kept))

@@ -201,6 +201,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	restores := func(backup ...string) change {
 		return change{action: keys.Restore, input: in.input(), supply: supply{known: backup != nil, fingerprints: backup}}
 	}
+	generates := change{supply: supply{known: true}}
 	returned := in
 	returned.private.History.Previous = oldKey
 	expired, cancel := context.WithTimeout(t.Context(), 0)
@@ -211,11 +212,12 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
 		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
 		changedOutside(pinsLive.subject(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		standingConsent(a, oldKey), mayReplaceKey(a, oldKey), newKeyWarning(a, oldKey, keys.Observation{}),
-		rotationWarning(rotates.subject(), supply{}), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
+		standingConsent(a, oldKey), mayReplaceKey(a, oldKey, generates.supply), newKeyWarning(a, oldKey, generates),
+		newKeyWarning(a, oldKey, restores(newKey)), newKeyWarning(a, oldKey, restores(newKey, oldKey)),
+		rotationWarning(rotates.subject(), generates.supply), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
 		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}),
 		controllerWarning(a, "SealedSecret/gossip"), keyOutlivesReplacement(a, oldKey),
-		lifecycle.Conditional(newKeyWarning(a, oldKey, keys.Observation{}), consentAttribute),
+		lifecycle.Conditional(newKeyWarning(a, oldKey, generates), consentAttribute),
 		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
 		promotionWarning(a, change{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), mayPromoteKey(a),
 		promotionWarning(a, change{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
@@ -226,7 +228,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		clusterUnknown(unknown), checksMayBeSkipped(unknown), refreshDeferred(unknown),
 		refreshFailed(a, failedRead(t, unauthorized)),
 		refreshSkipped(errors.New("open /home/ci/kubeconfig: no such file or directory")), ignoredCredentials(),
-		in.rebuildWarning(), newClusterWarning(a, "UID-1", "UID-2", ""), metadataOverridden(a),
+		in.rebuildWarning(), newClusterWarning(a, "UID-1", "UID-2", generates), metadataOverridden(a),
 		importedFromOwnCluster(a, both), notToImport(a),
 		heldWarning(a, &keys.RestoredError{Namespace: a.namespace, Name: a.name, Fingerprint: oldKey, Deleted: true}),
 		heldWarning(subject{namespace: a.namespace, name: a.name, needs: []string{"get", "list", "watch"}},
@@ -249,7 +251,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide,
 			live: keys.Observation{UID: "UID-1", OtherEntries: []string{"gossip.key"}}}),
 		diag.Diagnostics{
-			forOtherInstance(in.targetWarnings(&change{supply: supply{known: true}})[1]),
+			restoredUnplanned(a, oldKey),
 			backupMayBeNewer(a, restores(newKey, oldKey)),
 			promotionSkippedByRestore(promotes.subject(), restores(oldKey, newKey)),
 			promotionSkippedByRestore(promotes.subject(), restores(oldKey)),

@@ -14,6 +14,7 @@ import (
 
 const (
 	restoreSection    advice.Section = "key-repair.md#restore-the-gossip-key"
+	newerKeySection   advice.Section = "key-repair.md#if-agents-may-use-a-newer-key"
 	otherKeySection   advice.Section = "key-repair.md#if-the-secret-holds-a-different-key"
 	overwriteSection  advice.Section = "key-repair.md#if-someone-overwrote-the-key"
 	otherPlaceSection advice.Section = "key-repair.md#if-the-cluster-or-the-secret-has-moved"
@@ -70,8 +71,8 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " does not exist. " + written + checkCluster,
 			First: option{Text: "Do not restart the agents or antrea-controller. If a running " +
-				"antrea-controller does not restore the Secret, decrypt your newest backup and set:",
-				Line: supplyBackup},
+				"antrea-controller does not restore the Secret, decrypt your newest backup and set, for " +
+				"this instance only:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
 			More: "To finish a destroy, add -refresh=false. Steps", Section: restoreSection})
@@ -80,16 +81,16 @@ func (f facts) message() diag.Diagnostic {
 			Finding: secret + " holds no key, and this run reaches a different API server than the last " +
 				"apply. " + written + checkCluster,
 			First: option{Text: "Only if this is the same cluster at a different address, leave the " +
-				"agents and antrea-controller running, decrypt your newest backup, and set:",
-				Line: supplyBackup},
+				"agents and antrea-controller running, decrypt your newest backup, and set, for this " +
+				"instance only:", Line: supplyBackup},
 			Second:  option{Text: "Only if the cluster was rebuilt, remove any pin and set:", Line: giveUp},
 			Section: restoreSection})
 	case secretEmptied:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. " + written + checkCluster,
 			First: option{Text: "Do not restart the agents or antrea-controller. If a running " +
-				"antrea-controller does not restore the key, decrypt your newest backup and set:",
-				Line: supplyBackup},
+				"antrea-controller does not restore the key, decrypt your newest backup and set, for " +
+				"this instance only:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
 			Section: restoreSection})
@@ -99,8 +100,8 @@ func (f facts) message() diag.Diagnostic {
 				checkCluster,
 			First: option{Text: "If nobody has rotated since the last apply, give keys_wo a backup that " +
 				"holds the state's key, and run:", Line: planAgain},
-			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
-				"and set:", Line: giveUp},
+			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove keys_wo " +
+				"and any pin, and set:", Line: giveUp},
 			Section: restoreSection})
 	case backupLacksPinnedKey:
 		return f.refuseKey(advice.Message{
@@ -108,29 +109,28 @@ func (f facts) message() diag.Diagnostic {
 				checkCluster,
 			First: option{Text: "If this cluster's agents use the pinned key, give keys_wo a backup that " +
 				"begins with that key."},
-			Second: option{Text: "Only if this is a new or rebuilt cluster, remove the pin and any copied " +
-				"keys_wo."},
+			Second:  option{Text: "Only if this is a new or rebuilt cluster, remove the pin and keys_wo."},
 			Section: restoreSection})
 	case pinRefusesNewKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the pin refuses a new key. " + written + checkCluster,
-			First: option{Text: "If this cluster's agents use the pinned key, decrypt its backup and set:",
-				Line: supplyBackup},
+			First: option{Text: "If this cluster's agents use the pinned key, decrypt its backup and " +
+				"set, for this instance only:", Line: supplyBackup},
 			Second:  option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove the pin."},
 			Section: restoreSection})
 	case pinNewerThanState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
 			First: option{Text: "If someone rotated this cluster's key and moved the pin, give keys_wo " +
-				"your newest backup, keep the pin, and set:", Line: giveUp},
+				"your newest backup for this instance only, keep the pin, and set:", Line: giveUp},
 			Second: option{Text: "If the pin is wrong, give keys_wo a backup of the state's key, and set:",
 				Line: pinLine(f.stateKey)},
-			Section: restoreSection})
+			Section: newerKeySection})
 	case pinOlderThanState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
-			First: option{Text: "If agents still use the state's key, give keys_wo its backup, and set:",
-				Line: pinLine(f.stateKey)},
+			First: option{Text: "If agents still use the state's key, give keys_wo its backup for this " +
+				"instance only, and set:", Line: pinLine(f.stateKey)},
 			Second: option{Text: "Only if someone has since made the pinned key the primary key, give " +
 				"keys_wo its backup, keep the pin, and set:", Line: giveUp},
 			Section: restoreSection})
@@ -139,15 +139,15 @@ func (f facts) message() diag.Diagnostic {
 			Finding: secret + " holds no key, and no state confirms the pin. " + written,
 			First: option{Text: "Check the workspace, the context, the namespace and the name. To see " +
 				"where agents run:", Line: "kubectl get pods --all-namespaces -l component=antrea-agent"},
-			Second: option{Text: "Only if this Secret held the pinned key, decrypt its backup and set:",
-				Line: supplyBackup},
+			Second: option{Text: "Only if this Secret held the pinned key, decrypt its backup and " +
+				"set, for this instance only:", Line: supplyBackup},
 			More: "For a new cluster, remove the pin. Steps", Section: restoreSection})
 	case otherSecretIsEmpty:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the state describes a different Secret. " + written,
 			First:   option{Text: "Correct the namespace, the name, the workspace or the variables."},
-			Second: option{Text: "Only if you mean to move the pinned key here, decrypt its backup and set:",
-				Line: supplyBackup},
+			Second: option{Text: "Only if you mean to move the pinned key here, decrypt its backup and " +
+				"set, for this instance only:", Line: supplyBackup},
 			Section: otherPlaceSection})
 	case importIsEmpty:
 		return f.refuse("No key to import", "", advice.Message{
@@ -203,7 +203,7 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: "The pin names the previous key of " + secret + ". An apply has since accepted the " +
 				"live key. " + written,
-			First: option{Text: "If that change was a rotation or an undo, pin the live key:",
+			First: option{Text: "If that change was a rotation or an undo, back up the live key and pin it:",
 				Line: accept},
 			More:    "If the key was overwritten by mistake, put the pinned key back",
 			Section: overwriteSection})
@@ -211,7 +211,7 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds the state's key, and only the pin differs. " + written,
 			First: option{Text: "Check the pin, the workspace and the variables. If the pin is mistyped, " +
-				"or out of date after a rotation, set:", Line: accept},
+				"or out of date after a rotation, back up the live key and set:", Line: accept},
 			More: "If this cluster's agents should use the pinned key", Section: otherKeySection})
 	case pinWithoutState:
 		f.stateKey = "" // the key that an import recorded would seem to confirm the live key
@@ -220,7 +220,7 @@ func (f facts) message() diag.Diagnostic {
 				"either key. " + written,
 			First: option{Text: "Check the workspace, the context, the namespace and the name."},
 			Second: option{Text: "If these are right, and the key was rotated or the pin is a different " +
-				"cluster's pin, accept the live key:", Line: accept},
+				"cluster's pin, back up the live key and accept it:", Line: accept},
 			More: "To put the pinned key back", Section: otherKeySection})
 
 	case pinRefusesRotation:
@@ -348,14 +348,14 @@ func (f facts) message() diag.Diagnostic {
 				"the state's key may be retired, so follow the link."},
 			Second: option{Text: "Otherwise point kubectl at this cluster, decrypt your newest backup, " +
 				"and run:", Line: f.restoreCommand(f.stateKey)},
-			More: "For a different pin, the script, or a destroy", Section: scriptSection})
+			More: "For a different pin, the script, a missing backup, or a destroy", Section: scriptSection})
 	case invalidWithPin:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,
 			First:   option{Text: "Check the workspace, the context, the namespace and the name."},
 			Second: option{Text: "Only if this Secret held the pinned key, point kubectl at this cluster, " +
 				"decrypt that key's backup, and run:", Line: f.restoreCommand(f.pin)},
-			More: "For the script", Section: scriptSection})
+			More: "For the script, or without a backup", Section: scriptSection})
 	case invalidWithoutFingerprint:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,

@@ -57,7 +57,7 @@ func (op *operation) planNewCluster(ctx context.Context) (proposal, error) {
 	}
 	p.plan.ID = op.state.id()
 	p.plan.markLiveUnknown()
-	warning := newClusterWarning(op.subject(), op.private.ClusterUID, op.clusterUID, live.Primary())
+	warning := newClusterWarning(op.subject(), op.private.ClusterUID, op.clusterUID, p.change)
 	if op.plan.AllowNewCluster.IsUnknown() {
 		warning = lifecycle.Conditional(warning, "allow_new_cluster")
 	}

@@ -37,7 +37,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 	}
 	var decided *change // stays nil if the plan cannot read the Secret, or refuses
 	if to.from == "" {  // otherwise planReplacement has named the cluster
-		defer func() { op.announceCreate(decided) }()
+		defer func() { op.diags.Append(op.targetWarnings(decided)...) }()
 	}
 	claim := claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true}
 	if _, unknown := op.plan.withKnownName(model{}); len(unknown) > 0 {

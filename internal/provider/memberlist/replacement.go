@@ -107,19 +107,21 @@ func (in instance) secretChanges(to destination, oldTarget string) diag.Diagnost
 	case deletes(in.state):
 		summary += ", and deletes the old Secret"
 		fate = "The last applied deletion_policy deletes the old Secret with its key, which agents may " +
-			`be using. To keep that Secret, first apply deletion_policy = "retain" alone.`
+			`be using. Only an earlier apply of deletion_policy = "retain" alone keeps that Secret.`
 	}
+	outcome, afterwards := in.outcomeAt(to)
 	return warningf(summary,
 		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s Apply does not copy the key, and "+
-			"agents with different keys cannot communicate.",
-		old.inCluster(), oldKey, next, in.outcomeAt(to), lifecycle.AskAboutWorkspace, fate)
+			"agents with different keys cannot communicate.%s",
+		old.inCluster(), oldKey, next, outcome, lifecycle.AskAboutWorkspace, fate, afterwards)
 }
 
-// outcomeAt says which key the new Secret holds or gets.
-func (in instance) outcomeAt(to destination) string {
+// outcomeAt says which key the new Secret holds or gets. afterwards is a paragraph with the steps
+// that remain after a write, or "".
+func (in instance) outcomeAt(to destination) (outcome, afterwards string) {
 	read, offered := cmp.Or(to.read, &readResult{}), supplyOf(in.config)
 	_, refused := offered.decide(read.live, in.asFirstApply().input())
-	effect := "apply generates a new key"
+	var effect string
 	switch {
 	case is[*keys.PinnedError](refused) && in.config.accepted() == in.state.accepted():
 		// ignore_changes gives this plan the state's key as the pin, and does not apply to the create.
@@ -130,15 +132,19 @@ func (in instance) outcomeAt(to destination) string {
 	case read.live.Primary() != "":
 		effect = "apply adopts that key"
 	case offered.primary() != generated:
-		effect = "apply writes keys_wo"
+		effect, afterwards = "apply writes keys_wo", "\n\n"+withdrawBackup
+	default:
+		effect, afterwards = "apply generates a new key", "\n\n"+protectNewKey
 	}
 	switch {
 	case errors.Is(read.err, keys.ErrInvalidSecret):
-		return "The new Secret has invalid keys, so the replacement is refused."
+		return "The new Secret has invalid keys, so the replacement is refused.", ""
 	case to.read == nil || read.err != nil:
-		return "This plan could not read the new Secret. If it has no key, " + effect + "."
+		outcome = "This plan could not read the new Secret. If it has no key, " + effect + "."
 	case read.live.Primary() == "":
-		return "This plan found no key in the new Secret, so " + effect + "." + ifMisnamed(read.live)
+		outcome = "This plan found no key in the new Secret, so " + effect + "." + ifMisnamed(read.live)
+	default:
+		outcome = "The new Secret holds key " + read.live.Primary() + ", and " + effect + "."
 	}
-	return "The new Secret holds key " + read.live.Primary() + ", and " + effect + "."
+	return outcome, afterwards
 }

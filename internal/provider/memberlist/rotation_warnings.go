@@ -47,7 +47,8 @@ func rotationWarning(a subject, offered supply) diag.Diagnostic {
 			secondaryRemoval(a, offered))
 	}
 	return warningAt(rotateAttribute, "Key will be rotated",
-		"%s, so apply replaces %s", a.triggerChange, rotationEffect(a, offered))
+		"%s, so apply replaces %s\n\n%s", a.triggerChange, rotationEffect(a, offered),
+		offered.afterNewKey())
 }
 
 // possibleRotation announces a rotation that depends on unknown inputs. The warning assumes the
@@ -154,8 +155,8 @@ func backupMayBeNewer(a subject, c change) diag.Diagnostic {
 			"as the primary key of %s. That is right if the backup is older than an undo.\n\nIf "+
 			"someone has rotated since the last apply, agents use the first key of keys_wo, and the "+
 			"restore returns them to the retired key. In that case, set promote_key and any pin to "+
-			"%[1]s after the restore, and apply again. To restore the newer key directly: %[4]s",
-		offered, restored, a.inCluster(), restoreSection)
+			"%[1]s after the restore, and apply again. Steps: %[4]s",
+		offered, restored, a.inCluster(), newerKeySection)
 }
 
 func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
@@ -185,7 +186,8 @@ func promotionWarning(a subject, c change) diag.Diagnostic {
 		removal = " Terraform can remove it later only if keep_previous_key is true in this apply."
 	}
 	return warningAt(promoteAttribute, "Key will be promoted",
-		"promote_key makes %s the primary key of %s. %s stays as a secondary key.%s\n\n%s",
+		"promote_key makes %s the primary key of %s. %s stays as a secondary key.%s\n\n%s\n\n"+
+			"After the apply, back up the keys in their new order.",
 		promoted, a.inCluster(), c.live.Primary(), removal, keyChangeRisk(a, promoted))
 }
 

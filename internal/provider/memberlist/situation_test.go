@@ -293,6 +293,7 @@ func TestRefusals_PrintOnlyTheStepsThatTheFactsAllow(t *testing.T) {
 		require(!prints("restore-key.sh") || s.pin == "" || s.pin == s.accepted || prints(fingerprintOf(s.pin)),
 			"the script restores no key that a moved pin refuses")
 		require(!prints("keys_wo") && !prints(consentAttribute) || s.live == "", "only an empty place is filled")
+		require(!prints("keys_wo") || strings.Contains(detail, "for this instance only"), "a backup goes to one instance")
 		require(!strings.Contains(detail, "-refresh=false") || s.missing, "a destroy hint needs a missing Secret")
 		if s.accepted != "" && !s.recreated && !s.missing {
 			require(!strings.Contains(detail, "the context"), "a matching UID confirms the cluster")
@@ -444,6 +445,7 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 	}
 	golden.CheckRefusals(t, "memberlist_refusals", append(diags, badKeys(&keys.KeyError{Length: -2}),
 		badKeys(formError{&keys.KeyError{}, emptyForm}), badKeys(formError{&keys.KeyError{Length: -1}, manifestForm}),
+		badKeys(formError{&keys.KeyError{Length: -1}, stringDataForm}),
 		badKeys(formError{&keys.KeyError{Length: 45}, encodedForm}),
 		badKeys(formError{&keys.KeyError{Length: -1}, encryptedForm})))
 }

@@ -36,6 +36,8 @@ type subject struct {
 	place    place
 	// imported means that the state only repeats what an import found, and so confirms nothing.
 	imported bool
+	// unread means that no plan has read the Secret, because the connection was unknown.
+	unread bool
 	// lastServer and stateSecret are set if the last apply used a different server or Secret.
 	lastServer, stateSecret string
 	whyNotRebuilt           string
@@ -53,6 +55,7 @@ func (in instance) subject() subject {
 		checksAgents:  plan.RequireHealthyAgents.ValueBool() || plan.RequireHealthyAgents.IsUnknown(),
 		whyNotRebuilt: in.whyNotRebuilt(), triggerChange: compareEntries(plan, in.state),
 		stateSecret: in.stateSecret, imported: in.private.Imported,
+		unread: in.refresh() == lifecycle.ConnectionUnknown,
 	}
 	a.place, a.lastServer = in.place()
 	a.namespace, a.name = in.where()

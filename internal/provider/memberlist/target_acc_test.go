@@ -123,3 +123,22 @@ resource "billet_memberlist_secret" "test" {
 		t.Errorf("the safety guide's command lists %d of 3 Secrets", listed)
 	}
 }
+
+// Each alias is a separate process, so neither instance knows of the other instance.
+func TestAccTargetWarning_AdoptionThroughOneAliasHidesNoWriteThroughAnother(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, w.Config("")+fmt.Sprintf(`
+provider "billet" {
+  alias      = "second"
+  kubernetes = { config_path = %q }
+}
+resource "billet_memberlist_secret" "second" {
+  provider   = billet.second
+  namespace  = %q
+  name       = "generated"
+  depends_on = [%s]
+}`, w.Kubeconfig, w.Namespace, harness.SecretAddress), harness.StartedByTerraform)
+	harness.Wants(t, s.Plan(harness.Changes), "adopts the existing", "Warning: A key will be generated", w.Namespace+"/generated")
+}

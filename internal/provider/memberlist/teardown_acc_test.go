@@ -32,7 +32,7 @@ func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) 
 		s.Apply(0)
 		w.Remove()
 		harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), keyLost, "-refresh=false")
-		command := manual.Guide(t, "key-repair").Section("Finish a destroy").Find("The Secret is gone.*`(terraform .*)`")
+		command := manual.Guide(t, "key-repair").Section("Finish a destroy").Find("terraform destroy -.*")
 		tearDownAsPrinted(t, s, paste.Block(command), "destroy", "-auto-approve")
 	}
 }

@@ -81,7 +81,7 @@ provider "billet" {
   kubernetes = { config_path = terraform_data.late.output.kubeconfig }
 }`, w.Kubeconfig))
 			if test.refusal == "" {
-				s.Apply(0)
+				harness.Wants(t, s.Apply(0), "stop supplying the backup")
 				s.Plan(harness.Empty)
 			} else {
 				harness.Wants(t, s.Apply(harness.Refused), test.refusal)

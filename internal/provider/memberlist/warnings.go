@@ -25,7 +25,7 @@ func (in instance) changeWarnings(c, ifRotated change) (warnings diag.Diagnostic
 	predict := func(outcome diag.Diagnostic) { warn(lifecycle.Conditional(outcome, unknown...)) }
 	switch c.action {
 	case keys.Replace:
-		predict(newKeyWarning(a, accepted, c.live))
+		predict(newKeyWarning(a, accepted, c))
 	case keys.Rotate:
 		if c.input.Settings.KeepPrevious && c.supply.primary() != accepted {
 			predict(rotationNotStaged(a, accepted))
@@ -90,6 +90,8 @@ func resultWarnings(
 	switch {
 	case !request.Deleted.Empty() && result.Change == keys.CreatedSecret:
 		warnings.Append(restoredAfterDelete(a, result))
+	case result.Action == keys.Restore && a.unread:
+		warnings.Append(restoredUnplanned(a, result.Observation.Primary()))
 	case claim.Intent == claims.Create && !result.Action.Writes():
 		warnings = adoptionWarnings(a, prior, claim, result.Observation)
 	case result.Action == keys.Accept && request.Reviewed.Primary == "":
@@ -144,7 +146,8 @@ func importedFromOwnCluster(a subject, live keys.Observation) diag.Diagnostic {
 func changedOutside(a subject, live keys.Observation, input keys.Input) diag.Diagnostic {
 	recreated := live.UID != "" && input.Prior.AcceptedUID != "" && live.UID != input.Prior.AcceptedUID
 	found := fmt.Sprintf(
-		"%s has primary key %s in place of %s. Apply accepts the live key and writes no key.",
+		"%s has primary key %s in place of %s. Apply accepts the live key and writes no key. "+
+			"Once that key is accepted, back it up.",
 		a.inCluster(), live.Primary(), input.Prior.Accepted)
 	const (
 		writer      = "An interrupted apply or another writer changed the key"
@@ -210,22 +213,31 @@ func standingConsent(a subject, accepted string) diag.Diagnostic {
 			"new key the next time the Secret is lost.", accepted, a)
 }
 
-func mayReplaceKey(a subject, key string) diag.Diagnostic {
+const removeConsent = "Finally, remove allow_replacing_key, and apply again."
+
+func mayReplaceKey(a subject, key string, offered supply) diag.Diagnostic {
 	return warningAt(consentAttribute, "A new key may be written",
-		"This plan cannot read %s. If apply finds key %s missing, allow_replacing_key "+
-			"permits a new key.\n\n%s",
-		a.inCluster(), key, partitionRisk)
+		"This plan cannot read %s. If apply finds key %s missing, allow_replacing_key permits a new "+
+			"key, and apply %s.\n\n%s\n\n%s %s", a.inCluster(), key,
+		offered.writes(offered.primary()), partitionRisk, offered.afterNewKey(), removeConsent)
 }
 
-func newKeyWarning(a subject, lost string, live keys.Observation) diag.Diagnostic {
+func newKeyWarning(a subject, lost string, c change) diag.Diagnostic {
 	effect := "The old key is not kept."
-	if slices.Contains(a.supplied, lost) {
-		effect = "Apply writes keys_wo, in which the old key is a secondary key."
+	if slices.Contains(c.supply.fingerprints, lost) {
+		effect = "In keys_wo, the old key is a secondary key."
 	}
 	return warningAt(consentAttribute, "A new key will be written",
-		"%s has lost key %s, and allow_replacing_key permits a new key. %s "+
-			"This apply spends the consent.%s\n\n%s",
-		a.inCluster(), lost, effect, ifMisnamed(live), partitionRisk)
+		"%s has lost key %s, and allow_replacing_key permits a new key. Apply %s. %s "+
+			"This apply spends the consent.%s\n\n%s\n\n%s %s",
+		a.inCluster(), lost, c.supply.writes(c.supply.primary()), effect, ifMisnamed(c.live),
+		partitionRisk, c.supply.afterNewKey(), removeConsent)
+}
+
+// restoredUnplanned reports a restore that the plan could not announce.
+func restoredUnplanned(a subject, primary string) diag.Diagnostic {
+	return warningf("Key was restored from keys_wo",
+		"Apply found no key in %s, and restored key %s.\n\n%s", a.inCluster(), primary, withdrawBackup)
 }
 
 // destroyWarning says what becomes of the Secret in state. target describes its cluster.
@@ -270,9 +282,9 @@ func (in instance) rebuildWarning() diag.Diagnostic {
 		in.subject(), effect)
 }
 
-func newClusterWarning(a subject, oldUID, newUID, primary string) diag.Diagnostic {
-	effect := "writes a first key"
-	if primary != "" {
+func newClusterWarning(a subject, oldUID, newUID string, c change) diag.Diagnostic {
+	effect := c.supply.writes(c.supply.primary())
+	if primary := c.live.Primary(); primary != "" {
 		effect = "adopts key " + primary + " and rotates nothing"
 	}
 	return warningAt("allow_new_cluster", "New cluster detected",
