@@ -29,12 +29,14 @@ done
 # Prints the keys of standard input, which must be valid for Antrea.
 valid_keys() {
     local line number=0 keys='' char='[A-Za-z0-9+/]'
-    local valid="^[[:space:]]*($char{22}==|$char{32}|$char{43}=)?[[:space:]]*\$"
+    # Antrea trims Unicode's white space, and its base64 decoder skips a carriage return.
+    local space=$'([[:space:]]|\xc2[\x85\xa0]|\xe1\x9a\x80|\xe2\x80[\x80-\x8a\xa8\xa9\xaf]|\xe2\x81\x9f|\xe3\x80\x80)*'
+    local valid="^$space($char{22}==|$char{32}|$char{43}=)?$space\$"
     while read -r line || [[ $line ]]; do
         number=$((number + 1))
-        [[ $line =~ $valid ]] ||
+        [[ ${line//$'\r'/} =~ $valid ]] ||
             fail "Line $number of the backup is not a key of 16, 24 or 32 bytes in base64."
-        [[ ! ${BASH_REMATCH[1]} ]] || keys+=${BASH_REMATCH[1]}$'\n'
+        [[ ! ${BASH_REMATCH[2]} ]] || keys+=${BASH_REMATCH[2]}$'\n'
     done
     printf %s "$keys"
 }
@@ -88,6 +90,11 @@ advise_gpg() {
     fi
 }
 
+# Parses the manifest, because kubectl's annotation can also mention stringData.
+has_string_data() {
+    [[ $(printf %s "$1" | kubectl patch --local -f - --type merge -p '{}' -o jsonpath='{.stringData.keys}' 2>/dev/null) ]]
+}
+
 # Names the form of a refused backup, and how to get the keys from that form.
 explain_form() {
     local keys text=$1 manifest="kind\"?[[:space:]]*:[[:space:]]*[\"']?Secret"
@@ -95,6 +102,9 @@ explain_form() {
         echo "The backup is empty, as it is after gpg has failed. Check gpg's error, and decrypt the backup again."
     elif [[ $text == $'\xef\xbb\xbf'* || $text == $'\xff\xfe'* || $text == $'\xfe\xff'* ]]; then
         echo 'The backup begins with a byte order mark. Save it as UTF-8 without a BOM.'
+    elif [[ $text =~ $manifest ]] && has_string_data "$text"; then
+        advise_filter "The backup is a Secret's manifest, which holds the keys in stringData.keys." \
+            "kubectl patch --local -f - --type merge -p '{}' -o jsonpath='{.stringData.keys}'"
     elif [[ $text =~ $manifest ]]; then
         advise_filter "The backup is a Secret's manifest, which holds the keys encoded in data.keys." \
             "kubectl patch --local -f - --type merge -p '{}' -o jsonpath='{.data.keys}' | base64 -d"

@@ -64,19 +64,23 @@ func TestAccAuthorityBackup_FailureKeepsGoodBackup(t *testing.T) {
 				// These reads are valid JSON, but cannot be restored.
 				document + document, strings.Replace(document, `"ca.crt"`, `"ca.cr"`, 1),
 				strings.Replace(document, `"ca.key"`, `"ca.key":"","other"`, 1),
+				strings.NewReplacer(`"ca.key"`, `"ca-previous.key"`, `"ca-previous.key"`, `"ca.key"`).Replace(document),
+				strings.Replace(document, `"ca-previous.key"`, `"other"`, 1), strings.Replace(document, rotated, old, 1),
+				strings.Replace(document, `"authority-created"`, `"other"`, 1),
 			} {
 				failOn(t, os.WriteFile(c.Store, []byte(read), 0o600))
 				harness.WantsNot(t, m.paste(1, backUp), rotated)
 			}
 			failOn(t, os.WriteFile(c.Store, []byte(document), 0o600))
-			m.paste(1, "jq() { return 127; }\n"+backUp)
 			m.paste(2, `gpg() { head -c 9 | command gpg "$@"; return 2; }`+"\n"+backUp)
-			m.paste(1, "mktemp() { return 1; }\n"+backUp)
+			for _, program := range []string{"jq", "openssl", "mktemp", "cp"} {
+				m.paste(1, withFailing(t, program)+backUp)
+			}
 			if !slices.Equal(m.backups(), good) {
 				t.Fatal("a failed backup changed the backups")
 			}
 
-			m.paste(0, backUp)
+			m.paste(0, withAliases(backUp))
 			harness.Wants(t, m.paste(0, backUpBlock(t, "gpg --decrypt")), rotated)
 			if !slices.Equal(m.backups()[1:], good) {
 				t.Error("the previous backup was not kept")

@@ -31,7 +31,7 @@ func backUpBlock(t *testing.T, text string) string {
 // backUpScript returns the guide's function and its pipeline for a kind of store.
 func backUpScript(t *testing.T, kind string) string {
 	t.Helper()
-	programs.Require(t, "jq")
+	programs.Require(t, "jq", "openssl")
 	return backUpBlock(t, "back_up()") + backUpBlock(t, map[string]string{
 		harness.InSecretsManager: "aws secretsmanager", harness.InParameterStore: "aws ssm", inFile: "STORE_FILE",
 	}[kind])

@@ -41,6 +41,14 @@ get yaml >secret.yaml && get json >secret.json && get jsonpath='{.data.keys}' >e
 	return l
 }
 
+// writeManifests saves the keys under stringData in plain.yaml. applied.yaml is the resulting Secret,
+// in which only an annotation mentions stringData.
+func (l lostKey) writeManifests() {
+	l.Write("plain.yaml", fmt.Sprintf("apiVersion: v1\nkind: Secret\nmetadata: {name: plain}\nstringData:\n  keys: %q\n",
+		harness.KeyLine("a")+harness.KeyLine("b")))
+	l.shell(0, "kubectl -n kube-system apply --dry-run=server -f plain.yaml -o yaml >applied.yaml")
+}
+
 func (l lostKey) shell(status int, script string) string {
 	l.T.Helper()
 	printed := runInSession(l.Session, status, strings.ReplaceAll(script, "kube-system", l.env.Namespace),
@@ -69,13 +77,16 @@ func TestAccRestoreGuide_StepsUseTheErrorsLine(t *testing.T) {
 	l := loseKey(t)
 	l.shell(0, "rm secret.yaml secret.json encoded") // LeaksNothing searches the directory
 	line := guideBlock(t, "key-repair", restoreHeading, "terraform")
-	harness.Wants(t, l.Plan(harness.Refused), strings.TrimSpace(line))
+	harness.Wants(t, l.Plan(harness.Refused), "for this instance only: "+strings.TrimSpace(line))
 	l.shell(0, printedBlock(t, "key-repair", restoreHeading, "gpg --output"))
 	if info, err := os.Stat(l.Path("keys.backup")); err != nil || info.Mode().Perm() != 0o600 {
 		t.Fatalf("the decrypted backup is missing or not private: %v", err)
 	}
 	l.Configure(l.env.Config(line))
-	l.Apply(0)
+	// A reader of the error sees either the plan or, in a pipeline, only the apply.
+	for _, output := range []string{l.Plan(harness.Changes), l.ApplySaved(0)} {
+		harness.Wants(t, output, "stop supplying the backup", "delete any decrypted file")
+	}
 	l.Configure(l.env.Config(""))
 	l.shell(0, printedBlock(t, "key-repair", restoreHeading, "rm keys.backup"))
 	l.wantsRestored()
@@ -87,9 +98,11 @@ func TestAccInvalidKeys_NameTheBackupsFormAndLeadToTheKeys(t *testing.T) {
 	t.Parallel()
 	l := loseKey(t)
 	line := guideBlock(t, "key-repair", restoreHeading, "terraform")
+	l.writeManifests()
 	const armored = "gpg -q -d antrea-memberlist-keys.gpg | gpg --armor --recipient-file ops.asc --encrypt"
 	for _, backup := range []struct{ command, form string }{
 		{"cat secret.yaml", "a Secret's manifest"}, {"cat secret.json", "a Secret's manifest"},
+		{"cat plain.yaml", "a Secret's manifest"}, {"cat applied.yaml", "a Secret's manifest"},
 		{"cat encoded", "still encoded"}, {"fold -w 76 encoded; echo", "still encoded"},
 		{"true", "empty"}, {armored, "still encrypted"},
 		{"base64 <antrea-memberlist-keys.gpg", "still encrypted"}, // as filebase64 reads the file
@@ -99,8 +112,8 @@ func TestAccInvalidKeys_NameTheBackupsFormAndLeadToTheKeys(t *testing.T) {
 		refusal := l.Apply(harness.Refused)
 		l.wantsNoKeyIn(refusal)
 		harness.Wants(t, refusal, "Invalid keys_wo", "The value is "+backup.form)
-		if strings.Contains(refusal, "base64decode") {
-			l.Configure(l.env.Config(harness.Pasted(t, refusal, "base64decode")))
+		if strings.Contains(refusal, "decode(") {
+			l.Configure(l.env.Config(harness.Pasted(t, refusal, "decode(")))
 		} else {
 			harness.Wants(t, refusal, "key-repair.md#if-the-keys-are-invalid")
 			l.shell(0, "rm keys.backup\n"+guideRecipe(t, "key-repair", restoreHeading))
@@ -117,9 +130,11 @@ func TestAccRestoreScript_NamesTheBackupsFormAndLeadsToTheKeys(t *testing.T) {
 	t.Parallel()
 	l := loseKey(t)
 	l.shell(0, "gpg -q -d antrea-memberlist-keys.gpg | gpg --armor --recipient-file ops.asc --encrypt >'my keys.asc'")
+	l.writeManifests()
 	arguments := " kube-system/antrea-memberlist-keys " + harness.Fingerprint("a")
 	for file, form := range map[string]string{
 		"secret.yaml": "a Secret's manifest", "secret.json": "a Secret's manifest", "encoded": "still encoded",
+		"plain.yaml": "a Secret's manifest", "applied.yaml": "a Secret's manifest",
 		"antrea-memberlist-keys.gpg": "still encrypted", "'my keys.asc'": "still encrypted",
 	} {
 		refusal := l.shell(1, "bash restore-key.sh "+file+arguments)

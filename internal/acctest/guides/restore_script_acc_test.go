@@ -154,3 +154,14 @@ gpg --batch --passphrase 'open sesame' --s2k-count 65536 --output './-my keys.gp
 		harness.WantsNot(t, output, "superseded") // an empty Secret has no value to save
 	}
 }
+
+func TestAccRestoreScript_RunsFromACheckoutThatPrefersCRLF(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "git")
+	u := newScriptUser(t, "garbled")
+	u.run(0, `cp "$ATTRIBUTES" . && git init -q && git add restore-key.sh && rm restore-key.sh &&
+git -c core.autocrlf=true checkout restore-key.sh`, "ATTRIBUTES="+filepath.Join(programs.Root(), ".gitattributes"))
+	connecttest.WriteFile(t, u.home, "keys.backup", "\u00a0"+strings.TrimSpace(harness.KeyLine("a"))+"\u2003\r\n")
+	u.run(0, u.command("keys.backup", "a"))
+	u.wantsLive(harness.KeyLine("a"))
+}
