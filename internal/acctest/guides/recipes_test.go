@@ -71,7 +71,7 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	backup := guideRecipe(t, "backup", "Back up the gossip key")
 	restore := guideRecipe(t, "key-repair", variableHeading)
 	s.Write("restore-key.sh", acctest.ExampleText(t, "restore-key/restore-key.sh"))
-	script := strings.ReplaceAll(guideRecipe(t, "key-repair", "When keys_wo cannot restore the key"),
+	script := strings.ReplaceAll(printedBlock(t, "key-repair", "Restore with the script", "restore-key.sh"),
 		"FINGERPRINT UID", harness.Fingerprint("a"))
 
 	harness.Wants(t, run(0, fingerprint), harness.Fingerprint("a"))

@@ -49,6 +49,16 @@ func withBackup(step gossipStep) gossipStep {
 	}
 }
 
+// withoutBackup removes keys_wo only if the option for a rebuilt cluster says so.
+func withoutBackup(step gossipStep) gossipStep {
+	return func(w *gossipWorld, detail string) {
+		if strings.Contains(detail, "rebuilt cluster, remove keys_wo") {
+			w.in.settings = ""
+		}
+		step(w, detail)
+	}
+}
+
 func withoutPin(step gossipStep) gossipStep {
 	return func(w *gossipWorld, detail string) {
 		w.in.guards = unguarded
@@ -61,7 +71,7 @@ func runsSectionScript(w *gossipWorld, detail string) {
 	message := printed.Parse(detail)
 	w.paste(strings.NewReplacer(
 		keys.DefaultNamespace+"/"+keys.DefaultName, w.in.secret(), "FINGERPRINT", w.in.pin, "UID", message.Fact(w.T, "UID"),
-	).Replace(message.Section(w.T).CodeWith("restore-key.sh")))
+	).Replace(message.Section(w.T).CodeWith("| bash restore-key.sh")))
 	w.apply()
 }
 
@@ -72,6 +82,7 @@ func undoesBySection(w *gossipWorld, detail string) {
 }
 
 func forgetsBySection(w *gossipWorld, detail string) {
-	command := printed.Parse(detail).Section(w.T).Find("destroy.*`(terraform .*?)`")
-	w.paste(strings.ReplaceAll(command, "ADDRESS", harness.SecretAddress))
+	anchor := printed.Parse(detail).Section(w.T).Find(`destroy\]\(#(.*?)\)`)
+	commands := strings.Join(manual.Guide(w.T, "key-repair").At(anchor).Code("shell"), "")
+	w.paste(strings.NewReplacer("'ADDRESS'", harness.SecretAddress, "destroy", "destroy -auto-approve").Replace(commands))
 }

@@ -127,6 +127,9 @@ var gossipCases = []gossipCase{
 		arrange: func(w *gossipWorld) { w.put(newKey); w.apply("-refresh-only"); w.remove() }},
 	{name: "rebuilt cluster", summary: secretMissing, ends: generatedKey, follow: withoutPin(pastes("allow_replacing_key")),
 		arrange: (*gossipWorld).remove},
+	{name: "rebuilt cluster and a backup from before the rotation", summary: secretMissing, ends: generatedKey,
+		follow:  withoutBackup(withoutPin(pastes("allow_replacing_key"))),
+		arrange: func(w *gossipWorld) { w.remove(); w.supply(retiredKey) }},
 	{name: "new cluster with a copied pin", ends: generatedKey, follow: withoutPin(pastes("kubectl")),
 		arrange: func(w *gossipWorld) { w.in.state, w.in.pin = "", w.staging.pin; w.remove() }},
 
