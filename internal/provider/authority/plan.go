@@ -186,7 +186,7 @@ func (op *operation) checkLockable() error {
 
 func (op *operation) plansNoChange() bool {
 	state := op.state
-	state.appliedScope = op.plan.appliedScope
+	state.appliedScope, state.appliedPrevious = op.plan.appliedScope, op.plan.appliedPrevious
 	return reflect.DeepEqual(op.plan, state)
 }
 
