@@ -84,6 +84,25 @@ func TestMessages_LinkOnlyToSectionsThatExist(t *testing.T) {
 	}
 }
 
+func TestReleasedLinks_StillLeadToTheirSteps(t *testing.T) {
+	for line := range strings.Lines(manual.Read(t, "internal/acctest/testdata/released_links.txt").Text) {
+		if strings.HasPrefix(line, "#") {
+			continue
+		}
+		link, step, _ := strings.Cut(strings.TrimSpace(line), " ")
+		t.Run(link, func(t *testing.T) {
+			file, anchor, _ := strings.Cut(link, "#")
+			page := manual.Read(t, "docs/guides/"+file)
+			if anchor != "" {
+				page = page.At(anchor)
+			}
+			if _, belowHeading, _ := strings.Cut(page.Text, "\n"); step == "" || !strings.Contains(belowHeading, step) {
+				t.Errorf("the linked text lacks %q", step)
+			}
+		})
+	}
+}
+
 // sources returns the product's source and examples, without tests.
 func sources(t *testing.T) map[string]string {
 	t.Helper()

@@ -183,6 +183,25 @@ func TestUndo_ReconnectsEveryNode(t *testing.T) {
 	}
 }
 
+func TestEarlyRetirement_RepairReconnectsEveryNode(t *testing.T) {
+	s := newSite(t, 2)
+	renewed, idle := s.controllers[0].Issue("renewed"), s.controllers[0].Issue("idle")
+	s.rotateByHand(idle)
+	renewed.Renew()
+	s.retireByHand(renewed)
+	late := s.controllers[0].Issue("late")
+	s.wantCutOff(idle)
+
+	s.run(s.hosts[0], s.onlyCopy("NEW", "OLD").Restore(t))
+	for _, h := range slices.Backward(s.hosts) {
+		s.run(h, guideBlock(t, earlyHeading, "authority adopt"))
+	}
+	s.wantConnected(renewed, idle)
+	s.wantCutOff(late) // this node trusts only NEW
+	s.issueByGuide(late)
+	s.wantConnectedToEach(renewed, idle, late)
+}
+
 func TestIssue_BundleNeedsBothAuthoritiesDuringRotation(t *testing.T) {
 	s := newSite(t, 1)
 	s.rotateByHand()
