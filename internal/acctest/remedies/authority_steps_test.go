@@ -144,7 +144,7 @@ func fillsBySection(w *authorityWorld, message printed.Advice) {
 }
 
 func publishesRotation(w *authorityWorld, message printed.Advice) {
-	w.mustRun(w.production.on(w.peer), w.fill(w.linked(message, "ca-repair", "catch-up").CodeWith("authority publish")))
+	w.mustRun(w.production.on(w.peer), w.fill(w.linked(message, "ca-repair", "follow-a-rotation").CodeWith("authority publish")))
 }
 
 // linked returns the section, to which the message or the message's own section must link.
@@ -158,6 +158,21 @@ func undoes(marker string) authorityStep {
 		block := w.linked(message, "ca-repair", "undo-a-rotation").CodeWith(marker)
 		w.mustRun(w.production, w.fill(block, "pair=ca/ca-previous", "pair=ca/ca"))
 	}
+}
+
+// bringsBackOverlap repairs an early retirement. The peer still holds both authorities.
+func bringsBackOverlap(w *authorityWorld, message printed.Advice) {
+	section := w.linked(message, "ca-repair", "an-authority-was-retired-too-early")
+	publish := manual.Guide(w.t, "stores").At(section.Find(`stores\.md#([\w-]+)`)).CodeWith("authority publish")
+	w.mustRun(w.production.on(w.peer), w.fill(publish, "FINGERPRINT", w.pairs["NEW"].Fingerprint))
+	w.mustRun(w.production, "systemctl() { true; }\n"+w.fill(section.CodeWith("authority adopt")))
+}
+
+// finishesOwnRotation repairs a store whose previous authority is not the host's previous authority.
+func finishesOwnRotation(w *authorityWorld, message printed.Advice) {
+	w.cloud.Retire(w.production.stateDir)
+	publish := w.linked(message, "ca-repair", "rotate-by-hand").CodeWith("--allow-replacing-published")
+	w.mustRun(w.production, w.fill(publish, "OLD", message.Fact(w.t, "Store previous")))
 }
 
 // renewsNode stands in for billet ca issue, which package livebillet runs.

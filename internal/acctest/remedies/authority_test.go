@@ -191,6 +191,10 @@ var authorityCases = []authorityCase{
 		summary: "Refusing to bring back a retired authority", steps: steps(keepsStore)},
 	{name: "host wiped, store rolled back to the overlap", setups: onHost, accepted: "NEW", host: wiped, store: "NEW+OLD", want: "NEW",
 		summary: "Refusing to bring back a retired authority", steps: steps(publishesRotation)},
+	{name: "early retirement published and accepted", setups: slices.Concat(inCI, onHost), accepted: "NEW", host: "OLD", want: "NEW+OLD",
+		command: "status", steps: steps(bringsBackOverlap)},
+	{name: "previous authorities differ", setups: onHost, accepted: "NEW+OLD", store: "NEW+OTHER", want: "NEW",
+		summary: "Refusing to choose between two previous authorities", steps: steps(finishesOwnRotation)},
 
 	// A file is damaged.
 	{name: "damaged after a missed retirement", setups: onHost, accepted: "NEW+OLD", store: "NEW", then: empties(wirecert.CertificateName),
