@@ -161,7 +161,8 @@ func TestAccKeyRepair_EndsPinnedAndBackedUpWithAnEmptyPlan(t *testing.T) {
 		"imported while empty": func(r *keyRepair) {
 			r.env.Put("")
 			failOn(r.T, os.Remove(r.Path("terraform.tfstate")))
-			r.Configure(r.env.Config("") + fmt.Sprintf("\nimport {\n to = %s\n id = %q\n}\n", harness.SecretAddress, r.env.Namespace))
+			own := fmt.Sprintf("kubernetes = { config_path = %q }", r.env.Kubeconfig)
+			r.Configure(r.env.Config(own) + fmt.Sprintf("\nimport {\n to = %s\n id = %q\n}\n", harness.SecretAddress, r.env.Namespace))
 			r.wanted = generated
 			r.repair("If an imported Secret has no key")
 		},
