@@ -68,7 +68,11 @@ func TestDamagedHost_AdoptsFromAWholeStore(t *testing.T) {
 			for _, command := range []string{"status", "adopt", "publish"} {
 				harness.Wants(t, h.run(failed, command, dir), current, "#repair-a-damaged-host")
 			}
-			if wantSituation(t, situation.DamagedWithCopy, dir, f.Store).NoMarker != strings.Contains(damage, "authority-created") {
+			want := situation.DamagedWithCopy
+			if strings.Contains(damage, "ca-previous.*") { // a retirement removes the same files
+				want = situation.DamagedAfterRetirement
+			}
+			if wantSituation(t, want, dir, f.Store).NoMarker != strings.Contains(damage, "authority-created") {
 				t.Error("only a missing marker must be written")
 			}
 			repairFromGuide(t, dir)

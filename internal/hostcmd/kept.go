@@ -51,5 +51,8 @@ func (k keptReport) keptLines(outcome wireshare.Outcome) string {
 	if b.Len() > 0 {
 		fmt.Fprintf(&b, "Kept as:   %s\nTo undo:   %s\n", k.place, wireshare.GetReplacedBack)
 	}
+	if k.Replaced.Copy != "" {
+		fmt.Fprintln(&b, "\nThe copy holds private keys.", wireshare.WhenToDeleteCopy)
+	}
 	return b.String()
 }

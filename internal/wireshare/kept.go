@@ -11,6 +11,9 @@ import (
 // GetReplacedBack has the steps that undo a replacement.
 const GetReplacedBack advice.Section = "ca-repair.md#get-a-replaced-authority-back"
 
+// WhenToDeleteCopy follows the path of a file store's copy, because nothing else deletes the copy.
+const WhenToDeleteCopy = "Delete the copy once every node connects and you need no undo."
+
 // Dropped holds the fingerprints of the authorities that a publish takes out of the store. Current
 // and Previous are their roles in the old document. A field is empty if its authority stays.
 type Dropped struct{ Current, Previous string }

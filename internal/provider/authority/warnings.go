@@ -20,6 +20,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // Terraform repeats a plan's warnings after the apply. A warning therefore says what the plan found
@@ -31,7 +32,8 @@ const (
 	// is not refused.
 	ifRenamed = "A rename needs a moved block, which prevents this deletion."
 	// An old pin passes throughout the overlap, so nothing else asks for this step before the retirement.
-	movePin = " Any pin, and the playbooks' authority.json, must then name the new fingerprint."
+	movePin = " If you intended this change, any pin and the playbooks' authority.json must then name the " +
+		"new fingerprint."
 )
 
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
@@ -108,7 +110,9 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
 			"predecessor %s again. Applying updates the trust bundle and writes nothing. A "+
-			"controller may have missed the retirement. ", w.Fingerprint, w.Other) + wireshare.HowToRetire
+			"controller may have missed the retirement. A controller that adopts trusts the predecessor "+
+			"again, so after a leak first publish from a controller that has retired the predecessor. ",
+			w.Fingerprint, w.Other) + wireshare.HowToRetire
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
 			detail = "in " + dir + " or "
@@ -148,7 +152,8 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			dir + ". If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
-			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin
+			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin +
+				" Otherwise: " + situation.Resolve.String()
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
@@ -400,6 +405,9 @@ func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
 		message.Finding = fmt.Sprintf("%s dropped the previous authority from %s. The old document is "+
 			"kept. It holds the dropped private key, and a private key that is still in use.",
 			subject, m.store())
+	}
+	if kept.Copy != "" {
+		message.First.Text = wireshare.WhenToDeleteCopy
 	}
 	return diag.NewWarningDiagnostic(summary, message.String())
 }

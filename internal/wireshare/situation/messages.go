@@ -36,7 +36,7 @@ func (i incident) message(situation Situation) advice.Message {
 		useHosts       = i.nodesUse(known.host, hostsAuthority)
 		usePublished   = i.nodesUse(known.store, publishedAuthority)
 		useExpected    = i.nodesUse(known.expected, i.run.expectedAuthority)
-		onHolder       = "run on a controller that holds " + known.expected.pick(i.run.expectedAgain) + ":"
+		onHolder       = "run on a controller that holds " + known.expected.pick(i.run.toPublish) + ":"
 	)
 	//exhaustive:enforce
 	switch situation {
@@ -347,8 +347,8 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case DamagedAfterRetirement:
 		return advice.Message{
-			Finding: i.cause() + "The store also holds a previous authority that this host lacks. " + written,
-			First: say("If the previous authority has not leaked, " + i.adoptAgain() + " If that authority was " +
+			Finding: i.cause() + "This host lacks the store's previous authority. " + written,
+			First: say("If that authority has not leaked, " + i.adoptAgain() + " If that authority was " +
 				"retired, retire it again."),
 			Section: damagedHost,
 		}

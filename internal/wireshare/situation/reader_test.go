@@ -34,6 +34,8 @@ type clause struct {
 	phrase string
 	holds  func(reader) bool
 	act    action
+	// withSigners means that the controller of the action also holds every signer.
+	withSigners bool
 }
 
 // action returns the next run of the system, which may be on a different controller.
@@ -96,14 +98,15 @@ var actions = []clause{
 	{phrase: "run with your other flags:", act: pastes},
 	{phrase: "repeat the command with this value instead:", act: pastes},
 	{phrase: "run on a controller that holds it:", act: publishesFrom(func(s system) content { return s.expected.current() })},
-	{phrase: "run on a controller that holds the expected authority:", act: publishesFrom(func(s system) content { return s.expected })},
+	{phrase: "run on a controller that holds every node's signer:", act: publishesFrom(func(s system) content { return s.expected }),
+		holds: func(r reader) bool { return (r.row("Expected") + predecessors[r.row("Expected")]).hasAll(r.signers) }, withSigners: true},
 	{phrase: "run on a controller that holds both accepted authorities:", act: publishesFrom(func(s system) content { return s.expected })},
 	{phrase: "publish from a host that holds it", act: publishesFrom(func(s system) content { return s.earlier.current() })},
 	{phrase: "publish from a host that holds both", act: publishesFrom(func(s system) content { return s.earlier })},
 	{phrase: "publish there", act: publishesFrom(func(s system) content { return s.expected })},
 	{phrase: "publish from that host", act: publishesFrom(func(s system) content { return s.store.current() })},
 	{phrase: "stop billet, move ca/ aside, run adopt, and start billet", act: adoptsAnew},
-	{phrase: "stop billet, move ca/ aside, apply, and start billet", act: adoptsAnew},
+	{phrase: "stop billet, move ca/ aside, apply (which may ask for a consent), and start billet", act: adoptsAnew},
 	{phrase: "this controller is new, or has lost its files, run adopt", act: adoptsAnew},
 }
 
@@ -189,7 +192,11 @@ func (r reader) attempts(s system) (all []attempt, err error) {
 		isTrue := !slices.ContainsFunc(clauses, func(c clause) bool { return c.holds != nil && !c.holds(r) })
 		for _, c := range clauses {
 			if isTrue && c.act != nil {
-				all = append(all, c.act(s, option.Line))
+				next := c.act(s, option.Line)
+				if c.withSigners {
+					next.host += r.signers.without(next.host)
+				}
+				all = append(all, next)
 			}
 		}
 		r.firstIsTrue = isTrue

@@ -62,6 +62,9 @@ func (given truth) take(before system, next attempt, met []string) error {
 			return fmt.Errorf("the controller refuses the step: %w", refusal)
 		}
 		published := after.store
+		if before.store == "" && !published.hasAll(given.sample) {
+			return fmt.Errorf("the store is filled with %s, which lacks a signer", published)
+		}
 		after = before
 		after.store, after.earlier = published, ""
 		after, refusal = after.run(wireshare.Settings{})

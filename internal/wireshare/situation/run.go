@@ -62,8 +62,8 @@ func (r Run) isStateStore() bool { return r.History == SameName || r.History == 
 // Spelling holds the words in which Terraform and the host commands differ.
 type Spelling struct {
 	id, dir, expected string
-	// expectedAuthority names that authority in a condition, and expectedAgain later in the same sentence.
-	expectedAuthority, expectedAgain phrase
+	// expectedAuthority is for a condition. toPublish is what the publishing controller must hold.
+	expectedAuthority, toPublish phrase
 	// stores names the inputs that select a store, by Medium.
 	stores [3]string
 	// use introduces a consent, and adopt is the action that installs the published authority.
@@ -76,13 +76,14 @@ type Spelling struct {
 var (
 	Terraform = Spelling{id: "the deployment ID", dir: "state_dir", expected: "Accepted",
 		expectedAuthority: phrase{"the accepted authority", "either accepted authority"},
-		expectedAgain:     phrase{"it", "both accepted authorities"},
+		toPublish:         phrase{"it", "both accepted authorities"},
 		stores:            [3]string{File: "the store's path", AWS: "the store's name, region and account"},
-		use:               "set:", adopt: "apply", destroy: "To finish a destroy, add -refresh=false."}
+		use:               "set:", adopt: "apply (which may ask for a consent)",
+		destroy: "To finish a destroy, add -refresh=false."}
 	Commands = Spelling{id: "--deployment", dir: "--state-dir", expected: "Expected",
 		// --fingerprint does not say whether the overlap has ended.
 		expectedAuthority: phrase{steady: "the expected authority (or its predecessor)"},
-		expectedAgain:     phrase{steady: "the expected authority"},
+		toPublish:         phrase{steady: "every node's signer"},
 		stores: [3]string{File: "--store", AWS: "--store, --region and the AWS account",
 			Pipe: "the piped document, which may be an old backup"},
 		use: "run with your other flags:", adopt: "run adopt"}

@@ -325,8 +325,7 @@ func (i incident) ofDamage() Situation {
 	// Without a current file, only a shared previous authority shows that the host had the published rotation.
 	case lacksPrevious, len(current) == 0 && !slices.Contains(previous, i.PublishedPrevious):
 		return DamagedWithoutCopy
-	// Without the marker, the previous pair is missing because an adoption was interrupted.
-	case len(previous) == 0 && i.PublishedPrevious != "" && !i.host.Damage.NoMarker:
+	case len(previous) == 0 && i.PublishedPrevious != "":
 		return DamagedAfterRetirement
 	default:
 		return DamagedWithCopy
