@@ -29,14 +29,12 @@ done
 # Prints the keys of standard input, which must be valid for Antrea.
 valid_keys() {
     local line number=0 keys='' char='[A-Za-z0-9+/]'
-    # Antrea trims Unicode's white space, and its base64 decoder skips a carriage return.
-    local space=$'([[:space:]]|\xc2[\x85\xa0]|\xe1\x9a\x80|\xe2\x80[\x80-\x8a\xa8\xa9\xaf]|\xe2\x81\x9f|\xe3\x80\x80)*'
-    local valid="^$space($char{22}==|$char{32}|$char{43}=)?$space\$"
+    local valid="^[[:space:]]*($char{22}==|$char{32}|$char{43}=)?[[:space:]]*\$"
     while read -r line || [[ $line ]]; do
         number=$((number + 1))
-        [[ ${line//$'\r'/} =~ $valid ]] ||
+        [[ $line =~ $valid ]] ||
             fail "Line $number of the backup is not a key of 16, 24 or 32 bytes in base64."
-        [[ ! ${BASH_REMATCH[2]} ]] || keys+=${BASH_REMATCH[2]}$'\n'
+        [[ ! ${BASH_REMATCH[1]} ]] || keys+=${BASH_REMATCH[1]}$'\n'
     done
     printf %s "$keys"
 }

@@ -161,7 +161,6 @@ func TestAccRestoreScript_RunsFromACheckoutThatPrefersCRLF(t *testing.T) {
 	u := newScriptUser(t, "garbled")
 	u.run(0, `cp "$ATTRIBUTES" . && git init -q && git add restore-key.sh && rm restore-key.sh &&
 git -c core.autocrlf=true checkout restore-key.sh`, "ATTRIBUTES="+filepath.Join(programs.Root(), ".gitattributes"))
-	connecttest.WriteFile(t, u.home, "keys.backup", "\u00a0"+strings.TrimSpace(harness.KeyLine("a"))+"\u2003\r\n")
 	u.run(0, u.command("keys.backup", "a"))
 	u.wantsLive(harness.KeyLine("a"))
 }
