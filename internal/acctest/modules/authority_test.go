@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -130,6 +133,9 @@ resource "terraform_data" "access" { input = module.billet_authority.location }`
 func TestAccPin_PassesUnderMockOfTheSameFingerprint(t *testing.T) {
 	t.Parallel()
 	c := newCaller(t)
+	if acctest.UnderOpenTofu() {
+		c.SkipBelow(tfversion.Version1_11_0, "cleaning up a mocked authority without a crash")
+	}
 	recipe := manual.Guide(t, "recipes").Section("Mock the provider under OpenTofu")
 	mock, _, _ := strings.Cut(recipe.CodeWith("mock_provider"), "run ")
 	c.call(`region = "eu-west-1"`, pin(c.first))
