@@ -68,5 +68,5 @@ func TestStaleReads_RefusedRetirementFinishesWhenRepeated(t *testing.T) {
 	c.Proxy.Inject(moto.Fault{Operation: p.Read, Times: 1,
 		Act: func(*moto.Exchange) moto.Response { return *beforeRotation.Load() }})
 	f.refuses("retire", "in the store. AWS may be lagging behind a recent publish, so first repeat the same command.")
-	harness.Wants(t, f.play("retire"), "was retired")
+	harness.Wants(t, f.play("retire"), "was retired", "old document as version ")
 }
