@@ -17,12 +17,12 @@ import (
 
 const (
 	messageStoreCreated = "This command created the store, or filled a store that had no value. " +
-		"If you expected an authority there, check --store. A copy in the wrong store " +
-		"holds the private keys: delete that copy."
+		"Unless you meant to fill an empty store, check --store. Only if --store was wrong, delete the " +
+		"new copy, because it holds the private keys."
 	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
 		"store's KMS key, description and tags."
-	messagePublished = "Run status on every other controller. Once they agree with the store, restart " +
-		"billet-server wherever the authority's files have changed, the standby first. Then apply in " +
+	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
+		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
 		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +

@@ -55,7 +55,7 @@ func firstRunNote(d wireshare.Decision) string {
 	if !isFirstRun(d) {
 		return ""
 	}
-	return "billet has not run on this host yet, so applying writes deployment-id. "
+	return "billet has not run on this host yet, so applying creates the file deployment-id. "
 }
 
 // firstRunWarning takes the place of firstRunNote if a replacement or a moved block reaches a new

@@ -212,6 +212,7 @@ func (r *refusalRecord) recordCommands() {
 	r.command(situation.OnlyOnHost, plain, observing(sideOld, sideAbsent).Refuse(wireshare.ErrNoAuthority))
 	r.command(situation.OnlyOnHost, pinned, observing(sideRotating, sideAbsent).Refuse(wireshare.ErrPredecessorMissing))
 	r.command(situation.HostEmpty, plain, observing(sideAbsent, sideOld).Refuse(wireshare.ErrNothingToPublish))
+	r.command(situation.HostEmptyInOverlap, plain, observing(sideAbsent, sideRotating).Refuse(wireshare.ErrNothingToPublish))
 	r.command(situation.WrongID, plain, status(sideForeign, sideForeign))
 	r.command(situation.IDFromHost, withoutID, status(sideOld, sideForeign))
 	r.command(situation.IDUnconfirmed, withoutID, observing(sideOld, sideAbsent).Refuse(wireshare.ErrDeploymentUnconfirmed))

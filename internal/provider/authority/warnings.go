@@ -106,13 +106,14 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"accepts the successor and writes nothing.", w.Fingerprint, w.Other) + movePin
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
-			"predecessor %s. Applying updates the trust bundle and writes nothing.", w.Fingerprint, w.Other)
+			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still uses the "+
+			"predecessor: %s", w.Fingerprint, w.Other, situation.RetiredEarly)
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
-			"predecessor %s again. Applying updates the trust bundle and writes nothing. A "+
-			"controller may have missed the retirement. A controller that adopts trusts the predecessor "+
-			"again, so after a leak first publish from a controller that has retired the predecessor. ",
-			w.Fingerprint, w.Other) + wireshare.HowToRetire
+			"predecessor %s again. Applying puts the predecessor back in trust_bundle_pem, and a controller "+
+			"that adopts trusts the predecessor again. If its key has leaked, neither is safe. Unless you "+
+			"brought the predecessor back on purpose, repair the store: %s",
+			w.Fingerprint, w.Other, situation.FollowRotation)
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
 			detail = "in " + dir + " or "

@@ -344,11 +344,11 @@ func (f facts) message() diag.Diagnostic {
 	case invalidWithState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written + checkCluster,
-			First: option{Text: "Compare any pin with the state's key. If the pin and the state differ, " +
-				"the state's key may be retired, so follow the link."},
+			First: option{Text: "Check whether you have set primary_key_fingerprint, the pin. If the pin " +
+				"and the state differ, the state's key may be retired, so follow the link."},
 			Second: option{Text: "Otherwise point kubectl at this cluster, decrypt your newest backup, " +
 				"and run:", Line: f.restoreCommand(f.stateKey)},
-			More: "For a different pin, the script, a missing backup, or a destroy", Section: scriptSection})
+			More: "If you have no backup or need the script, and for other cases", Section: scriptSection})
 	case invalidWithPin:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no usable key. " + written,

@@ -45,8 +45,8 @@ func (i incident) message(situation Situation) advice.Message {
 			Finding: "This host lacks the authority that the store holds. " + written,
 			First:   say("If this is the wrong host or " + dir + ", correct it."),
 			Second: step("Otherwise this host missed a rotation, was restored, or minted its own authority. "+
-				"Adopting keeps the old files. Ask this host's nodes. If "+usePublished+", "+use, keepStore),
-			More: checkNode, Section: Resolve,
+				"Check the nodes that connect to this host. If "+usePublished+", "+use, keepStore),
+			More: "The replaced files are kept. " + checkNode, Section: Resolve,
 		}
 	case StoreDiffers:
 		return advice.Message{
@@ -58,7 +58,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreOverwritten:
 		return advice.Message{
-			Finding: "Someone overwrote the store, or this host missed a rotation. " + written + checkStore,
+			Finding: "Someone overwrote the store, or one side missed a rotation. " + written + checkStore,
 			First:   step("If "+useHosts+", "+use, keepHost),
 			Second:  step("If "+usePublished+", "+use, keepStore),
 			More:    checkNode, Section: Resolve,
@@ -114,61 +114,62 @@ func (i incident) message(situation Situation) advice.Message {
 			Finding: "This host's rotation is not in the store. " + i.blocker() + written + i.lag(),
 			First:   step("Unless you are undoing the rotation, "+use, keepHost),
 			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
-			Section: followRotation,
+			Section: FollowRotation,
 		}
 	case HostAheadAndRetired:
 		return advice.Message{
 			Finding: "This host has rotated, and has retired an authority that the store still holds. " + written +
 				i.lag(),
 			First: step("Only if no node still uses the retired authority, "+use, keepHost),
-			More:  checkNodeOrUndo, Section: followRotation,
+			More:  checkNodeOrUndo, Section: FollowRotation,
 		}
 	case StoreAhead:
 		return advice.Message{
 			Finding: "The store holds a rotation that was missed here. " + written,
 			First:   step("Unless you are undoing the rotation, "+use, keepStore),
-			Section: followRotation,
+			Section: FollowRotation,
 		}
 	case StoreAheadAndRetired:
 		return advice.Message{
 			Finding: "The store holds a rotation and a retirement that were missed here. " + written,
 			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
-			More:    checkNodeOrUndo, Section: followRotation,
+			More:    checkNodeOrUndo, Section: FollowRotation,
 		}
 	case FingerprintBehind:
 		return advice.Message{
 			Finding: "The published authority is the successor of the expected authority. " + written,
 			First: step("Unless you are undoing the rotation, repeat the command with this value instead:",
 				"--fingerprint "+i.Published),
-			Section: followRotation,
+			Section: FollowRotation,
 		}
 	case FingerprintRetired:
 		return advice.Message{
 			Finding: "The expected authority is retired, and the store holds only its successor. " + written,
 			First: step("Only if no node still uses the retired authority, repeat the command with this value "+
 				"instead:", "--fingerprint "+i.Published),
-			More: checkNodeOrUndo, Section: followRotation,
+			More: checkNodeOrUndo, Section: FollowRotation,
 		}
 	case PipeBehind:
 		return advice.Message{
 			Finding: "The piped document may be older than this host's files. " + written,
 			First: say("If the document is out of date, leave this host as it is. To check the store too, " +
 				"run status with the store itself in --store."),
-			Section: followRotation,
+			Section: FollowRotation,
 		}
 	case RetirementUnpublished:
 		return advice.Message{
-			Finding: "This host has retired an authority. " + written + i.lag(),
+			Finding: written + i.lag(),
 			First:   step("Only if no node still uses the retired authority, "+use, keepHost),
 			Second: say("If that authority was retired too early, and has not leaked, stop billet, move ca/ aside, " +
-				i.run.adopt + ", and start billet. Then reissue node certificates newer than the retirement."),
-			More: checkNode, Section: retiredEarly,
+				i.run.adopt + ", and start billet. Then reissue each node certificate that was issued after " +
+				"the retirement."),
+			More: checkNode, Section: RetiredEarly,
 		}
 	case RetirementMissed:
 		return advice.Message{
 			Finding: "This host missed the retirement of its previous authority. " + written,
 			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
-			More:    checkNode, Section: retiredEarly,
+			More:    checkNode, Section: RetiredEarly,
 		}
 	case RetiredIsBack:
 		return advice.Message{
@@ -177,14 +178,14 @@ func (i incident) message(situation Situation) advice.Message {
 			First: say("If a different host has retired that authority, and no node still uses it, publish from " +
 				"that host."),
 			Second: step("Otherwise, if the retired authority has not leaked, "+use, keepStore),
-			More:   checkNode, Section: retiredEarly,
+			More:   checkNode, Section: RetiredEarly,
 		}
 	case PreviousDiffer:
 		return advice.Message{
 			Finding: "No consent chooses between two previous authorities. " + written,
 			First: say("Finish the rotation on the host whose previous authority the nodes trust. On the other " +
 				"host, then stop billet, move ca/ aside, and " + i.run.adopt + "."),
-			Section: followRotation,
+			Section: FollowRotation,
 		}
 	case Reissued:
 		newer := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
@@ -194,7 +195,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 		return advice.Message{
 			Finding: "A certificate was reissued: " + i.Detail + ". " + written,
-			First:   newer, Second: older, Section: followRotation,
+			First:   newer, Second: older, Section: FollowRotation,
 		}
 
 	case StoreLost:
@@ -284,6 +285,13 @@ func (i incident) message(situation Situation) advice.Message {
 			Second:  say("If this controller is new, or has lost its files, run adopt."),
 			Section: damagedHost,
 		}
+	case HostEmptyInOverlap:
+		return advice.Message{
+			Finding: written + " Check --state-dir, and that this is the right host with its disk mounted.",
+			First: say("If this controller is new, or has lost its files, run adopt, unless a different " +
+				"controller has retired the store's previous authority."),
+			More: "If that authority was retired, above all after a leak", Section: retiredIsBack,
+		}
 
 	case WrongID:
 		return advice.Message{
@@ -326,14 +334,15 @@ func (i incident) message(situation Situation) advice.Message {
 		return advice.Message{
 			Finding: "The published authority belongs to a different deployment. " + written + checkStore,
 			First:   say("If the store is right, check " + id + ". Each deployment needs a separate store."),
-			More:    "If this store has held this deployment's authority before", Section: reclaimStore,
+			More:    "If this store was created for this deployment", Section: reclaimStore,
 		}
 	case OverwrittenByOtherDeployment:
 		return advice.Message{
 			Finding: "A different deployment's authority has taken the accepted authority's place. " + written +
 				checkStore,
-			First: step("Before you restore the store, check that the other deployment has its own copy. On its "+
-				"controller, this must list the published fingerprint for the host:",
+			First: step("Before you restore the store, check that the other deployment has its own copy. Run this on "+
+				"its controller, with its usual store as OTHER_STORE. The line \"This host\" must show the "+
+				"published fingerprint:",
 				paste.Command("terraform-provider-billet", "status", "--deployment", i.store.Other.Deployment,
 					"--state-dir", wireshare.DefaultStateDir, "--store", "OTHER_STORE")),
 			Section: reclaimStore,

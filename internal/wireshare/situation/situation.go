@@ -58,6 +58,7 @@ const (
 	BothLostInNewStore
 	InstallationUnfinished
 	HostEmpty
+	HostEmptyInOverlap
 
 	// A different deployment.
 	WrongID
@@ -238,6 +239,8 @@ func (i incident) ofEmpty() Situation {
 	missing := errors.Is(i.Err, wireshare.ErrPublishedMissing)
 	lost := i.host.Marker || errors.Is(i.Err, wireshare.ErrGone)
 	switch {
+	case i.PublishedPrevious != "":
+		return HostEmptyInOverlap
 	case i.store.State != wireshare.Absent:
 		return HostEmpty
 	case i.host.State == wireshare.Whole:
