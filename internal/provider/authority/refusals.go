@@ -31,9 +31,11 @@ func describeRun(planned, state model) situation.Run {
 		StateDir: planned.dir(), Store: store.kind + "=" + store.place, StoreName: store.String(),
 		KMSKeyID: store.kmsKeyID, Expected: attrs.Fingerprint(state.Fingerprint),
 	}
-	run.ExpectedReplaces = wirecert.NamedPredecessor([]byte(state.CertificatePEM.ValueString()), run.Expected)
+	certificate := []byte(state.CertificatePEM.ValueString())
+	run.ExpectedReplaces = wirecert.NamedPredecessor(certificate, run.Expected)
 	// The import of an unpublished rotation accepts the host's previous authority.
-	if previous := state.appliedPrevious; previous != nil && run.Expected != "" && *previous != run.Expected {
+	previous := state.appliedPrevious
+	if previous != nil && run.Expected != "" && *previous != run.Expected {
 		run.ExpectedPrevious = *previous
 	}
 	if store.kind != inFile && store.locationKnown {

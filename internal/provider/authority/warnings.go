@@ -31,9 +31,9 @@ const (
 	// Provider processes cannot see each other's claims, so a rename across provider instances
 	// is not refused.
 	ifRenamed = "A rename needs a moved block, which prevents this deletion."
-	// An old pin passes throughout the overlap, so nothing else asks for this step before the retirement.
-	movePin = " If you intended this change, any pin and the playbooks' authority.json must then name the " +
-		"new fingerprint."
+	// An old pin passes throughout the overlap, so nothing else asks for this step in time.
+	movePin = " If you intended this change, any pin and the playbooks' authority.json must " +
+		"then name the new fingerprint."
 )
 
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
@@ -106,13 +106,13 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"accepts the successor and writes nothing.", w.Fingerprint, w.Other) + movePin
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
-			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still uses the "+
-			"predecessor: %s", w.Fingerprint, w.Other, situation.RetiredEarly)
+			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still "+
+			"uses the predecessor: %s", w.Fingerprint, w.Other, situation.RetiredEarly)
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
-			"predecessor %s again. Applying puts the predecessor back in trust_bundle_pem, and a controller "+
-			"that adopts trusts the predecessor again. If its key has leaked, neither is safe. Unless you "+
-			"brought the predecessor back on purpose, repair the store: %s",
+			"predecessor %s again. Applying puts the predecessor back in trust_bundle_pem, and a "+
+			"controller that adopts trusts the predecessor again. If its key has leaked, neither is "+
+			"safe. Unless you brought the predecessor back on purpose, repair the store: %s",
 			w.Fingerprint, w.Other, situation.FollowRotation)
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
@@ -378,9 +378,10 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 		diags.Append(documentKept(m, result.Kept, err))
 	}
 	if result.Spent != nil && err == nil {
-		diags.AddWarning("Remove the used consent", fmt.Sprintf("Remove %s, and apply again, so that the "+
-			"next plan is empty. Only the state records that the consent is spent, so a lost state would "+
-			"let the consent work again.", result.Spent.Attribute))
+		diags.AddWarning("Remove the used consent",
+			fmt.Sprintf("Remove %s, and apply again, so that the "+
+				"next plan is empty. Only the state records that the consent is spent, so a lost state would "+
+				"let the consent work again.", result.Spent.Attribute))
 	}
 	return diags
 }
@@ -402,7 +403,8 @@ func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
 		More: "To undo the replacement", Section: wireshare.GetReplacedBack,
 	}
 	if kept.Dropped.Current == "" {
-		summary, message.More = "Previous authority was kept", "If a node still needs the dropped authority"
+		summary = "Previous authority was kept"
+		message.More = "If a node still needs the dropped authority"
 		message.Finding = fmt.Sprintf("%s dropped the previous authority from %s. The old document is "+
 			"kept. It holds the dropped private key, and a private key that is still in use.",
 			subject, m.store())

@@ -7,7 +7,7 @@ import "cmp"
 // sentence must be true at both times.
 const (
 	protectNewKey = "After the apply, back up the new key, and pin it unless you rotate on a schedule."
-	// A secret manager may supply keys_wo permanently, and the provider cannot tell that from a backup.
+	// A secret manager may supply keys_wo permanently, which looks the same as a backup.
 	withdrawBackup = "If keys_wo holds a backup, stop supplying the backup after the apply, and " +
 		"delete any decrypted file. A leftover keys_wo gives its key to every instance that is " +
 		"created or rotated."
