@@ -147,6 +147,7 @@ func runKilled(
 		"GORACE=atexit_sleep_ms=0", "BILLET_TEST_STATE_DIR="+h.stateDir, "BILLET_TEST_STORE="+h.path,
 		"BILLET_TEST_RENAMES="+strconv.FormatBool(h.renames),
 		"BILLET_TEST_MINT="+strconv.FormatBool(s.MintIfAbsent),
+		"BILLET_TEST_PRIOR_PREVIOUS="+s.PriorLocalPrevious,
 		"BILLET_TEST_ALLOW_LOCAL="+s.AllowReplacingLocal,
 		"BILLET_TEST_ALLOW_PUBLISHED="+s.AllowReplacingPublished)
 	var out bytes.Buffer
@@ -178,6 +179,7 @@ func TestChildProcess_KillsItselfDuringPublish(t *testing.T) {
 	count := 0
 	must(t, h.apply(context.Background(), wireshare.Settings{
 		MintIfAbsent:            truth("BILLET_TEST_MINT"),
+		PriorLocalPrevious:      os.Getenv("BILLET_TEST_PRIOR_PREVIOUS"),
 		AllowReplacingLocal:     os.Getenv("BILLET_TEST_ALLOW_LOCAL"),
 		AllowReplacingPublished: os.Getenv("BILLET_TEST_ALLOW_PUBLISHED"),
 	}, func(name string) error {

@@ -34,7 +34,7 @@ func TestAccConsent_ApplyPrintsTheStepsThatEndWithAnEmptyPlan(t *testing.T) {
 	s, f, dir := harness.Published(t, "")
 	old, _ := f.Rotate(dir)
 	s.Configure(f.Config(dir, fmt.Sprintf("allow_replacing_published = %q", old)))
-	harness.Wants(t, s.Apply(0), "authority.json, must then name", "Remove allow_replacing_published, and apply again")
+	harness.Wants(t, s.Apply(0), "authority.json must then name", "Remove allow_replacing_published, and apply again")
 	s.Configure(f.Config(dir, ""))
 	harness.WantsNot(t, s.Apply(0), "Remove the used consent")
 	s.Plan(harness.Empty)

@@ -26,7 +26,7 @@ func TestAccWireAuthority_DamagedHostAdoptsFromAWholeStore(t *testing.T) {
 	// An interrupted adoption by later billet leaves only the current pair.
 	f.Retire(dir)
 	prepare(t, os.Remove(marker))
-	harness.Wants(t, s.Plan(harness.Refused), "The store holds a whole copy",
+	harness.Wants(t, s.Plan(harness.Refused), "This host lacks the store's previous authority", "has not leaked",
 		"into authority-created")
 	prepare(t, os.Rename(ca, ca+".partial"), os.WriteFile(marker, []byte(wirecerttest.Deployment+"\n"), 0o600))
 	s.Apply(0)

@@ -55,7 +55,7 @@ func TestAccWireAuthority_RenameKeepsFingerprintOfLostAuthority(t *testing.T) {
 func TestAccDeletionWarning_OffersAMovedBlock(t *testing.T) {
 	t.Parallel()
 	s, _, _ := harness.Published(t, `deletion_policy = "delete_published"`)
-	harness.Wants(t, s.Plan(harness.Changes, "-destroy"), "will be deleted", "If this is a rename, add a moved block")
+	harness.Wants(t, s.Plan(harness.Changes, "-destroy"), "will be deleted", "A rename needs a moved block")
 }
 
 // A rename across provider processes can delete the store at any moment of the new resource's apply.

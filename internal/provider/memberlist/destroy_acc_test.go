@@ -179,7 +179,7 @@ func TestAccMemberlistSecret_RefusesPolicyChangeDuringReplacement(t *testing.T) 
 	before := w.Secret()
 	s.Configure(moved)
 	harness.Wants(t, s.Plan(harness.Refused), "New deletion_policy is not applied yet",
-		"Nothing was written", "right workspace", `earlier apply of deletion_policy = "retain" alone`)
+		"Nothing was written", "right workspace", `first apply deletion_policy = "retain" alone`)
 	s.Configure(w.Config(retain))
 	s.Apply(0)
 	s.Configure(moved)

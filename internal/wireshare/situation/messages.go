@@ -245,7 +245,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case Overtaken:
 		return advice.Message{
-			Finding: "This empty store lacks the last published authority. " + written + checkStore,
+			Finding: "The empty store lacks the last published authority. " + written + checkStore,
 			First: say("If " + i.nodesUse(known.earlier, lastPublished) + ", publish from a host that holds " +
 				known.earlier.pick(phrase{"it.", "both."})),
 			Second: step("If the store is right, and "+i.everyNodeUses(known.host, hostsAuthority)+", "+use, keepHost),
@@ -439,7 +439,7 @@ func (r Run) checkStore() string {
 	case r.History == Confirmed:
 		return " The store's name, region and account are unchanged."
 	case r.History == Changed:
-		return " This is not the last apply's store. Check the workspace and " + r.stores[r.Medium] + "."
+		return " This is not the last apply's store. Check " + r.stores[r.Medium] + ", and the workspace."
 	case r.History == SameName && r.Medium == File:
 		return " Check the store's mount."
 	case r.History == SameName:
