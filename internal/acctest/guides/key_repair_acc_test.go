@@ -210,7 +210,7 @@ func TestAccKeyRepair_FinishesDestroyOfAStateWithAnOutput(t *testing.T) {
 	}
 }
 
-func TestAccKeyRepair_DestroyOfARetainedSecretCanSkipTheFirstStep(t *testing.T) {
+func TestAccKeyRepair_DestroyRetainsSecretEvenIfTheFirstStepIsSkipped(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	s := harness.NewSession(t, w.Config(""))

@@ -123,8 +123,8 @@ func (f facts) message() diag.Diagnostic {
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
 			First: option{Text: "If someone rotated this cluster's key and moved the pin, give keys_wo " +
 				"your newest backup for this instance only, keep the pin, and set:", Line: giveUp},
-			Second: option{Text: "If the pin is wrong, give keys_wo a backup of the state's key, and set:",
-				Line: pinLine(f.stateKey)},
+			Second: option{Text: "If the pin is wrong, give keys_wo a backup of the state's key for this " +
+				"instance only, and set:", Line: pinLine(f.stateKey)},
 			Section: newerKeySection})
 	case pinOlderThanState:
 		return f.refuseKey(advice.Message{
@@ -132,7 +132,7 @@ func (f facts) message() diag.Diagnostic {
 			First: option{Text: "If agents still use the state's key, give keys_wo its backup for this " +
 				"instance only, and set:", Line: pinLine(f.stateKey)},
 			Second: option{Text: "Only if someone has since made the pinned key the primary key, give " +
-				"keys_wo its backup, keep the pin, and set:", Line: giveUp},
+				"keys_wo its backup for this instance only, keep the pin, and set:", Line: giveUp},
 			Section: restoreSection})
 	case newClusterOrLoss:
 		return f.refuseKey(advice.Message{

@@ -222,6 +222,29 @@ func withheld(r *wireshare.Refusal, run situation.Run, message advice.Message) s
 	return ""
 }
 
+func TestExplain_ReissuedCertificateAsksAboutAPreviousAuthorityThatWouldChange(t *testing.T) {
+	const (
+		none   = "certificate, set:"
+		unused = "certificate, if no node still uses the retired authority, set:"
+		secret = "certificate, if the retired authority has not leaked, set:"
+	)
+	for _, test := range []struct {
+		host, store         content
+		keepHost, keepStore string
+	}{
+		{"N", "N", none, none}, {"NK", "NK", none, none}, {"N", "NK", unused, secret}, {"NK", "N", secret, unused},
+	} {
+		s := system{tool: planOnHost}
+		o := wireshare.Observation{Local: s.side(test.host), Published: s.side(test.store)}
+		o.Local.Info.CertificateSHA256 = "reissued"
+		_, err := wireshare.Decide(o, "", wireshare.Settings{}, time.Time{})
+		message := situation.Explain(err.(*wireshare.Refusal), s.describe())
+		if !strings.HasSuffix(message.First.Text, test.keepHost) || !strings.HasSuffix(message.Second.Text, test.keepStore) {
+			t.Errorf("want %+v:\n%s", test, message)
+		}
+	}
+}
+
 func TestExplain_GivesTheControllerNoWindowsPath(t *testing.T) {
 	const replaced = "--state-dir /var/lib/billet/server --store file=/STORE/PATH/ON/THE/CONTROLLER"
 	_, err := wireshare.Decide(wireshare.Observation{Local: wireshare.Side{State: wireshare.NoHost},
