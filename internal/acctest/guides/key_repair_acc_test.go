@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -194,6 +197,67 @@ func TestAccKeyRepair_EndsPinnedAndBackedUpWithAnEmptyPlan(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAccKeyRepair_FinishesAStoppedApply(t *testing.T) {
+	t.Parallel()
+	// Each cause arises around a saved plan, and returns the command that removes the cause.
+	for name, cause := range map[string]func(r *keyRepair) string{
+		"missing namespace": func(r *keyRepair) string {
+			failOn(r.T, os.Remove(r.Path("terraform.tfstate")))
+			r.env.Namespace += "-missing"
+			r.arguments["keys_wo"] = fmt.Sprintf("[%q]", harness.KeyLine("a"))
+			r.configure()
+			r.Plan(harness.Changes)
+			return "kubectl create namespace kube-system"
+		},
+		"a colleague rotates after the plan": func(r *keyRepair) string {
+			delete(r.arguments, "primary_key_fingerprint")
+			r.arguments["labels"], r.wanted = `{ team = "network" }`, "b"
+			r.configure()
+			r.Plan(harness.Changes)
+			r.env.Put(harness.KeyLine("b") + harness.KeyLine("a"))
+			return "true"
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			const heading = "If an apply stops"
+			r := newKeyRepair(t)
+			fix := cause(r)
+			section := printed.Parse(r.ApplySaved(harness.Refused)).Section(t)
+			harness.Wants(t, section.Text, heading)
+			r.shell(0, section.Find("Run `(.+?)`")+" && "+fix)
+			r.follow(heading)
+			if _, live := gossipKeys(t, r.env); live[0] != harness.Fingerprint(r.wanted) {
+				t.Errorf("the primary key is %s, want key %q", live[0], r.wanted)
+			}
+		})
+	}
+}
+
+// The test cluster has no garbage collector, so the test checks for the finalizer that tells the
+// collector to keep the Secret, and then removes the owner reference itself.
+func TestAccKeyRepair_DeletesTheOwnerAndKeepsTheSecret(t *testing.T) {
+	t.Parallel()
+	r, page := newKeyRepair(t), manual.Guide(t, "key-repair").Section("If a controller owns the Secret")
+	owners := r.env.Cluster.Admin.CoreV1().ConfigMaps(r.env.Namespace)
+	owner, err := owners.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "gossip"}}, metav1.CreateOptions{})
+	failOn(t, err)
+	secret := r.env.Put("garbled")
+	secret.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap"))}
+	r.env.Update(secret)
+
+	named := printed.Parse(r.Plan(harness.Refused)).Fact(t, "Owner")
+	r.shell(0, strings.Replace(strings.TrimSpace(page.CodeWith("kubectl")), "KIND/NAME", named, 1)+" --wait=false")
+	owner, err = owners.Get(t.Context(), owner.Name, metav1.GetOptions{})
+	if err != nil || !slices.Contains(owner.Finalizers, metav1.FinalizerOrphanDependents) {
+		t.Fatalf("the garbage collector would delete the Secret: %v", err)
+	}
+	secret = r.env.Secret()
+	secret.OwnerReferences = nil
+	r.env.Update(secret)
+	harness.WantsNot(t, r.Plan(harness.Refused), named)
 }
 
 func TestAccKeyRepair_FinishesDestroyOfAStateWithAnOutput(t *testing.T) {
