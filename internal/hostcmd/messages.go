@@ -25,7 +25,8 @@ const (
 		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
 		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
-		"even if the parameter had its own key. To keep a parameter's key, pass --kms-key-id. The " +
+		"even if the parameter had its own key. Runner hosts may then be able to read the private key. " +
+		"To keep a parameter's key, pass --kms-key-id. The " +
 		"key could not be looked up, because ssm:DescribeParameters was denied."
 )
 

@@ -116,7 +116,8 @@ version that keeps the old document.`,
 			{name: "kms-key-id", value: "KEY",
 				help: "The KMS key of the parameter or the secret. An existing secret with a\n" +
 					"different key is refused. Default for a parameter: its current key if\n" +
-					"the role has ssm:DescribeParameters, otherwise it may be alias/aws/ssm."},
+					"the role has ssm:DescribeParameters, otherwise it may be alias/aws/ssm.\n" +
+					"Under that key, runner hosts may be able to read the private key."},
 			timeoutFlag, jsonFlag,
 		},
 		exitStatuses: `  0  The store holds this host's authority, whether or not anything changed.
