@@ -228,6 +228,24 @@ func TestAccAuthorityRestore_InstallsOnlyIntactBackupOfAcceptedAuthority(t *test
 	}
 }
 
+func TestAccAuthorityRestore_GetsAReplacedAuthorityBack(t *testing.T) {
+	t.Parallel()
+	c, page := harness.NewCloud(t), manual.Guide(t, "ca-repair").Section("Get a replaced authority back")
+	m := newBackupMachine(t, c, newRecipient(t), t.TempDir())
+	_, m.fingerprint = c.Publisher()
+	m.paste(0, backUpScript(t, inFile))
+	failOn(t, os.MkdirAll(m.stateDir("HOST"), 0o700))
+	unused := c.Mint(m.stateDir("HOST"), wirecerttest.Options{})
+
+	restore := restoreStep(t, "gpg --decrypt")
+	m.paste(1, restore)
+	withConsent := strings.Replace(page.Find("write `(adopt .+?)`"), "UNUSED", unused, 1)
+	harness.Wants(t, m.paste(0, strings.Replace(restore, "adopt", withConsent, 1)), "Moved aside")
+	if got := c.Local(m.stateDir("HOST")); got != m.fingerprint {
+		t.Errorf("the host holds %s, want %s", got, m.fingerprint)
+	}
+}
+
 func TestAccAuthorityRestore_ConvertsBackupOfLines(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "jq", "openssl")

@@ -46,7 +46,7 @@ func (m guideMove) block(t *testing.T, text string) string {
 		block = regexp.MustCompile(` --region NEW_REGION|\|\s+grep -F '.*NEW_REGION"'`).ReplaceAllString(block, "")
 	}
 	return strings.NewReplacer("--store NEW_STORE", "--store "+paste.Quote(m.newStore), "NEW_STORE", m.newStore,
-		"NEW_REGION", m.newRegion, "OLD_REGION", m.oldRegion).Replace(block)
+		"NEW_REGION", m.newRegion, "OLD_REGION", m.oldRegion, "KEY_ARN", "alias/own").Replace(block)
 }
 
 // pageBlock returns the only block under a page's heading that contains text.
@@ -210,7 +210,7 @@ func TestAccStoresGuide_RotationFollowsMovedStore(t *testing.T) {
 	setExampleStore(d.Session, fillIn(move.block(t, "store = "), d.id))
 	// The publish was skipped.
 	harness.Wants(t, d.run(1, move.block(t, "terraform apply")), "Published authority is missing")
-	d.run(0, move.block(t, " publish "))
+	d.run(0, strings.TrimSpace(move.block(t, " publish "))+" --kms-key-id alias/own")
 	d.play(runner, harness.Changes, moveBlock(t, "--check")) // the apply was skipped
 	harness.Wants(t, d.run(1, move.block(t, "delete-secret")), notMoved)
 	harness.Wants(t, d.run(0, move.block(t, "terraform apply")), `"ssm_parameter=/billet/`+d.id+`"`)

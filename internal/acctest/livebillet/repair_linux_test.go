@@ -153,6 +153,19 @@ func TestDamagedStore_StatusShowsWhatToPublish(t *testing.T) {
 	}
 }
 
+// "Adopt again" has the reader check the store from the damaged controller, before billet is stopped.
+func TestDamagedHost_StatusShowsWhatTheStoreHolds(t *testing.T) {
+	t.Parallel()
+	for _, damage := range []string{"rm -r ca", "rm -r ./*", ": >ca/ca.key", "echo x >ca/ca.crt", "rm ca/ca-previous.key"} {
+		forEachRotation(t, damage, func(p pair) {
+			p.take(pair.publishOnA, pair.adoptOnB)
+			p.run(p.b, "cd /var/lib/billet/server && "+damage)
+			harness.Wants(p.t, p.wantFailure(p.b, "authority status"), "Published: "+p.values["NEW"], p.values["OLD"])
+			harness.WantsNot(p.t, p.wantFailure(p.b, "rm STORE_FILE; authority status"), "Published: SHA256")
+		})
+	}
+}
+
 func TestEarlierVersion_IsRestoredOnlyWithBothFingerprints(t *testing.T) {
 	t.Parallel()
 	forEachRotation(t, "the retirement's copy", func(p pair) {
