@@ -110,7 +110,7 @@ resource "billet_wire_authority" "this" {
 		defer w.write("deleted", "")
 		return x.Forward()
 	}})
-	harness.Wants(t, w.run(0, "plan"), "will be deleted", "If this is a rename, add a moved block")
+	harness.Wants(t, w.run(0, "plan"), "will be deleted", "A rename needs a moved block")
 	harness.Wants(t, w.run(1, "apply", "-auto-approve"), "#a-lost-store")
 	if c.PublishedDocument(store) != "" {
 		t.Fatal("the parameter was not deleted, or was written again")
