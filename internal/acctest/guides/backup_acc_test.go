@@ -259,6 +259,7 @@ func TestAccAuthorityRestore_AdoptsBackupWhateverTheControllerHolds(t *testing.T
 			keys := strings.Fields(m.paste(0, checksums))
 			defer harness.Untouched(t, c.Store)()
 
+			harness.Wants(t, m.paste(0, page.CodeWith("gpg")), m.fingerprint)
 			aside := "systemctl() { true; }\n" + strings.Replace(page.CodeWith("mktemp"), "DEPLOYMENT_ID", m.id, 1)
 			m.paste(0, "ssh HOST "+paste.Quote(aside+"test -s authority-created"))
 			restore := restoreStep(t, "gpg --decrypt")

@@ -153,6 +153,18 @@ func TestDamagedStore_StatusShowsWhatToPublish(t *testing.T) {
 	}
 }
 
+func TestReplacedAuthority_ComesBackFromItsSavedDirectory(t *testing.T) {
+	t.Parallel()
+	for name, damage := range map[string]string{"ca exists": "true", "ca is lost": "rm -r ca"} {
+		forEachRotation(t, name, func(p pair) {
+			p.take(pair.publishOnA, pair.adoptOnB)
+			p.values["SAVED"] = p.find(`(ca\.superseded-.+)`, p.run(p.b, "cd /var/lib/billet/server && "+damage+" && ls"))
+			p.run(p.b, guideBlock(p.t, "Get a replaced authority back", "SAVED"))
+			harness.Wants(p.t, p.wantFailure(p.b, "authority status"), "This host: "+p.values["OLD"])
+		})
+	}
+}
+
 // "Adopt again" has the reader check the store from the damaged controller, before billet is stopped.
 func TestDamagedHost_StatusShowsWhatTheStoreHolds(t *testing.T) {
 	t.Parallel()
