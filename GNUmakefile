@@ -151,8 +151,10 @@ lint-python: ## ruff and mypy
 	else $(call unavailable,ruff); fi
 	@if mypy=$$($(PROVIDE) mypy); then "$$mypy"; else $(call unavailable,mypy); fi
 
-lint: build-for-checks lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, known vulnerabilities and licences
-	linter=$$($(PROVIDE) actionlint) && "$$linter"
+lint: build-for-checks lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, go vet for macOS, known vulnerabilities and licences
+	linter=$$($(PROVIDE) actionlint) && shellcheck=$$($(PROVIDE) shellcheck) && \
+		"$$linter" -shellcheck "$$shellcheck" -pyflakes ""
+	GOOS=darwin go vet ./...
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt
 

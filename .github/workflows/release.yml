@@ -23,6 +23,7 @@ jobs:
       # GoReleaser, syft and ansible-core come from conda-forge.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: { micromamba-version: 2.9.0-0, init-shell: none }
+      - run: tools/pinned-ansible.sh "$RUNNER_TEMP/ansible" >>"$GITHUB_PATH"
       - run: tools/goreleaser/release.sh
       - name: Sign the checksums
         env:

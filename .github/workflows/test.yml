@@ -1,4 +1,5 @@
 # Each action is pinned to the commit of the version beside it.
+# Each job may take at least twice as long as it takes on two local cores.
 name: test
 on:
   push:
@@ -16,7 +17,7 @@ jobs:
       matrix:
         terraform: [1.11.4, 1.15.5]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 150
     steps:
       - &checkout
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -27,17 +28,20 @@ jobs:
       - &micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: { micromamba-version: 2.9.0-0, init-shell: none }
+      - &ansible
+        run: tools/pinned-ansible.sh "$RUNNER_TEMP/ansible" >>"$GITHUB_PATH"
       - uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
         with: { terraform_version: "${{ matrix.terraform }}", terraform_wrapper: false }
       - run: make test
   # The job above skips the tests that need root or a namespace. Here a missing prerequisite fails.
   no-skips:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     steps:
       - *checkout
       - *go
       - *micromamba
+      - *ansible
       # Some tests switch to the user nobody, who must reach the programs in the checkout.
       - run: chmod o+x "$HOME"
       - run: sudo apt-get update && sudo apt-get install -y bindfs zsh
@@ -53,7 +57,7 @@ jobs:
           - { cli: tofu, name: opentofu }
           - { cli: ansible-playbook, name: ansible-core }
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     steps:
       - *checkout
       - *go
@@ -79,7 +83,7 @@ jobs:
           PATH="$prefix/bin:$PATH" make test-playbooks
   lint:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - *checkout
       - *go
@@ -87,35 +91,38 @@ jobs:
       - run: make lint
   compat:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 180
     steps:
       # The released collections come from the history.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { fetch-depth: 0 }
       - *go
       - *micromamba
+      - *ansible
       - run: make test-compat
   tofu:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 240
     steps:
       - *checkout
       - *go
       - *micromamba
+      - *ansible
       - run: make test-cli CLI=opentofu
   # Runs all packages under the race detector, with new and longer random sequences of operations.
   race:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 240
     steps:
       - *checkout
       - *go
       - *micromamba
+      - *ansible
       - run: RAPID_SEED=0 RAPID_CHECKS=100 make test RACED=internal
   # The simulation must find each fault that is planted in a copy of the provider.
   planted-faults:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 240
     steps:
       - *checkout
       - *go
@@ -128,7 +135,7 @@ jobs:
       matrix:
         os: [macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - *checkout
       - *go
@@ -147,4 +154,4 @@ jobs:
       - *checkout
       - *go
       - run: go -C tools/vuln build -o "$RUNNER_TEMP/govulncheck" golang.org/x/vuln/cmd/govulncheck
-      - run: $RUNNER_TEMP/govulncheck .
+      - run: '"$RUNNER_TEMP/govulncheck" .'

@@ -15,6 +15,7 @@ var table = map[string]program{
 		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),
 	"actionlint": tool("actionlint", "1.7.12", conda("actionlint"),
 		goInstall("github.com/rhysd/actionlint/cmd/actionlint")),
+	"shellcheck": tool("shellcheck", "0.11.0", conda("shellcheck")),
 	"goreleaser": tool("goreleaser", "2.11.2", conda("goreleaser"),
 		goInstall("github.com/goreleaser/goreleaser/v2")),
 	"syft": tool("syft", "1.44.0", conda("syft"), goInstall("github.com/anchore/syft/cmd/syft")),
@@ -25,11 +26,8 @@ var table = map[string]program{
 	"terraform-provider-random":     peer("random", "3.9.0"),
 	"terraform-provider-time":       peer("time", "0.14.0"),
 
-	"ansible-core": {
-		version: "2.20.3", path: "bin/ansible-playbook", own: anyOnPath,
-		routes: []route{conda("ansible-core"), pip("ansible-core")},
-		remedy: "put ansible-playbook on PATH",
-	},
+	"ansible-core":        ansibleCore(anyOnPath),
+	"ansible-core-pinned": ansibleCore(nil),
 	// The oldest version that the collection supports, which does not run on the newest Python.
 	"ansible-core-oldest": {
 		version: "2.16.3", path: "bin/ansible-playbook",
@@ -72,6 +70,12 @@ var table = map[string]program{
 }
 
 var mypyLibraries = []string{"cryptography==50.0.2", "types-pyyaml==6.0.12.20260815"}
+
+func ansibleCore(own func(context.Context, program) string) program {
+	return program{version: "2.20.3", path: "bin/ansible-playbook", own: own,
+		routes: []route{conda("ansible-core"), pip("ansible-core")},
+		remedy: "put ansible-playbook on PATH"}
+}
 
 // tool is a single executable.
 func tool(executable, version string, routes ...route) program {

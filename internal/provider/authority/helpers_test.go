@@ -1,6 +1,7 @@
 package authority_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -30,4 +31,17 @@ func wantDestroyAdvice(t *testing.T, refusal string) {
 		guide, _, _ := strings.Cut(string(printed.Parse(refusal).Link), ".md")
 		harness.Wants(t, manual.Guide(t, guide).Text, "#if-the-run-was-a-destroy")
 	}
+}
+
+func prepare(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// storesGuide returns the only block of the stores guide that contains text, with the region filled in.
+func storesGuide(t *testing.T, text string) string {
+	t.Helper()
+	return strings.ReplaceAll(manual.Guide(t, "stores").CodeWith(text), "REGION", harness.TestRegion)
 }

@@ -30,13 +30,6 @@ func awkwardFleet(t *testing.T) (f *harness.Fleet, dir string) {
 	return f, filepath.Join(root, "two words")
 }
 
-func prepare(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func runInShell(t *testing.T, script string) {
 	t.Helper()
 	shell := exec.CommandContext(t.Context(), "sh", "-ec", script)

@@ -76,12 +76,6 @@ func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 // inOtherRegion begins a script whose commands must name the store's region themselves.
 const inOtherRegion = "export AWS_REGION=us-east-2 AWS_DEFAULT_REGION=us-east-2\n"
 
-// storesGuide returns the only block of the stores guide that contains text, with the region filled in.
-func storesGuide(t *testing.T, text string) string {
-	t.Helper()
-	return strings.ReplaceAll(manual.Guide(t, "stores").CodeWith(text), "REGION", harness.TestRegion)
-}
-
 // earlierVersion describes a version of the cloud's store that must hold only the given authority.
 func earlierVersion(c *harness.Cloud, kind, version, fingerprint string) manual.EarlierVersion {
 	v := manual.EarlierVersion{Kind: kind, Name: c.Store, Region: harness.TestRegion,
