@@ -56,3 +56,17 @@ func TestStatus_ExitsWith2IfBilletCannotUseAFile(t *testing.T) {
 	defaulted.Path, defaulted.SysProcAttr = cmd.Path, cmd.SysProcAttr
 	harness.Wants(t, exitsWith(t, 1, defaulted), "the ID cannot be read", "permission denied")
 }
+
+func TestAdopt_HeadlineNamesADirectoryThatItCannotWrite(t *testing.T) {
+	programs.RequireRoot(t)
+	f, public := harness.NewFleet(t), t.TempDir()
+	f.Publisher()
+	h := &hosts{t: t, store: "file=-", stdin: document(t, f)}
+	cmd := h.command("adopt", public)
+	shellIn(t, public, "install -m 755 "+paste.Quote(cmd.Path)+" provider; chmod 755 . ..")
+	cmd.Path = filepath.Join(public, "provider")
+	cmd.Env = append(cmd.Env, wirecert.HostRootVariable+"="+public)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: billetID, Gid: billetID}}
+	harness.Wants(t, exitsWith(t, 1, cmd),
+		"Error: "+public+": the directory is not writable: permission denied: run as the user who owns it")
+}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
@@ -77,7 +78,12 @@ func (c *invocation) explain(r *report, err error) {
 		return
 	}
 	r.Error = errorText(err)
-	if errors.As(err, new(*wireshare.Refusal)) && !timedOut(err) && !errors.Is(err, context.Canceled) {
+	refusal, refused := errors.AsType[*wireshare.Refusal](err)
+	switch {
+	case !refused, timedOut(err), errors.Is(err, context.Canceled):
+	case errors.Is(refusal.Err, wirecert.ErrLock), errors.Is(refusal.Err, wirecert.ErrObstacle):
+		r.Error = refusal.Detail // names the path and the cause, which the reason does not
+	default:
 		r.Error, r.refused = c.refusalText("", err, r), true
 	}
 }

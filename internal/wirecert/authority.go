@@ -1,6 +1,7 @@
 package wirecert
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/hex"
@@ -73,7 +74,9 @@ func CheckFiles(
 	if err := CheckDeployment(deployment); err != nil {
 		return nil, err
 	}
-	if err := checkComplete(files, place); err != nil {
+	err := cmp.Or(checkNames(files), checkNamesDeployment(place(CertificateName), files[CertificateName]),
+		checkComplete(files, place))
+	if err != nil {
 		return nil, err
 	}
 	current, err := checkPair(files, KeyName, CertificateName, deployment, place)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"crypto/ecdsa"
 	"crypto/x509"
+	"encoding/pem"
+	"slices"
 	"strings"
 )
 
@@ -22,6 +24,21 @@ func parseCertificate(place string, data []byte) (*x509.Certificate, error) {
 		return nil, &FileError{Place: place, Err: ErrPEM, Detail: "it is a damaged certificate"}
 	}
 	return cert, nil
+}
+
+// checkNamesDeployment refuses a CA that billet cannot have minted. Such a CA fails many other checks,
+// whose remedies would not help, so this check comes first, and accepts a chain or text around the PEM.
+func checkNamesDeployment(place string, data []byte) error {
+	block, _ := pem.Decode(data)
+	if block == nil {
+		return nil
+	}
+	isDeployment := func(organization string) bool { return CheckDeployment(organization) == nil }
+	if cert, err := x509.ParseCertificate(block.Bytes); err == nil &&
+		!slices.ContainsFunc(cert.Subject.Organization, isDeployment) {
+		return &FileError{Place: place, Err: ErrOwnCA, Detail: "the subject's organization is no deployment ID"}
+	}
+	return nil
 }
 
 // checkAuthority refuses a certificate that is not the authority of the deployment.

@@ -10,9 +10,8 @@ import (
 // plainName matches a file name that is safe to print: each part is too short to hold a key.
 var plainName = regexp.MustCompile(`^[\w-]{0,20}(\.[\w-]{1,10}){0,2}$`)
 
-// checkComplete refuses an incomplete authority and names the missing file. Filling the gap could
-// pair a key with the certificate of a different authority.
-func checkComplete(files Files, place func(string) string) error {
+// checkNames refuses a file that a newer writer has added.
+func checkNames(files Files) error {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		if !allowed(name) {
 			shown := "the name is not shown, because it is not a plain file name"
@@ -22,6 +21,12 @@ func checkComplete(files Files, place func(string) string) error {
 			return &FileError{Place: "the published files", Err: ErrUnknownFile, Detail: shown}
 		}
 	}
+	return nil
+}
+
+// checkComplete refuses an incomplete authority and names the missing file. Filling the gap could
+// pair a key with the certificate of a different authority.
+func checkComplete(files Files, place func(string) string) error {
 	if err := checkBoth(files, KeyName, CertificateName, place); err != nil {
 		return err
 	}

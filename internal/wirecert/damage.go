@@ -21,7 +21,8 @@ func (e *DamageError) Unwrap() error { return e.cause }
 
 // Damage is what a damaged host still has. Terraform's private state stores it.
 type Damage struct {
-	// Current and Previous are the fingerprints of each pair's files that can still be parsed.
+	// Current lists the fingerprints still legible in ca.crt and ca.key; Previous does so for the
+	// previous pair.
 	Current  []string `json:"current,omitempty"`
 	Previous []string `json:"previous,omitempty"`
 	// NoMarker means that no marker file names the deployment.
@@ -45,6 +46,8 @@ const (
 	ConvertKey Step = "convert_key"
 	// RestartRotation moves aside a previous pair that only repeats the current pair.
 	RestartRotation Step = "restart_rotation"
+	// RemoveOwnCA takes a CA that billet cannot use out of the state directory.
+	RemoveOwnCA Step = "remove_own_ca"
 )
 
 func newDamageError(cause *FileError, files Files, deployment string) *DamageError {
@@ -60,6 +63,8 @@ func newDamageError(cause *FileError, files Files, deployment string) *DamageErr
 	switch {
 	case errors.Is(cause, ErrNoMarker):
 		damage.Repair = RestoreMarker
+	case errors.Is(cause, ErrOwnCA) && len(readable) < 2: // otherwise only the certificate was overwritten
+		damage.Repair = RemoveOwnCA
 	case cause.Repair != NoStep:
 		damage.Repair = cause.Repair
 	case len(readable) == 0:

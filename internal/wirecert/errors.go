@@ -20,6 +20,8 @@ var (
 	ErrKeyMismatch = errors.New("the private key does not match its certificate")
 	// ErrNotAuthority says that a certificate is not a node-wire authority.
 	ErrNotAuthority = errors.New("it is not a node-wire authority")
+	// ErrOwnCA says that a certificate names no deployment, so billet cannot have minted it.
+	ErrOwnCA = errors.New("this is not a billet authority")
 	// ErrNotSelfSigned says that a certificate has a different issuer or an invalid signature.
 	ErrNotSelfSigned = errors.New("it is not self-signed")
 	// ErrDeployment says that something belongs to another deployment, or that a deployment id is

@@ -144,10 +144,22 @@ func eitherCertificate(o Observation, prior string, s Settings) []step {
 	if pp == "" && lp != "" {
 		steps[1].fingerprint = lp
 	}
-	if o.Published.Info.NotBefore.After(o.Local.Info.NotBefore) {
-		slices.Reverse(steps) // offer the step that keeps the newer certificate first
+	// Offer the newer certificate first, unless the nodes of the older certificate cannot use it.
+	reissue := o.Reissue()
+	if reissue.Published.After(reissue.Local) != reissue.Renamed {
+		slices.Reverse(steps)
 	}
 	return steps
+}
+
+// Reissue compares the sides' certificates for the same key. If both keys were reissued, a changed
+// subject matters most.
+func (o Observation) Reissue() wirecert.Reissue {
+	all := wirecert.FindReissues(o.Local.Info, o.Published.Info)
+	if len(all) == 0 {
+		return wirecert.Reissue{Local: o.Local.Info.NotBefore, Published: o.Published.Info.NotBefore}
+	}
+	return all[max(0, slices.IndexFunc(all, func(r wirecert.Reissue) bool { return r.Renamed }))]
 }
 
 // isAhead reports whether the local authority provably replaced the published authority: the host
@@ -196,18 +208,4 @@ func refuse(o Observation, r *Refusal) (Decision, error) {
 	r.LocalPrevious, r.PublishedPrevious = o.Local.Info.PreviousFingerprint, o.Published.Info.PreviousFingerprint
 	r.Observed = o
 	return Decision{}, r
-}
-
-// sourceSide returns the side whose authority the decision keeps.
-func sourceSide(o Observation, d Decision) Side {
-	if o.Local.State == NoHost {
-		return o.Published
-	}
-	switch d.Action {
-	case ActionPublish, ActionHold:
-		return o.Local
-	case ActionAdopt:
-		return o.Published
-	}
-	return Side{}
 }

@@ -60,7 +60,7 @@ func wrongDirectory(o Observation) *Refusal {
 // refuseExpired refuses to publish or adopt an expired authority. If both sides already hold the
 // expired authority, Decide only warns.
 func refuseExpired(o Observation, d Decision, now time.Time) error {
-	side := sourceSide(o, d)
+	side := o.Source(d.Action)
 	if d.Action == ActionHold || side.State != Whole || !expired(side, now) {
 		return nil
 	}
@@ -176,9 +176,10 @@ func chooseSame(o Observation, prior string, s Settings, given consents) (Decisi
 		return refuse(o, &Refusal{Err: ErrPreviousDiffer})
 	case reissued(local, published):
 		// Both certificates have the same fingerprint, so the message tells them apart by date.
+		reissue := o.Reissue()
 		return given.decide(o, &Refusal{Err: ErrReissued, Detail: fmt.Sprintf(
 			"this host's certificate is valid from %s, the published certificate from %s",
-			local.NotBefore.Format(time.RFC3339), published.NotBefore.Format(time.RFC3339))},
+			reissue.Local.Format(time.RFC3339), reissue.Published.Format(time.RFC3339))},
 			eitherCertificate(o, prior, s)...)
 	case lp == pp:
 		return Decision{Action: ActionHold, Fingerprint: local.Fingerprint}, nil

@@ -53,10 +53,14 @@ type VersionKeeper interface {
 
 // droppedBy returns the published authorities that next holds in neither role. A retirement counts
 // too: billet has deleted the retired key on the hosts, so the store may have the last copy of a key
-// that nodes still need.
+// that nodes still need. So does a certificate with a changed subject, which those nodes cannot use.
 func droppedBy(next, published wirecert.Info) Dropped {
+	held := map[string]bool{next.Fingerprint: true, next.PreviousFingerprint: true}
+	for _, reissue := range wirecert.FindReissues(next, published) {
+		held[reissue.Fingerprint] = !reissue.Renamed
+	}
 	unlessHeld := func(fingerprint string) string {
-		if fingerprint == next.Fingerprint || fingerprint == next.PreviousFingerprint {
+		if held[fingerprint] {
 			return ""
 		}
 		return fingerprint

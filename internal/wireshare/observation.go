@@ -99,6 +99,17 @@ func (o Observation) InUse() Side {
 	return o.Local
 }
 
+// Source returns the side whose authority the action keeps. A mint has no source.
+func (o Observation) Source(action Action) Side {
+	switch {
+	case o.Local.State == NoHost, action == ActionAdopt:
+		return o.Published
+	case action == ActionPublish, action == ActionHold:
+		return o.Local
+	}
+	return Side{}
+}
+
 // Empty reports whether each observed side was read and holds no authority.
 func (o Observation) Empty() bool {
 	return o.InUse().State == Absent && o.Published.State == Absent

@@ -81,7 +81,7 @@ func (c Command) Compare(o Observation, now time.Time) error {
 
 // Decide implements Request.
 func (c Command) Decide(direction Action, o Observation, now time.Time) (Decision, error) {
-	source, adopts := sourceSide(o, Decision{Action: direction}), direction == ActionAdopt
+	source, adopts := o.Source(direction), direction == ActionAdopt
 	expected := c.Expected == "" || c.Expected == source.Info.Fingerprint ||
 		!adopts && c.Expected == Predecessor(source.Info)
 	fillsStore := !adopts && source.State == Whole && o.Published.State == Absent

@@ -37,7 +37,7 @@ func (r *Reviewed) matchesAfter(o Observation, d Decision) bool {
 	if over := cmp.Or(d.ReplacesLocal, d.ReplacesPublished); over != "" && over != r.After.Replaced {
 		return false
 	}
-	info := sourceSide(o, d).Info
+	info := o.Source(d.Action).Info
 	return info.PreviousFingerprint == r.After.Previous && info.CertificatePEM == r.After.CertificatePEM
 }
 
@@ -85,7 +85,7 @@ func alreadyDone(r *Reviewed, o Observation) bool {
 	if r.Observation == nil || r.Action == ActionMint {
 		return true
 	}
-	return view(sourceSide(*r.Observation, Decision{Action: r.Action})) == view(o.Local)
+	return view(r.Observation.Source(r.Action)) == view(o.Local)
 }
 
 // restedOnStaleRead reports whether the previous round decided from an outdated read: that read showed the

@@ -132,7 +132,7 @@ func previousExpired(i wirecert.Info, now time.Time) bool {
 // observationWarnings returns the warnings about the observed state, which a refusal carries too.
 func observationWarnings(o Observation, d Decision, now time.Time) []Warning {
 	var list []Warning
-	if side := sourceSide(o, d); side.State == Whole {
+	if side := o.Source(d.Action); side.State == Whole {
 		list = append(list, validity(side, now)...)
 	}
 	if names := removable(o.Local); len(names) > 0 {
@@ -179,7 +179,7 @@ func replacementWarnings(o Observation, d Decision) []Warning {
 		if side.goes == "" {
 			continue
 		}
-		kept, previous := sourceSide(o, d).Info.PreviousFingerprint, side.was.Info.PreviousFingerprint
+		kept, previous := o.Source(d.Action).Info.PreviousFingerprint, side.was.Info.PreviousFingerprint
 		if previous == kept || previous == d.Fingerprint {
 			previous = "" // the previous authority is kept
 		}

@@ -117,9 +117,9 @@ func (m *model) setDecidedValues(
 	accepted := types.StringValue(decision.Fingerprint)
 	changed := t.newStore || !accepted.Equal(m.Fingerprint)
 	m.Fingerprint = accepted
+	m.setCertificates(observed.Source(decision.Action))
 	switch {
 	case observed.Local.State == wireshare.NoHost:
-		m.setCertificates(observed.Published)
 		changed = changed || decision.Action == wireshare.ActionAdopt
 	case decision.Action == wireshare.ActionPublish:
 		m.PublishedFingerprint = m.LocalFingerprint
@@ -129,7 +129,6 @@ func (m *model) setDecidedValues(
 	case decision.Action == wireshare.ActionAdopt:
 		m.LocalFingerprint = m.PublishedFingerprint
 		m.LocalPreviousFingerprint = m.PublishedPreviousFingerprint
-		m.setCertificates(observed.Published)
 		changed = true
 	}
 	if changed {

@@ -2,6 +2,7 @@ package authority
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/terraform-plugin-framework-timeouts/resource/timeouts"
@@ -108,13 +109,28 @@ func (m *model) observe(observed wireshare.Observation) {
 	}
 	switch {
 	case observed.Local.State == wireshare.NoHost && !m.CertificatePEM.IsNull():
-		// In store-only mode, keep the accepted certificates. A refresh then never passes a foreign
-		// certificate to other resources, and the plan shows a retirement as an update.
-	case observed.Local.State == wireshare.Whole:
+		// In store-only mode, keep the accepted certificates, so that the plan shows a rotation or a
+		// retirement as an update.
+	case m.trusts(observed.Local):
 		m.setCertificates(observed.Local)
-	case observed.Published.State == wireshare.Whole:
+	case m.trusts(observed.Published):
 		m.setCertificates(observed.Published)
 	}
+}
+
+// trusts reports whether a read may take the side's certificates. Readers of the state trust those
+// certificates, and -refresh-only saves a read without the plan's checks.
+func (m *model) trusts(side wireshare.Side) bool {
+	accepted, info := attrs.Fingerprint(m.Fingerprint), side.Info
+	switch {
+	case side.State != wireshare.Whole:
+		return false
+	case accepted == "", accepted == info.PreviousFingerprint:
+		return true
+	}
+	previous := strings.TrimPrefix(info.TrustBundlePEM, info.CertificatePEM)
+	return accepted == info.Fingerprint &&
+		(m.TrustBundlePEM.IsNull() || strings.Contains(m.TrustBundlePEM.ValueString(), previous))
 }
 
 // setCertificates sets the attributes that describe the side's certificates.

@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
@@ -144,6 +145,8 @@ func (r *refusalRecord) recordWithHost() {
 	r.plan(situation.RetiredIsBack, same, sideAbsent, sideWith(oldPrint, otherPrint))
 	r.plan(situation.PreviousDiffer, same, sideRotating, sideWith(newPrint, otherPrint))
 	r.plan(situation.Reissued, same, sideOld, reissued)
+	original, renamed := r.withRenamedCertificates(sideOld, reissued)
+	r.plan(situation.Reissued, same, original, renamed)
 	r.plan(situation.UnacceptedOnlyOnHost, same, sideOther, sideAbsent)
 	r.plan(situation.BothLost, same, sideAbsent, sideAbsent)
 	r.plan(situation.BothLostInNewStore, moved, lost, sideAbsent)
@@ -157,6 +160,17 @@ func (r *refusalRecord) recordWithHost() {
 	r.terraform(situation.Overtaken, moved, refusalOf(
 		wireshare.Observation{Local: sideOld, Published: sideAbsent, Earlier: successor.Info}, oldPrint,
 		wireshare.Settings{AllowReplacingPublished: newPrint, Used: spent}))
+}
+
+// withRenamedCertificates gives the sides two certificates of one key, with different subjects.
+func (r *refusalRecord) withRenamedCertificates(a, b wireshare.Side) (_, _ wireshare.Side) {
+	first, err := wirecerttest.NewPair(wirecerttest.Options{NotBefore: a.Info.NotBefore})
+	second, secondErr := wirecerttest.NewPair(wirecerttest.Options{NotBefore: b.Info.NotBefore, Key: first.Key, Units: []string{"ops"}})
+	if err := errors.Join(err, secondErr); err != nil {
+		r.t.Fatal(err)
+	}
+	a.Info.TrustBundlePEM, b.Info.TrustBundlePEM = string(first.CertificatePEM), string(second.CertificatePEM)
+	return a, b
 }
 
 func (r *refusalRecord) recordDamage() {
@@ -174,6 +188,9 @@ func (r *refusalRecord) recordDamage() {
 	r.plan(situation.DamagedBeforeRetirement, same, noMarker, sideRetired)
 	r.plan(situation.DamagedBeforeRotation, same, noKey, sideWith(otherPrint, newPrint))
 	r.plan(situation.DamagedWithoutCopy, same, noKey, sideOld)
+	ownCA := damaged(wirecert.RemoveOwnCA, "ca/ca.crt: "+wirecert.ErrOwnCA.Error())
+	ownCA.Damage.NoMarker = true
+	r.plan(situation.OwnCA, change{planned: state}, ownCA, sideAbsent)
 	for _, host := range []wireshare.Side{noMarker,
 		damaged(wirecert.RestorePair, "ca/ca.key: "+wirecert.ErrKeyMismatch.Error()),
 		damaged(wirecert.ConvertKey, "ca/ca.key: "+wirecert.ErrKeyFormat.Error()),

@@ -188,15 +188,17 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: FollowRotation,
 		}
 	case Reissued:
-		newer := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
-		older := step("To keep the published certificate"+i.ifPreviousMayChange(known.store)+", "+use, keepStore)
-		if i.store.Info.NotBefore.After(i.host.Info.NotBefore) {
-			newer, older = older, newer
+		first := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
+		second := step("To keep the published certificate"+i.ifPreviousMayChange(known.store)+", "+use, keepStore)
+		if i.Consents[0].Attribute == wireshare.AllowReplacingLocal {
+			first, second = second, first
 		}
-		return advice.Message{
-			Finding: "A certificate was reissued: " + i.Detail + ". " + written,
-			First:   newer, Second: older, Section: FollowRotation,
+		finding := "A certificate was reissued: " + i.Detail + ". "
+		if i.Observed.Reissue().Renamed {
+			finding = "The subjects' bytes differ, so each node works only with the certificate under which it " +
+				"was issued. The older certificate comes first. "
 		}
+		return advice.Message{Finding: finding + written, First: first, Second: second, Section: twoCertificates}
 
 	case StoreLost:
 		return advice.Message{
@@ -380,6 +382,12 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   i.repairInPlace(),
 			More:    "Without a backup, and for other cases", Section: damagedHost,
 		}
+	case OwnCA:
+		return advice.Message{
+			Finding: i.cause() + "billet works only with an authority that billet or this provider has minted. " + written,
+			First:   say("Check " + dir + ". If the directory is right, move ca/ out of the directory, and try again."),
+			Section: "ca-repair.md#if-a-read-or-write-fails",
+		}
 	case StoreDamaged:
 		return advice.Message{
 			Finding: i.cause() + written + checkStore,
@@ -493,7 +501,7 @@ func (i incident) repairInPlace() advice.Option {
 		return say("Save a copy of ca/ before you convert the key.")
 	case wirecert.RestartRotation:
 		return say("Save a copy of ca/. Then move ca-previous.key and ca-previous.crt aside, and rotate again.")
-	case wirecert.RestorePair:
+	case wirecert.RestorePair, wirecert.RemoveOwnCA:
 		return say("Save a copy of ca/. Then restore the key and its certificate from the same backup or controller.")
 	default:
 		return say("Save a copy of ca/. Then restore only the damaged file, from a backup or controller with the " +

@@ -62,6 +62,11 @@ func (known holdings) all() []holding {
 	return []holding{known.host, known.store, known.expected, known.earlier}
 }
 
+// knows reports whether any place holds or expects the authority.
+func (known holdings) knows(authority string) bool {
+	return slices.ContainsFunc(known.all(), func(h holding) bool { return h.has(authority) })
+}
+
 // splitsRotation reports whether keeping one holding gives up an authority of the same rotation. A few
 // nodes cannot settle that choice, because the nodes renew over months.
 func (known holdings) splitsRotation(kept holding) bool {

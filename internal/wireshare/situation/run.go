@@ -119,6 +119,10 @@ func (i incident) facts() []advice.Fact {
 		add("Last published", earlier.Fingerprint)
 		add("Last previous", earlier.PreviousFingerprint)
 	}
+	if reissue := i.Observed.Reissue(); reissue.Renamed {
+		add("Host's certificate", "valid from "+reissue.Local.Format(time.RFC3339))
+		add("Store's certificate", "valid from "+reissue.Published.Format(time.RFC3339))
+	}
 	add("Retired", i.retired()...)
 	for _, used := range i.Used {
 		add("Spent consent", used.Attribute, "used or superseded on "+used.Last.Format(time.DateOnly))

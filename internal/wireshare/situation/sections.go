@@ -19,6 +19,7 @@ const (
 	FollowRotation  advice.Section = "ca-repair.md#follow-a-rotation"
 	rolledBack      advice.Section = "ca-repair.md#the-store-was-rolled-back"
 	retiredIsBack   advice.Section = "ca-repair.md#if-a-retired-authority-is-back-in-the-store"
+	twoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
 	RetiredEarly    advice.Section = "ca-repair.md#an-authority-was-retired-too-early"
 	lostStore       advice.Section = "ca-repair.md#a-lost-store"
 	deletedSecret   advice.Section = "ca-repair.md#a-deleted-secret"

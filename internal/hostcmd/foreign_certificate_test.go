@@ -1,0 +1,66 @@
+package hostcmd_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+// OpenSSL encodes a name as UTF8String, and Go encodes the same name as PrintableString.
+func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument(t *testing.T) {
+	programs.Require(t, "openssl")
+	for _, pair := range []string{"ca", "ca-previous"} {
+		t.Run(pair, func(t *testing.T) {
+			f := harness.NewFleet(t)
+			dir, _ := f.Publisher()
+			_, current := f.Rotate(dir)
+			h := &hosts{t: t, store: "file=" + f.Store}
+			h.run(changed, "publish", dir)
+			before := document(t, f)
+			shellIn(t, dir, "openssl req -x509 -new -config /dev/null -key ca/"+pair+".key -out ca/"+pair+".crt -days 999 "+
+				"-subj '/O="+wirecerttest.Deployment+"/CN=billet node wire CA' "+
+				"-addext basicConstraints=critical,CA:TRUE,pathlen:0")
+
+			message := exitsWith(t, 2, h.command("status", dir))
+			harness.Wants(t, message, "each node works only with the certificate under which it was issued")
+			if command, _ := consentFlags(t, message); command != "adopt" {
+				t.Errorf("the first option does not keep the store's older certificate:\n%s", message)
+			}
+			var report struct {
+				Replaced struct{ Copy string }
+				Dropped  struct{ Copy string } `json:"dropped_previous"`
+			}
+			must(t, json.Unmarshal([]byte(h.run(changed, "publish", dir, "--allow-replacing-published", current)), &report))
+			if kept, err := os.ReadFile(report.Replaced.Copy + report.Dropped.Copy); string(kept) != string(before) {
+				t.Errorf("the replaced document was not kept: %v", err)
+			}
+		})
+	}
+}
+
+func TestOwnCA_IsNamedInTheFirstError(t *testing.T) {
+	programs.Require(t, "openssl")
+	const request = "openssl req -x509 -nodes -config /dev/null -keyout ca/ca.key -out ca/ca.crt "
+	const p256 = request + "-newkey ec -pkeyopt ec_paramgen_curve:P-256 "
+	for name, script := range map[string]string{
+		"RSA":             request + "-newkey rsa:2048 -subj /O=Example/CN=Root",
+		"no organization": p256 + "-subj /CN=Root",
+		"a chain":         p256 + "-subj /O=Example/CN=Root; cat ca/ca.crt ca/ca.crt >chain; mv chain ca/ca.crt",
+		"no key":          p256 + "-subj /O=Example/CN=Root; rm ca/ca.key",
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			shellIn(t, dir, "mkdir ca; "+script)
+			h := &hosts{t: t, store: "file=" + filepath.Join(t.TempDir(), "ca.json")}
+			message := h.run(failed, "publish", dir)
+			harness.Wants(t, message, "this is not a billet authority", "move ca/ out of the directory")
+			harness.WantsNot(t, message, "authority-created")
+			harness.WantsNot(t, message, "backup")
+		})
+	}
+}
