@@ -207,6 +207,26 @@ func TestDecodeDocument_RefusesInvalidDocuments(t *testing.T) {
 	}
 }
 
+func TestDecodeDocument_TellsACutFromBrokenSyntax(t *testing.T) {
+	valid := swap("{", `{"hosts":["a"],`)(string(encode(t, newAuthority(t, wirecerttest.Options{}, nil))))
+	cases := map[string]string{
+		strings.ReplaceAll(valid, `"`, ""):  "it is not valid JSON",
+		strings.ReplaceAll(valid, `"`, "'"): "it is not valid JSON",
+		swap(`"SHA256`, "SHA256")(valid):    "it is not valid JSON",
+		valid[1:]:                           "a JSON object was expected",
+		field("deployment", 1)(valid):       "a field is not a string",
+	}
+	for end := 1; end < len(valid); end++ {
+		cases[valid[:end]], cases[valid[:end]+"\r\n"] = "it ends early", "it ends early"
+	}
+	for body, want := range cases {
+		if _, err := wireshare.DecodeDocument([]byte(body), deployment); !errors.Is(err, wireshare.ErrDocument) ||
+			!strings.HasSuffix(err.Error(), want) {
+			t.Fatalf("%d bytes: got %v, want %q", len(body), err, want)
+		}
+	}
+}
+
 // noContent fails if the text holds a part of a private key of the authority, or of the key files
 // in more.
 func noContent(t *testing.T, text string, a *wirecert.Authority, more ...[]byte) {

@@ -66,7 +66,8 @@ func parseFields(body []byte) (wireDocument, error) {
 		return wireDocument{}, malformed("it is not UTF-8")
 	}
 	var doc wireDocument
-	dec := json.NewDecoder(bytes.NewReader(body))
+	// A line break after a cut would otherwise count as a syntax error.
+	dec := json.NewDecoder(bytes.NewReader(bytes.TrimRight(body, " \t\r\n")))
 	seen, err := parseObject(dec, func(key string) error {
 		switch key {
 		case "deployment":
@@ -82,8 +83,8 @@ func parseFields(body []byte) (wireDocument, error) {
 			return malformed("a field name is not in lower case")
 		}
 		// billet ignores unknown fields and updates itself, so a newer billet may add a field.
-		if dec.Decode(new(json.RawMessage)) != nil {
-			return malformed("it is not valid JSON")
+		if err := dec.Decode(new(json.RawMessage)); err != nil {
+			return notJSON(err)
 		}
 		return nil
 	})
@@ -116,7 +117,9 @@ func parseFiles(dec *json.Decoder, doc *wireDocument) error {
 // parseObject reads an object, calls value for every key, refuses a key that comes twice, and
 // returns the keys.
 func parseObject(dec *json.Decoder, value func(key string) error) (map[string]bool, error) {
-	if token, err := dec.Token(); err != nil || token != json.Delim('{') {
+	if token, err := dec.Token(); err != nil {
+		return nil, notJSON(err)
+	} else if token != json.Delim('{') {
 		return nil, malformed("a JSON object was expected")
 	}
 	seen := map[string]bool{}
@@ -124,7 +127,7 @@ func parseObject(dec *json.Decoder, value func(key string) error) (map[string]bo
 		token, err := dec.Token()
 		key, ok := token.(string)
 		if err != nil || !ok {
-			return nil, malformed("it is not valid JSON")
+			return nil, notJSON(err)
 		}
 		if seen[key] {
 			return nil, malformed("a key appears twice")
@@ -135,19 +138,30 @@ func parseObject(dec *json.Decoder, value func(key string) error) (map[string]bo
 		}
 	}
 	if token, err := dec.Token(); err != nil || token != json.Delim('}') {
-		return nil, malformed("it is not valid JSON")
+		return nil, notJSON(err)
 	}
 	return seen, nil
 }
 
 func parseString(dec *json.Decoder, into *string) error {
 	token, err := dec.Token()
+	if err != nil {
+		return notJSON(err)
+	}
 	text, ok := token.(string)
-	if err != nil || !ok {
+	if !ok {
 		return malformed("a field is not a string")
 	}
 	*into = text
 	return nil
+}
+
+// notJSON describes an error of the decoder without its text.
+func notJSON(err error) error {
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return malformed("it ends early")
+	}
+	return malformed("it is not valid JSON")
 }
 
 func malformed(detail string) error { return fmt.Errorf("%w: %s", ErrDocument, detail) }
