@@ -4,8 +4,8 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strings"
 )
 
@@ -23,36 +23,29 @@ func fingerprint(cert *x509.Certificate) string {
 func ParseFingerprint(text string) (string, error) {
 	s := strings.TrimSpace(text)
 	rest, ok := strings.CutPrefix(s, fingerprintPrefix)
-	if !ok {
-		return "", fmt.Errorf("%w: %s", ErrFingerprint, explainPrefix(s))
-	}
-	if isHexSum(rest) {
-		return "", fmt.Errorf("%w: this is the hexadecimal form; use the base64 form, "+
-			"SHA256: and 43 characters", ErrFingerprint)
-	}
 	sum, err := base64.RawStdEncoding.Strict().DecodeString(rest)
-	if err != nil || len(sum) != sha256.Size || strings.ContainsAny(rest, "\r\n") {
-		return "", fmt.Errorf("%w: after SHA256: there must be 43 characters of standard base64 "+
-			"without padding", ErrFingerprint)
+	if !ok || err != nil || len(sum) != sha256.Size || strings.ContainsAny(rest, "\r\n") {
+		return "", fmt.Errorf("%w: %s", ErrFingerprint, fingerprintProblem(s))
 	}
 	return s, nil
 }
 
-func explainPrefix(s string) string {
+// hexHash matches a SHA-1 or SHA-256 hash as openssl, sha256sum and browsers print it.
+var hexHash = regexp.MustCompile(`([[:xdigit:]]{2}[: ]?){20}`)
+
+func fingerprintProblem(s string) string {
 	switch {
 	case s == "":
 		return "it is empty"
-	case isHexSum(s):
-		return "this is the hexadecimal form; use the base64 form, SHA256: and 43 characters"
-	case len(s) >= len(fingerprintPrefix) &&
-		strings.EqualFold(s[:len(fingerprintPrefix)], fingerprintPrefix):
+	case hexHash.MatchString(s):
+		// In base64, a certificate's hash would pass for the fingerprint of a different authority.
+		return "it is hexadecimal, like the certificate hash from openssl x509 -fingerprint. Do not " +
+			"convert it: a fingerprint covers only a gossip key or a CA's public key. The status " +
+			"command prints a CA's fingerprint"
+	case strings.HasPrefix(s, fingerprintPrefix):
+		return "after SHA256: there must be 43 characters of standard base64 without padding"
+	case strings.HasPrefix(strings.ToUpper(s), fingerprintPrefix):
 		return "the prefix is SHA256: in capital letters"
 	}
 	return "the prefix SHA256: is missing"
-}
-
-// isHexSum recognises a SHA-256 sum in hexadecimal, with or without colons.
-func isHexSum(s string) bool {
-	b, err := hex.DecodeString(strings.ReplaceAll(s, ":", ""))
-	return err == nil && len(b) == sha256.Size
 }

@@ -34,7 +34,11 @@ func TestParseFingerprint_ExplainsInvalidInput(t *testing.T) {
 	for i := 0; i < len(sumHex); i += 2 {
 		colons = append(colons, sumHex[i:i+2])
 	}
+	const certificateHash = "public key. The status command prints"
 	for text, says := range map[string]string{
+		"sha256 Fingerprint=" + strings.ToUpper(strings.Join(colons, ":")): certificateHash,
+		"SHA1 Fingerprint=" + strings.Join(colons[:20], ":"):               certificateHash,
+		strings.Join(colons, " "):                                          certificateHash, sumHex + "  ca.crt": certificateHash,
 		"": "empty", rest: "prefix SHA256: is missing", sumHex: "hexadecimal",
 		strings.ToUpper(strings.Join(colons, ":")): "hexadecimal",
 		"SHA256:" + sumHex:                         "hexadecimal", "sha256:" + rest: "capital",

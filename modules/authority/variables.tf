@@ -28,7 +28,7 @@ variable "fingerprint" {
   # An empty string is refused, so that an unset CI variable cannot remove the pin.
   validation {
     condition     = var.fingerprint == null || can(regex("^SHA256:[A-Za-z0-9+/]{43}$", trimspace(var.fingerprint)))
-    error_message = "The fingerprint must be \"SHA256:\" and 43 characters of base64 without padding, as in authority.json. Leave the argument out only if the authority does not exist yet."
+    error_message = "The fingerprint must be \"SHA256:\" and 43 characters of base64 without padding, as in authority.json. The fingerprint covers the CA's public key and not its certificate, and the status command prints it. Leave the argument out only if the authority does not exist yet."
   }
 }
 
