@@ -37,7 +37,8 @@ func TestGolden_ValidatorMessagesAreUnchanged(t *testing.T) {
 	validate("billet_memberlist_secret", `"namespace": "a.b"`, `"name": "Keys"`, `"hold_for": "30"`,
 		`"deletion_policy": "keep"`, `"primary_key_fingerprint": "abc"`, `"promote_key": "SHA256:abc"`,
 		`"allow_replacing_key": "`+harness.Fingerprint("a")+`#0"`, `"labels": {"team": null}`,
-		`"annotations": {"/team": "a"}`, `"timeouts": {"create": "-1m"}`)
+		`"annotations": {"/team": "a"}`, `"timeouts": {"create": "-1m"}`,
+		`"labels": {"org:cost-center": "a"}`, `"annotations": {"q83vEjRWeJq83vEjRWeJq83vEjRWeJq8": null}`)
 	const store = `"deployment": "0123456789abcdef0123456789abcdef", "store": `
 	const file = `{"file": {"path": "/mnt/ca.json"}}`
 	validate("billet_wire_authority", `"deployment": "prod", "store": `+file, store+`{}`,

@@ -9,11 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 	"github.com/billetdev/terraform-provider-billet/internal/pathname"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
@@ -83,10 +86,19 @@ func (nullValidator) ValidateMap(
 ) {
 	for name, value := range req.ConfigValue.Elements() {
 		if value.IsNull() {
-			resp.Diagnostics.AddAttributeError(req.Path.AtMapKey(name), "Invalid value",
-				"The value is null. Remove the entry.")
+			resp.Diagnostics.Append(InvalidEntry(req.Path, name, "is null. Remove the entry."))
 		}
 	}
+}
+
+// InvalidEntry returns the error for an entry of a map. problem continues the sentence. The error
+// has no attribute path, because Terraform would quote the line, which may hold a pasted key.
+func InvalidEntry(attribute path.Path, name, problem string) diag.Diagnostic {
+	entry := attribute.AtMapKey(name).String()
+	if redact.Name(name) != name {
+		entry = "An entry of " + attribute.String() + ", whose name is long or looks like a key,"
+	}
+	return diag.NewErrorDiagnostic("Invalid value", entry+" "+problem)
 }
 
 func Duration() validator.String {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hashicorp/terraform-plugin-framework/attr"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
 	"github.com/hashicorp/terraform-plugin-framework/types"
@@ -39,6 +40,28 @@ func TestFingerprintValidators_RefuseWithoutQuotingValue(t *testing.T) {
 		IsConsent().ValidateString(t.Context(), validator.StringRequest{ConfigValue: types.StringValue(value)}, &resp)
 		if resp.Diagnostics.HasError() {
 			t.Errorf("%s: %v", value, resp.Diagnostics)
+		}
+	}
+}
+
+func TestNoNulls_NamesTheAttributeAndOnlyAHarmlessEntry(t *testing.T) {
+	const key = "q83vEjRWeJq83vEjRWeJqw=="
+	for name, want := range map[string]string{
+		"org:cost-center": `aws.default_tags["org:cost-center"] is null`, key: "An entry of aws.default_tags,",
+	} {
+		var resp validator.MapResponse
+		NoNulls()[0].ValidateMap(t.Context(), validator.MapRequest{
+			Path:        path.Root("aws").AtName("default_tags"),
+			ConfigValue: types.MapValueMust(types.StringType, map[string]attr.Value{name: types.StringNull()}),
+		}, &resp)
+		if len(resp.Diagnostics) != 1 {
+			t.Fatalf("%s: %v", name, resp.Diagnostics)
+		}
+		if detail := resp.Diagnostics[0].Detail(); !strings.HasPrefix(detail, want) || leaktest.Shows(detail, key) {
+			t.Errorf("got %q, want %q", detail, want)
+		}
+		if _, attached := resp.Diagnostics[0].(interface{ Path() path.Path }); attached {
+			t.Errorf("%s: Terraform would quote the line", name)
 		}
 	}
 }

@@ -211,13 +211,8 @@ func (v metadataValidator) ValidateMap(
 			problems = append(problems, validation.IsValidLabelValue(text.ValueString())...)
 		}
 		if len(problems) > 0 {
-			// With an attribute path, Terraform would quote the line, which may hold a pasted key.
-			which := "An element of " + req.Path.String()
-			if len(validation.IsQualifiedName(checked)) == 0 {
-				which = req.Path.AtMapKey(name).String()
-			}
-			resp.Diagnostics.AddError("Invalid value", which+" is not valid in Kubernetes: "+
-				strings.Join(problems, "; "))
+			resp.Diagnostics.Append(attrs.InvalidEntry(req.Path, name,
+				"is not valid in Kubernetes: "+strings.Join(problems, "; ")))
 		}
 	}
 }

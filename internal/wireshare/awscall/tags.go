@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/aws/smithy-go"
+
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
 // namedTagLimit keeps a message on one screen.
@@ -28,7 +30,7 @@ func TagRemedy(keys []string) string {
 	const rule = ", in tags or default_tags: use only letters, digits, spaces and _.:/=+-@ in keys and values"
 	var named []string
 	for _, key := range keys[:min(len(keys), namedTagLimit)] {
-		named = append(named, strconv.Quote(key))
+		named = append(named, strconv.Quote(redact.Name(key)))
 	}
 	switch list := strings.Join(named, ", "); {
 	case len(keys) == 0:

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 )
 
@@ -112,11 +113,11 @@ func Validate(tags map[string]string) error {
 	for key, value := range tags {
 		if key == "" || utf8.RuneCountInString(key) > keyLimit ||
 			utf8.RuneCountInString(value) > valueLimit {
-			return awscall.InvalidSetting("tags", fmt.Sprintf("the tag %q is too long or has no name", key),
+			return awscall.InvalidSetting("tags", fmt.Sprintf("the tag %q is too long or has no name", redact.Name(key)),
 				"A key has 1 to 128 characters and a value at most 256")
 		}
 		if isReserved(key) {
-			return awscall.InvalidSetting("tags", fmt.Sprintf("the tag %q is reserved", key),
+			return awscall.InvalidSetting("tags", fmt.Sprintf("the tag %q is reserved", redact.Name(key)),
 				"Tags that begin with aws: are reserved for AWS")
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
 )
@@ -87,7 +88,7 @@ func (c Config) CheckTags(applied map[string]string) error {
 	tags := c.AllTags()
 	if keys := awstags.Suspects(applied, tags); len(keys) > 0 {
 		return awscall.InvalidSetting("tags",
-			fmt.Sprintf("the tag %q has a character that Parameter Store does not allow", keys[0]),
+			fmt.Sprintf("the tag %q has a character that Parameter Store does not allow", redact.Name(keys[0])),
 			"Keys and values are made of letters, digits, spaces and _.:/=+-@")
 	}
 	return awstags.Validate(tags)

@@ -2,6 +2,7 @@ package parameterstore
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -68,4 +69,18 @@ func FuzzPrefixes(f *testing.F) {
 			t.Errorf("%q was taken", prefix)
 		}
 	})
+}
+
+func TestTagErrors_DoNotQuoteAKeyThatWasPastedAsAName(t *testing.T) {
+	const key = "q83vEjRWeJq83vEjRWeJqw=="
+	check := func(name, value string) string {
+		return fmt.Sprint(Config{Tags: map[string]string{name: value}}.CheckTags(nil))
+	}
+	for _, text := range []string{
+		check(key, "R&D"), check(key, strings.Repeat("x", 257)), check("aws:"+key, ""), awscall.TagRemedy([]string{key}),
+	} {
+		if !strings.Contains(text, `the tag "(redacted)"`) || strings.Contains(text, key) {
+			t.Error(text)
+		}
+	}
 }
