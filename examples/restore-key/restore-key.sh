@@ -97,7 +97,7 @@ has_string_data() {
 explain_form() {
     local keys text=$1 manifest="kind\"?[[:space:]]*:[[:space:]]*[\"']?Secret"
     if [[ $text != *[![:space:]]* ]]; then
-        echo "The backup is empty, as it is after gpg has failed. Check gpg's error, and decrypt the backup again."
+        echo "The backup is empty. If it comes from a variable or a CI secret, check that the variable or secret is set. If gpg has failed, check gpg's error, and decrypt the backup again."
     elif [[ $text == $'\xef\xbb\xbf'* || $text == $'\xff\xfe'* || $text == $'\xfe\xff'* ]]; then
         echo 'The backup begins with a byte order mark. Save it as UTF-8 without a BOM.'
     elif [[ $text =~ $manifest ]] && has_string_data "$text"; then

@@ -102,8 +102,9 @@ func (f backupForm) remedy() advice.Option {
 	const file = `file("` + backupFile + `")`
 	switch f {
 	case emptyForm:
-		return advice.Option{Text: "The value is empty, as a backup is after gpg has failed to " +
-			"decrypt it. Check gpg's error, and decrypt the backup again where the private key is."}
+		return advice.Option{Text: "The value is empty. If it comes from a variable or a CI secret, " +
+			"check that the variable or secret is set for this run. If it comes from a backup, check " +
+			"gpg's error, and decrypt the backup again where the private key is."}
 	case manifestForm:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys encoded in " +
 			"data.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
