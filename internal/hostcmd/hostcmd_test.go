@@ -87,6 +87,14 @@ func TestStatus_RedactsSecretsInStoreErrors(t *testing.T) {
 	}
 }
 
+func TestStatus_FailedCallNamesTheCustomEndpoint(t *testing.T) {
+	for _, body := range []string{"<Error><Code>BadRequest</Code></Error>", `{"__type":"AccessDeniedException"}`} {
+		h := faultyStore(t, harness.Body(400, "application/json", body))
+		host := strings.TrimPrefix(h.env[0], "AWS_ENDPOINT_URL=http://")
+		harness.Wants(t, h.run(failed, "status", t.TempDir()), "endpoint "+host+" (set in AWS_ENDPOINT_URL)")
+	}
+}
+
 func TestStatus_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 	f := harness.NewFleet(t)
 	dir, _ := f.Publisher()

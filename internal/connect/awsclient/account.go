@@ -151,7 +151,7 @@ func (o *opening) identify(ctx context.Context, cfg aws.Config) (string, error) 
 // middleware returns the steps of every call, including the SDK's own calls for credentials.
 func (o *opening) middleware() []func(*middleware.Stack) error {
 	return []func(*middleware.Stack) error{
-		o.addUserAgent, o.addWaits, o.addRegistration, o.addTrace, addPlainBody,
+		o.addUserAgent, o.addWaits, o.addRegistration, o.addTrace, o.addEndpointSource, addPlainBody,
 	}
 }
 

@@ -21,7 +21,8 @@ type CallError struct {
 	// the store. Both are empty if the service did not respond.
 	Code, Message string
 
-	err error
+	endpoint string
+	err      error
 }
 
 func (e *CallError) Error() string { return e.err.Error() }
@@ -32,6 +33,9 @@ func (e *CallError) ErrorCode() string { return e.Code }
 
 // ErrorMessage implements smithy.APIError.
 func (e *CallError) ErrorMessage() string { return e.Message }
+
+// EndpointPrefix returns the text that precedes Code and Message if a custom endpoint sent them.
+func (e *CallError) EndpointPrefix() string { return e.endpoint }
 
 // ErrorFault implements smithy.APIError.
 func (e *CallError) ErrorFault() smithy.ErrorFault { return smithy.FaultUnknown }
@@ -118,6 +122,7 @@ func newCallError(redacted error) *CallError {
 		failed.Message = credentials.Problem
 	} else if response, ok := errors.AsType[smithy.APIError](redacted); ok {
 		failed.Code, failed.Message = response.ErrorCode(), response.ErrorMessage()
+		failed.endpoint = endpointPrefix(redacted)
 	}
 	return failed
 }

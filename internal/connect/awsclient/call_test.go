@@ -104,7 +104,8 @@ func TestRedactError_KeepsTypesAndLeavesNoSecretInTheChain(t *testing.T) {
 	const secret = "Zk3vQ8mTx1Wp9rLc2yHd"
 	err := redactError(redact.New(secret), fmt.Errorf("sending %s: %w", secret, errors.Join(
 		context.Canceled, errors.New(secret), &smithy.GenericAPIError{Code: "X", Message: secret},
-		&EndpointError{Host: secret, Allowed: []string{secret}}, &WaitError{For: secret},
+		&EndpointError{Host: secret, Allowed: []string{secret}, sources: secret},
+		&customEndpointError{secret, &WaitError{For: secret}},
 		setting.Errors{{Problem: secret, Cause: errors.New(secret)}})))
 	var check func(error)
 	check = func(err error) {

@@ -1,6 +1,8 @@
 package awsclient
 
 import (
+	"slices"
+
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/sts"
 
@@ -15,17 +17,22 @@ func (o *opening) resolveEndpoints(cfg aws.Config) (map[string]string, error) {
 		address := service.attribute(o.settings.Endpoints)
 		if address == "" {
 			address = aws.ToString(service.configured(cfg))
-			if _, found := setting.ParseAddress(address); address != "" && found.Found() {
-				return nil, &setting.Error{
-					Attribute: "endpoints." + service.name,
-					Variable:  o.firstSet(service.variable, "AWS_ENDPOINT_URL"),
-					Problem:   found.Problem, Remedy: found.Remedy,
-				}
+		}
+		if address == "" {
+			continue
+		}
+		parsed, found := setting.ParseAddress(address) // Validate has already checked an attribute
+		if found.Found() {
+			return nil, &setting.Error{
+				Attribute: "endpoints." + service.name,
+				Variable:  o.firstSet(service.variable, "AWS_ENDPOINT_URL"),
+				Problem:   found.Problem, Remedy: found.Remedy,
 			}
 		}
-		if address != "" {
-			addresses[service.name] = address
-			o.guard.allow(address)
+		addresses[service.name] = address
+		o.guard.allow(address)
+		if source := o.endpointSource(service.id, parsed); !slices.Contains(o.guard.sources, source) {
+			o.guard.sources = append(o.guard.sources, source)
 		}
 	}
 	if !o.guard.active() {

@@ -55,7 +55,7 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 	cause, err := causeOf(ctx, err), redactError(o.redactor, err)
 	text := err.Error()
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
-		text = timeout.Error() + ". Check the network and proxy settings"
+		text = endpointPrefix(err) + timeout.Error() + ". Check the network and proxy settings"
 	} else if cause == failure.Untrusted {
 		text += ". " + bundleRemedy
 	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(cause, err) {
@@ -115,7 +115,7 @@ func (o *opening) identityError(ctx context.Context, err error) error {
 	cause, err := causeOf(ctx, err), redactError(o.redactor, err)
 	text := strings.TrimSuffix(err.Error(), ".")
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
-		text = timeout.Error()
+		text = endpointPrefix(err) + timeout.Error()
 	}
 	switch cause {
 	case failure.Unauthenticated, failure.Unauthorised:

@@ -19,6 +19,7 @@ type EndpointError struct {
 	Host    string
 	Allowed []string
 
+	sources string // where the custom endpoints are set
 	profile string
 }
 
@@ -33,8 +34,12 @@ func (e *EndpointError) Error() string {
 	case slices.Contains([]string{"portal", "oidc", "signin"}, service): // not in aws.endpoints
 		remedy = exportRemedy(e.profile)
 	}
+	allowed := strings.Join(e.Allowed, ", ")
+	if e.sources != "" {
+		allowed += " (set in " + e.sources + ")"
+	}
 	return fmt.Sprintf("the request to %s was blocked because custom endpoints allow only %s. %s",
-		e.Host, strings.Join(e.Allowed, ", "), remedy)
+		e.Host, allowed, remedy)
 }
 
 // imdsAddress is the EC2 instance metadata service, which supplies the instance role's credentials.
@@ -45,7 +50,8 @@ func (e *EndpointError) RetryableError() bool { return false }
 
 // hostGuard blocks requests to hosts outside its allow list. An empty list allows every host.
 type hostGuard struct {
-	profile string // for the remedy
+	profile string   // for the remedy
+	sources []string // where the custom endpoints are set
 
 	mu    sync.Mutex
 	hosts map[string]bool
@@ -80,6 +86,7 @@ func (g *hostGuard) check(request *http.Request) error {
 	}
 	return &EndpointError{
 		Host: request.URL.Host, Allowed: slices.Sorted(maps.Keys(g.hosts)), profile: g.profile,
+		sources: strings.Join(g.sources, ", "),
 	}
 }
 

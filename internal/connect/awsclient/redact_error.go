@@ -1,6 +1,7 @@
 package awsclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -44,11 +45,18 @@ func redactedCopy(redactor *redact.Redactor, err error) error {
 	case *AccountError: // holds only account IDs, which are shown
 		return nil
 	case *EndpointError:
-		blocked := &EndpointError{Host: redactor.Clean(err.Host), profile: redactor.CleanMessage(err.profile)}
+		blocked := &EndpointError{Host: redactor.Clean(err.Host), profile: redactor.CleanMessage(err.profile),
+			sources: redactor.CleanMessage(err.sources)}
 		for _, host := range err.Allowed {
 			blocked.Allowed = append(blocked.Allowed, redactor.Clean(host))
 		}
 		return blocked
+	case *customEndpointError:
+		endpoint, inner := redactor.CleanMessage(err.endpoint), redactedCopy(redactor, err.err)
+		if endpoint == err.endpoint && inner == nil {
+			return nil
+		}
+		return &customEndpointError{endpoint, cmp.Or(inner, err.err)}
 	case *WaitError:
 		timeout := *err
 		timeout.For = redactor.Clean(err.For)

@@ -10,6 +10,7 @@ import (
 // service is an AWS service whose endpoint can be overridden.
 type service struct {
 	name     string // in the endpoints object
+	id       string // in the SDK
 	variable string
 	// attribute selects the service's address from Endpoints.
 	attribute func(Endpoints) string
@@ -19,15 +20,15 @@ type service struct {
 
 // services are the services that this provider calls.
 var services = [...]service{
-	{"secretsmanager", "AWS_ENDPOINT_URL_SECRETS_MANAGER",
+	{"secretsmanager", secretsmanager.ServiceID, "AWS_ENDPOINT_URL_SECRETS_MANAGER",
 		func(e Endpoints) string { return e.SecretsManager },
 		func(c aws.Config) *string {
 			return secretsmanager.NewFromConfig(c).Options().BaseEndpoint
 		}},
-	{"ssm", "AWS_ENDPOINT_URL_SSM",
+	{"ssm", ssm.ServiceID, "AWS_ENDPOINT_URL_SSM",
 		func(e Endpoints) string { return e.SSM },
 		func(c aws.Config) *string { return ssm.NewFromConfig(c).Options().BaseEndpoint }},
-	{"sts", "AWS_ENDPOINT_URL_STS",
+	{"sts", sts.ServiceID, "AWS_ENDPOINT_URL_STS",
 		func(e Endpoints) string { return e.STS },
 		func(c aws.Config) *string { return sts.NewFromConfig(c).Options().BaseEndpoint }},
 }

@@ -58,7 +58,7 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 		if err == nil {
 			t.Fatalf("%s: no error", name)
 		}
-		diags.AddError("("+name+")", err.Error())
+		diags.AddError("("+name+")", strings.ReplaceAll(err.Error(), sts.Listener.Addr().String(), "aws.test:80"))
 	}
 	type settings = awsclient.Settings
 	open := func(config string, s settings) error {
@@ -89,7 +89,7 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 	inspector := untrustedServer(t, http.NotFoundHandler())
 	untrusted := open(prod+profileKeys, settings{MaxRetries: new(0), Endpoints: awsclient.Endpoints{STS: inspector.URL},
 		CustomCABundle: connecttest.WriteFile(t, ".", "other.pem", connecttest.NewAuthority(t).PEM)})
-	diags.AddError("(untrusted certificate)", strings.ReplaceAll(fmt.Sprint(untrusted), inspector.URL, "https://sts.test"))
+	diags.AddError("(untrusted certificate)", strings.ReplaceAll(fmt.Sprint(untrusted), inspector.Listener.Addr().String(), "sts.test"))
 	add("unknown value", open(prod, settings{Unknown: []string{"region"}}))
 	add("role denied", open(prod+profileKeys, settings{
 		AssumeRole: []awsclient.AssumeRole{{RoleARN: "arn:aws:iam::222222222222:role/billet"}}}))

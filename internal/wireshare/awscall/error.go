@@ -36,15 +36,23 @@ type Error struct {
 	// SuspectTags are the keys of the tags to name if the service rejects the call's tags.
 	SuspectTags []string
 
-	key Key
-	err error
+	endpointPrefix string
+	key            Key
+	err            error
+}
+
+// endpointResponse is a response that may have come from a custom endpoint.
+type endpointResponse interface {
+	error
+	// EndpointPrefix names a custom endpoint and ends with a colon and a space, or is empty.
+	EndpointPrefix() string
 }
 
 // Error names the call, the subject, the service's last response, the attempts, and the permission
 // that may be missing or the remedy for an unusable KMS key, rejected tags or lag.
 func (e *Error) Error() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s on %s: ", e.Call, e.Subject)
+	fmt.Fprintf(&text, "%s on %s: %s", e.Call, e.Subject, e.endpointPrefix)
 	if e.Code != "" {
 		text.WriteString(e.Code + ": ")
 	}
@@ -106,6 +114,9 @@ func (s Site) Fail(call string, err error) error {
 	if response, ok := errors.AsType[smithy.APIError](err); ok &&
 		(response.ErrorCode() != "" || response.ErrorMessage() != "") {
 		failed.Code, failed.Message = response.ErrorCode(), response.ErrorMessage()
+		if custom, ok := errors.AsType[endpointResponse](err); ok {
+			failed.endpointPrefix = custom.EndpointPrefix()
+		}
 	}
 	if classified, ok := errors.AsType[*failure.Error](err); ok {
 		failed.Attempts = classified.Attempts
