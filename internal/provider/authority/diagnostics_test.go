@@ -193,8 +193,8 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	op.warnOfUnknown(target{}, []string{"store"})
 	golden.Check(t, "authority_warnings", slices.Concat(
 		choiceWarnings(host, destination{storeID: file}, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
-		choiceWarnings(storeOnly, destination{secret, describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
-		choiceWarnings(storeOnly, destination{inAccount, describeEncryption(store{keyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
+		choiceWarnings(storeOnly, destination{storeID: secret, encryption: describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
+		choiceWarnings(storeOnly, destination{storeID: inAccount, encryption: describeEncryption(store{keyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
 		notRefreshed(host.dir(), inAccount,
 			wireshare.Observation{Deployment: host.Deployment.ValueString(), Local: unreadable, Published: unreadable}),
 		applyWarnings(host, adopted, nil),

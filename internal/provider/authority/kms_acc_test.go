@@ -193,7 +193,11 @@ func TestAccKMS_WarningOfAWriteNamesWhatIsInEffect(t *testing.T) {
 		}
 		const scope = "in region " + harness.TestRegion + " of account 123456789012"
 		s := harness.NewSession(t, config(`key_id = "alias/own"`))
-		harness.Wants(t, s.Plan(harness.Changes), scope, "The KMS key is alias/aws/", "kms_key_id is not set")
+		plan := s.Plan(harness.Changes)
+		harness.Wants(t, plan, scope, "The KMS key is alias/aws/", "kms_key_id is not set")
+		if strings.Contains(plan, "permissions.md#parameter-store") != (p.Kind == harness.InParameterStore) {
+			t.Errorf("only a parameter's default key has the risk:\n%s", plan)
+		}
 		s.Configure(config(`kms_key_id = "alias/own"`))
 		minted := s.Apply(0)
 		harness.Wants(t, minted, scope, "The KMS key is alias/own.")
@@ -202,6 +206,28 @@ func TestAccKMS_WarningOfAWriteNamesWhatIsInEffect(t *testing.T) {
 		c.Rotate(dir)
 		s.Configure(config(""))
 		harness.Wants(t, s.Plan(harness.Changes), "Authority will be replaced", scope, "The KMS key is alias/own, and")
+	})
+}
+
+func TestAccKMS_OnlyAPlanThatWritesUnderAKeyOfADifferentRegionWarns(t *testing.T) {
+	t.Parallel()
+	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		const warning = "Warning: KMS key is in a different region"
+		k := keyedStore{Cloud: c, t: t, place: p}
+		foreign := k.config(strings.Replace(keyARN, harness.TestRegion, "us-east-2", 1))
+		s := harness.NewSession(t, foreign)
+		harness.Wants(t, s.Plan(harness.Changes), warning, "key in region us-east-2", "Use a key in "+harness.TestRegion)
+		s.Configure(k.config(keyARN))
+		harness.WantsNot(t, s.Apply(0), warning)
+
+		s.Configure(foreign) // changes only the key
+		harness.Wants(t, s.Plan(harness.Changes), warning)
+		s.ApplySaved(0) // moto accepts the key
+		harness.WantsNot(t, s.Plan(harness.Empty), warning)
+
+		replaced := strings.NewReplacer(c.Name, c.Name+"-new", wirecerttest.Deployment, strings.Repeat("f", 32))
+		s.Configure(replaced.Replace(foreign))
+		harness.Wants(t, s.Plan(harness.Changes), "Replacement changes deployment", warning)
 	})
 }
 

@@ -46,6 +46,7 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	others := withoutWarning(create.choices, wireshare.WarnMint) // replacementWarning includes it
 	op.diags.Append(choiceWarnings(op.assumed, create.to, others, create.undecided)...)
 	op.diags.Append(firstRunWarning(op.assumed, others, create.undecided)...)
+	op.diags.Append(keyInOtherRegion(create.to.storeID, create.to.key)...)
 	return nil
 }
 

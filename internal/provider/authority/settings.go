@@ -104,7 +104,7 @@ func (t target) destination(
 		}
 	}
 	preview := store.Preview(ctx, intent)
-	to.encryption = describeEncryption(t.store, preview.Key)
+	to.key, to.encryption = preview.Key, describeEncryption(t.store, preview.Key)
 	return to, preview.KeyDoubt
 }
 

@@ -14,16 +14,22 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-const keyProcedure advice.Section = "stores.md#change-the-kms-key"
+const (
+	keyProcedure      advice.Section = "stores.md#change-the-kms-key"
+	defaultKeyReaders advice.Section = "permissions.md#parameter-store"
+)
 
 // destination is a store that a plan may write to.
 type destination struct {
 	storeID
 	// encryption is a sentence that names the KMS key, or "" for a file.
 	encryption string
+	// key is the KMS key of the planned publish, or "" if there is no publish or the key is not known.
+	key string
 }
 
 // inEffect follows the announcement of a write. Terraform silently drops a misspelt key of the
@@ -36,11 +42,35 @@ func describeEncryption(s store, key string) string {
 	case s.keyUnknown:
 		return " The KMS key is unknown until apply."
 	case key == "":
-		return " The KMS key could not be looked up."
+		return " The KMS key could not be looked up." + defaultKeyRisk(s, s.kmsKeyID)
 	case s.kmsKeyID == "":
-		return " The KMS key is " + key + ", and kms_key_id is not set."
+		return " The KMS key is " + key + ", and kms_key_id is not set." + defaultKeyRisk(s, key)
 	}
-	return " The KMS key is " + key + "."
+	return " The KMS key is " + key + "." + defaultKeyRisk(s, key)
+}
+
+// defaultKeyRisk follows the announcement of a write under key, if that write may put a parameter
+// under the default key. An empty key is the default key.
+func defaultKeyRisk(s store, key string) string {
+	if s.kind != ssmParameter || s.keyUnknown ||
+		awssettings.CompareKeys(key, "", parameterstore.DefaultKey) != awssettings.SameKey {
+		return ""
+	}
+	return " Under the default KMS key, runner hosts may be able to read the private key: " +
+		defaultKeyReaders.String()
+}
+
+// keyInOtherRegion warns of a write under key. The plan does not refuse, because an emulator may
+// accept the key.
+func keyInOtherRegion(at storeID, key string) diag.Diagnostics {
+	region := awssettings.KeyRegion(key)
+	if region == "" || at.region == "" || region == at.region {
+		return nil
+	}
+	return report.One(diag.NewAttributeWarningDiagnostic(path.Root("store"),
+		"KMS key is in a different region", fmt.Sprintf("kms_key_id names a key in region %s, but "+
+			"applying writes to %s. AWS refuses a key from a different region. Use a key in %s, or "+
+			"correct the store's region.", region, at, at.region)))
 }
 
 // nounOf returns the word for an AWS store of this kind.
@@ -93,7 +123,7 @@ func keyDrifted(at storeID, found *awssettings.KeyError) diag.Diagnostic {
 func keyStays(t target, old string) diag.Diagnostic {
 	fallback := secretsmanagerstore.DefaultKey
 	if t.store.kind == ssmParameter {
-		fallback = "alias/aws/ssm"
+		fallback = parameterstore.DefaultKey
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		titleOf(t.store.kind)+" keeps its KMS key", fmt.Sprintf(
@@ -108,11 +138,12 @@ func keyChanges(t target, old string) diag.Diagnostic {
 	if t.store.keyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
+	notes := defaultKeyRisk(t.store, t.store.kmsKeyID) + accountHint(t.storeID)
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
 		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
 			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
 			"not protect that key. Keep the old key until you have checked the change: %s",
-		t.storeID, old, key, accountHint(t.storeID), keyProcedure))
+		t.storeID, old, key, notes, keyProcedure))
 	return lifecycle.Conditional(warning, unknown...)
 }
 

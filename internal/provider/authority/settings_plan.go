@@ -65,6 +65,9 @@ func (op *operation) planSettings(ctx context.Context, t target) {
 	}
 	wanted := op.comparableSettings(t)
 	op.warnOfKeyChange(t)
+	if t.changesKey() {
+		op.diags.Append(keyInOtherRegion(t.storeID, t.store.kmsKeyID)...)
+	}
 	op.warnOfForeignValues(t, wanted)
 	shown := op.state
 	op.showApplied(ctx, &shown)

@@ -64,6 +64,7 @@ func (op *operation) warnOfDecision(
 		}
 	}
 	op.diags.Append(keyWarning(t.store, keyDoubt)...)
+	op.diags.Append(keyInOtherRegion(to.storeID, to.key)...)
 }
 
 // warnOfRotation reports the automatic rotation that any request to the store has shown so far.

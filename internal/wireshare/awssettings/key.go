@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
@@ -50,6 +51,16 @@ func IsCustomerAlias(name string) bool {
 // IsCustomerKey reports whether the name may select a key that its owner can delete.
 func IsCustomerKey(name string) bool {
 	return name != "" && !strings.HasPrefix(keyResource(name), "alias/aws/")
+}
+
+var keyARN = regexp.MustCompile(`^arn:[\w-]+:kms:([a-z0-9-]+):`)
+
+// KeyRegion returns the region in the ARN of a key or an alias, and "" for any other name.
+func KeyRegion(name string) string {
+	if found := keyARN.FindStringSubmatch(name); found != nil {
+		return found[1]
+	}
+	return ""
 }
 
 // keyResource reduces the name of a key to its ID, or to alias/NAME.

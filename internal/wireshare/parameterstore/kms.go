@@ -16,8 +16,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 )
 
-// defaultKey is the key that the service uses for a new parameter that names no key.
-const defaultKey = "alias/aws/ssm"
+// DefaultKey is the key that the service uses for a new parameter that names no key.
+const DefaultKey = "alias/aws/ssm"
 
 // largestPage is the most that DescribeParameters lists at once. The default page is smaller, and the
 // service limits the rate of this call.
@@ -37,7 +37,7 @@ func (s *Store) Preview(ctx context.Context, intent awssettings.Intent) awssetti
 	if !intent.Publishes() || intent == awssettings.Overwrite && (p.keepKey(ctx) != nil || p.keyLookupDenied) {
 		return awssettings.Preview{}
 	}
-	return awssettings.Preview{Key: cmp.Or(p.keyID, defaultKey)}
+	return awssettings.Preview{Key: cmp.Or(p.keyID, DefaultKey)}
 }
 
 // CheckKey implements awssettings.Store. It sends no request if no key is configured, or if this
@@ -57,8 +57,8 @@ func (s *Store) CheckKey(ctx context.Context) error {
 	if read := s.lastRead.Load(); read != nil && found.Version != 0 && found.Version < read.number {
 		return s.site.Fail("DescribeParameters", errNotListed) // the key may be that of an earlier version
 	}
-	actual := cmp.Or(aws.ToString(found.KeyId), defaultKey)
-	comparison := awssettings.CompareKeys(configured, actual, defaultKey)
+	actual := cmp.Or(aws.ToString(found.KeyId), DefaultKey)
+	comparison := awssettings.CompareKeys(configured, actual, DefaultKey)
 	switch {
 	case comparison == awssettings.SameKey:
 		return nil
@@ -102,7 +102,7 @@ func (p *publication) keepKey(ctx context.Context) error {
 		return &failure.Error{Cause: failure.CauseOf(err), Outcome: failure.NotSent, Err: fmt.Errorf(
 			"could not look up the KMS key: %w. To skip the lookup, name the key with kms_key_id in "+
 				"Terraform or --kms-key-id for a host command", err)}
-	case key != defaultKey:
+	case key != DefaultKey:
 		p.keyID = key
 	}
 	return nil
