@@ -142,19 +142,19 @@
       ansible.builtin.debug:
         msg: "{{ [_publication.report.warnings | default([]), _next_steps, _failover_advice, _renewals.reminders] | flatten }}"
       vars:
-        # Empty if an earlier run, or billet itself, has published the retirement.
+        # Empty if an earlier run, or billet itself, has published the retirement. An older binary
+        # reports nothing either, and keeps no copy of a file store.
         _kept: "{{ _publication.report.dropped_previous | default({}) }}"
-        _kept_as: >-
-          {{ _kept['copy'] if 'copy' in _kept else
-             'version ' ~ _kept.version if 'version' in _kept else
-             authority_store.partition('=')[2] ~ '.superseded-TIME' if authority_store is match('file=') else
-             'an earlier version' }}
+        _keeps: >-
+          {{ 'keeps its old document as ' ~ _kept['copy'] if 'copy' in _kept else
+             'keeps its old document as version ' ~ _kept.version if 'version' in _kept else
+             'may keep its old document' }}
         _next_steps:
           - "The previous authority was retired, and only {{ _plan.new }} remains."
           - "If Terraform still pins the previous authority, move the pin to {{ _plan.new }}.
             Then update the trust bundle:"
           - "    terraform apply"
-          - "The store keeps its old document as {{ _kept_as }}, which holds both the old and the current key."
+          - "The store {{ _keeps }}, which holds both the old and the current key."
           - "Copies of the old key also remain in ca.superseded-*, /var/lib/billet/upgrades and billet's backups."
           - "Delete the copied files once every node has reconnected and you need no undo:
             {{ _guides }}ca-repair.md#delete-old-keys"

@@ -1,4 +1,4 @@
-# ansible-galaxy collection install -r requirements.yml
+# ansible-galaxy collection install --force -r requirements.yml
 collections:
   - name: https://github.com/billetdev/terraform-provider-billet.git#/ansible/
     type: git

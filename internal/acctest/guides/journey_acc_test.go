@@ -155,7 +155,7 @@ func (j journey) adopt(runner *ansible.Runner, renamed ...string) {
 
 	page := manual.Guide(t, "controllers").Section("3. Adopt the authority")
 	// The runner has already installed the collection from the same directory.
-	const galaxy = `ansible-galaxy() { test -f "$3/galaxy.yml"; }` + "\n"
+	const galaxy = `ansible-galaxy() { test "$3" = --force && test -f "$4/galaxy.yml"; }` + "\n"
 	commands := strings.NewReplacer(renamed...).Replace(strings.Join(page.Code("shell"), ""))
 	harness.Wants(t, j.play(runner, 0, "set -e\n"+galaxy+inCheckout(t, commands)), "unreachable=0", "failed=0")
 }
