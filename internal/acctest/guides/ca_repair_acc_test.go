@@ -135,7 +135,7 @@ func TestAccRepairGuide_FinishesADestroyUnderAPin(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newPinnedModule(t, fmt.Sprintf("deletion_policy = %q", test.policy))
-			page := manual.Guide(t, "ca-repair").Section("If the run was a destroy")
+			page := manual.Guide(t, "ca-repair").Chapter("If the run was a destroy")
 			run := func(status int, script string) string {
 				return strings.TrimSpace(runInSession(m.Session, status, script, "TF_CLI_ARGS_destroy=-auto-approve"))
 			}
@@ -152,4 +152,31 @@ func TestAccRepairGuide_FinishesADestroyUnderAPin(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAccRepairGuide_RemovesOneDeploymentAndKeepsTheOther(t *testing.T) {
+	t.Parallel()
+	production, staging := harness.NewFleet(t), harness.NewFleet(t)
+	config := func(more string) string {
+		return fmt.Sprintf(`module "ca" {
+  for_each        = { production = { id = %q, store = %s }, %s }
+  source          = %q
+  deployment      = each.value.id
+  store           = each.value.store
+  deletion_policy = "delete_published"
+}`, harness.DeploymentFor("production"), production.Object(), more, filepath.Join(acctest.Root(), "modules", "authority"))
+	}
+	s := harness.NewSession(t, config(fmt.Sprintf("staging = { id = %q, store = %s }", wirecerttest.Deployment, staging.Object())),
+		harness.StartedByTerraform)
+	s.Apply(0)
+	staging.Publisher()
+	defer harness.Untouched(t, production.Store, staging.Store)()
+	s.Configure(config(""))
+	page := manual.Guide(t, "ca-repair").Section("If the run was a destroy")
+	harness.Wants(t, s.Apply(harness.Refused), "remove only this instance", "#if-the-run-was-a-destroy")
+
+	address := strings.TrimSpace(runInSession(s, 0, strings.TrimSpace(page.CodeWith("state list"))+" | grep staging"))
+	runInSession(s, 0, "set -e\n"+strings.ReplaceAll(strings.Join(page.Code("shell"), ""), "ADDRESS", address),
+		"TF_CLI_ARGS_destroy=-auto-approve")
+	s.Plan(harness.Empty)
 }

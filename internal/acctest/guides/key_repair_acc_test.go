@@ -61,9 +61,9 @@ func (r *keyRepair) configure() {
 func (r *keyRepair) backUp() { r.shell(0, guideRecipe(r.T, "backup", "Back up the gossip key")) }
 
 // repair requires that the plan's refusal leads to the section, and follows the section.
-func (r *keyRepair) repair(heading string, flags ...string) {
+func (r *keyRepair) repair(heading string) {
 	r.T.Helper()
-	refusal := r.Plan(harness.Refused, flags...)
+	refusal := r.Plan(harness.Refused)
 	harness.Wants(r.T, printed.Parse(refusal).Section(r.T).Text, heading)
 	r.uid = regexp.MustCompile(`\w{8}(-\w{4}){3}-\w{12}`).FindString(refusal)
 	r.follow(heading)
@@ -260,6 +260,37 @@ func TestAccKeyRepair_DeletesTheOwnerAndKeepsTheSecret(t *testing.T) {
 	harness.WantsNot(t, r.Plan(harness.Refused), named)
 }
 
+const wholeDestroyHeading = "Destroy the whole configuration"
+
+func TestAccKeyRepair_RemovesOneInstanceAndKeepsTheOther(t *testing.T) {
+	t.Parallel()
+	for name, value := range map[string]string{"invalid keys": "garbled", "no key": "", "changed key": harness.KeyLine("b")} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			production, staging := harness.NewEnvironment(t), harness.NewEnvironment(t)
+			config := func(more string) string {
+				return production.Kube() + fmt.Sprintf(`resource "billet_memberlist_secret" "test" {
+  for_each        = { production = %q, %s }
+  namespace       = each.value
+  deletion_policy = "delete"
+}`, production.Namespace, more)
+			}
+			s := harness.NewSession(t, config(fmt.Sprintf("staging = %q", staging.Namespace)), harness.StartedByTerraform)
+			s.Apply(0)
+			healthy, damaged := production.Secret(), staging.Put(value)
+			s.Configure(config(""))
+			harness.Wants(t, printed.Parse(s.Apply(harness.Refused)).Section(t).Text, "Finish a destroy")
+
+			steps := strings.Join(manual.Guide(t, "key-repair").Section("Finish a destroy").Code("shell"), "")
+			runInSession(s, 0, "set -e\n"+strings.ReplaceAll(steps, "ADDRESS", harness.SecretAddress+`["staging"]`),
+				"TF_CLI_ARGS_destroy=-auto-approve")
+			production.Unchanged(healthy)
+			staging.Unchanged(damaged)
+			s.Plan(harness.Empty)
+		})
+	}
+}
+
 func TestAccKeyRepair_FinishesDestroyOfAStateWithAnOutput(t *testing.T) {
 	t.Parallel()
 	for name, value := range map[string]string{"invalid keys": "garbled", "changed key": harness.KeyLine("b")} {
@@ -267,7 +298,9 @@ func TestAccKeyRepair_FinishesDestroyOfAStateWithAnOutput(t *testing.T) {
 			t.Parallel()
 			r := newKeyRepair(t)
 			before := r.env.Put(value)
-			r.repair("Finish a destroy", "-destroy")
+			harness.Wants(t, printed.Parse(r.Plan(harness.Refused, "-destroy")).Section(t).Text, "#finish-a-destroy")
+			r.shell(0, r.fill(printedBlock(t, "key-repair", "Finish a destroy", "state rm")))
+			r.follow(wholeDestroyHeading)
 			harness.WantsNot(t, r.State(), "primary_key")
 			r.env.Unchanged(before)
 		})
@@ -280,6 +313,6 @@ func TestAccKeyRepair_DestroyRetainsSecretEvenIfTheFirstStepIsSkipped(t *testing
 	s := harness.NewSession(t, w.Config(""))
 	s.Apply(0)
 	before := w.Put("garbled")
-	s.Run(0, append(strings.Fields(printedBlock(t, "key-repair", "Finish a destroy", "destroy"))[1:], "-auto-approve")...)
+	s.Run(0, append(strings.Fields(printedBlock(t, "key-repair", wholeDestroyHeading, "destroy"))[1:], "-auto-approve")...)
 	w.Unchanged(before)
 }

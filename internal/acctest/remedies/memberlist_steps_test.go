@@ -83,6 +83,7 @@ func undoesBySection(w *gossipWorld, detail string) {
 
 func forgetsBySection(w *gossipWorld, detail string) {
 	anchor := printed.Parse(detail).Section(w.T).Find(`destroy\]\(#(.*?)\)`)
-	commands := strings.Join(manual.Guide(w.T, "key-repair").At(anchor).Code("shell"), "")
+	page := manual.Guide(w.T, "key-repair").At(anchor)
+	commands := page.CodeWith("state rm") + page.CodeWith("terraform destroy")
 	w.paste(strings.NewReplacer("'ADDRESS'", harness.SecretAddress, "destroy", "destroy -auto-approve").Replace(commands))
 }

@@ -18,8 +18,8 @@ import (
 
 // Commands that end an instance check nothing, so no message sets them apart for pasting.
 const (
-	forgetResource = "remove the resource from the configuration, and then from the state with " +
-		"terraform state rm."
+	forgetResource = "remove only this instance from the configuration, and then from the state " +
+		"with terraform state rm."
 	howToForget = "To leave the store unchanged, " + forgetResource
 )
 

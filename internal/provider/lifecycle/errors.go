@@ -121,7 +121,7 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 		if second.Intent == claims.Keep {
 			return refusal(summary, addMovedBlock, finding,
 				"If count indexes have shifted, use for_each with moved blocks.",
-				"If the state holds the object twice, remove the old resource with terraform state rm, "+
+				"If the state holds the object twice, remove the old instance with terraform state rm, "+
 					"which deletes nothing.")
 		}
 		return refusal(summary, addMovedBlock, finding, ifRenamed, ifTainted)
@@ -131,7 +131,7 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 				"not find that %[1]s and would generate a new %[1]s. Nothing was written.",
 				first.Kind, first.Accepted, first.Label),
 			First: advice.Option{Text: "If the resource is tainted, run this with its address:",
-				Line: "terraform untaint ADDRESS"},
+				Line: "terraform untaint 'ADDRESS'"},
 			Second: advice.Option{Text: ifRenamed},
 			More:   "Then plan again, without -replace. Other cases", Section: addMovedBlock,
 		})
@@ -167,7 +167,7 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 				"certificates, and apply that resource first with -target.", "")
 		}
 		return refusal(summary, twoResources, finding, IfTwoClusters,
-			"Otherwise remove the resource with the wrong key.")
+			"Otherwise remove only the instance with the wrong key.")
 	}
 	return refusal("Plan may create two authorities for one deployment", twoResources,
 		fmt.Sprintf("One resource of deployment %s uses %s, and a new resource may mint a second "+
@@ -180,7 +180,7 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 func corruptPrivateState(key string) diag.Diagnostic {
 	return refusal("Private state cannot be decoded", repairState,
 		fmt.Sprintf("The private state entry %q of this resource is damaged.", key),
-		"Restore an earlier state, or run terraform state rm and import the resource again.", "")
+		"Restore an earlier state, or run terraform state rm for this instance and import it again.", "")
 }
 
 // refusal is for a run that wrote nothing, and for options that have no line to paste.

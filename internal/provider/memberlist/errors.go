@@ -123,13 +123,12 @@ func outcome(err error) string {
 }
 
 func howToTearDown(state model) string {
-	const removal = "If the cluster is gone for good, remove the resource from the " +
-		"configuration and run:"
+	const removal = "If the cluster is gone for good, " + removeInstance
 	if deletes(state) {
 		return removal + paste.Block(forget)
 	}
 	return removal + paste.Block("terraform apply -refresh=false") +
-		"If this run was a destroy, use:" + paste.Block("terraform destroy -refresh=false")
+		"To destroy the whole configuration, use:" + paste.Block("terraform destroy -refresh=false")
 }
 
 func withParagraph(d diag.Diagnostic, paragraph string) diag.Diagnostic {

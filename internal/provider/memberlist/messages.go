@@ -36,7 +36,9 @@ const (
 	backupFile   = "keys.backup"
 	supplyBackup = `keys_wo = [file("` + backupFile + `")]`
 	planAgain    = "terraform plan"
-	forget       = "terraform state rm ADDRESS"
+	forget       = "terraform state rm 'ADDRESS'"
+	// Under for_each, removing the block would destroy every other instance.
+	removeInstance = "remove only this instance from the configuration, and run:"
 )
 
 // message holds the whole text of every situation. It returns nil for notARefusal.
@@ -52,6 +54,7 @@ func (f facts) message() diag.Diagnostic {
 	accept, giveUp := pinLine(f.primary), f.allow.Assignment(f.stateKey)
 	trigger := []advice.Fact{row("Trigger", f.triggerChange.String())}
 	promoted := []advice.Fact{row(promoteAttribute, f.promote.Fingerprint)}
+	stopManaging := option{Text: "To stop managing the Secret, " + removeInstance, Line: forget}
 
 	//exhaustive:enforce
 	switch situationOf(f) {
@@ -153,8 +156,8 @@ func (f facts) message() diag.Diagnostic {
 		return f.refuse("No key to import", "", advice.Message{
 			Finding: secret + " holds no key. " + written,
 			First:   option{Text: "Check the import ID and the context."},
-			Second: option{Text: "Only if no agent uses a key, remove the import block or run terraform " +
-				"state rm. Apply then generates a key."},
+			Second: option{Text: "Only if no agent uses a key, remove this instance's import, or run " +
+				"terraform state rm for this instance only. Apply then generates a key."},
 			Section: importSection})
 	case importedKeyLost:
 		return f.refuseKey(advice.Message{
@@ -447,15 +450,13 @@ func (f facts) message() diag.Diagnostic {
 			Facts: f.deleteRows(),
 			First: option{Text: "To delete the Secret anyway, first apply with the resource unchanged, " +
 				"which accepts the key."},
-			Second: option{Text: "To stop managing the Secret, run this before you remove the resource " +
-				"block:", Line: forget},
+			Second:  stopManaging,
 			Section: destroySection})
 	case deleteFindsNoKey:
 		return f.refuse("Cannot delete a Secret whose key changed", "", advice.Message{
 			Finding: secret + " holds no key. " + written,
 			Facts:   f.deleteRows(),
-			First: option{Text: "To stop managing the Secret, run this before you remove the resource " +
-				"block:", Line: forget},
+			First:   stopManaging,
 			Section: destroySection})
 	case deleteFindsOtherSecret:
 		return f.refuse("Cannot delete a recreated Secret", "", advice.Message{
@@ -463,16 +464,14 @@ func (f facts) message() diag.Diagnostic {
 			Facts:   f.deleteRows(),
 			First: option{Text: "Run the command again with a refresh, which leaves the Secret in the " +
 				"cluster."},
-			Second: option{Text: "To stop managing the Secret, run this before you remove the resource " +
-				"block:", Line: forget},
+			Second:  stopManaging,
 			Section: destroySection})
 	case deleteLacksConnection:
 		return f.refuse(noConnectionToDelete, "kubernetes", advice.Message{
 			Finding: "A destroy uses the last applied connection for " + secret + ", which does " +
 				"not work here. " + written,
-			First: option{Text: "To delete the Secret, apply a working connection first."},
-			Second: option{Text: "To stop managing the Secret, run this before you remove the resource " +
-				"block:", Line: forget},
+			First:   option{Text: "To delete the Secret, apply a working connection first."},
+			Second:  stopManaging,
 			Section: destroySection})
 	case deleteLacksCredentials:
 		return f.refuse(noCredentialsToDelete, "kubernetes", advice.Message{
@@ -480,8 +479,7 @@ func (f facts) message() diag.Diagnostic {
 				" to a destroy. " + written,
 			First: option{Text: "First apply deletion_policy = \"retain\", or authenticate by config_path " +
 				"or by exec without env."},
-			Second: option{Text: "To stop managing the Secret, run this before you remove the resource " +
-				"block:", Line: forget},
+			Second:  stopManaging,
 			Section: destroySection})
 	case notARefusal, situationCount:
 	}

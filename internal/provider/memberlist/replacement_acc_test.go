@@ -177,6 +177,6 @@ func TestAccMemberlistSecret_TaintedResourceLeadsToRestore(t *testing.T) {
 	s.Run(0, "taint", harness.SecretAddress)
 	w.Remove()
 	command := firstCommand(t, s.Plan(harness.Refused), "Key in state would be regenerated")
-	s.Run(0, strings.Fields(strings.ReplaceAll(command, "ADDRESS", harness.SecretAddress))[1:]...)
+	s.Run(0, strings.Fields(strings.ReplaceAll(command, "'ADDRESS'", harness.SecretAddress))[1:]...)
 	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing", "keys_wo")
 }

@@ -11,18 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
-
-// tearDownAsPrinted runs the indented command with the verb, which must remove the resource.
-func tearDownAsPrinted(t *testing.T, s *harness.Session, output, verb string, flags ...string) {
-	t.Helper()
-	command := strings.ReplaceAll(printed.Parse(output).Line(t, "terraform "+verb), "ADDRESS", harness.SecretAddress)
-	s.Run(0, append(strings.Fields(command)[1:], flags...)...)
-	if strings.Contains(s.State(), harness.SecretResource) {
-		t.Error("the resource is still in state")
-	}
-}
 
 func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) {
 	t.Parallel()
@@ -32,8 +21,9 @@ func TestAccMemberlistSecret_DocumentedTeardownWorksWithoutSecret(t *testing.T) 
 		s.Apply(0)
 		w.Remove()
 		harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), keyLost, "-refresh=false")
-		command := manual.Guide(t, "key-repair").Section("Finish a destroy").Find("terraform destroy -.*")
-		tearDownAsPrinted(t, s, paste.Block(command), "destroy", "-auto-approve")
+		command := manual.Guide(t, "key-repair").Chapter("Finish a destroy").Find("terraform (destroy -.*)")
+		s.Run(0, append(strings.Fields(command), "-auto-approve")...)
+		harness.WantsNot(t, s.State(), harness.SecretResource)
 	}
 }
 
@@ -42,21 +32,43 @@ func TestAccMemberlistSecret_PrintedTeardownWorksWithoutCluster(t *testing.T) {
 	for verb, arguments := range map[string]string{"apply": "", "destroy": allowNew, "state": deletePolicy} {
 		t.Run(verb, func(t *testing.T) {
 			t.Parallel()
-			e := harness.NewEndpoint(t)
-			e.Account.AllowClusterIDRead(t)
-			s := harness.NewSession(t, e.TestResource(arguments+ownContext(e)))
+			staging, production := harness.NewEndpoint(t), harness.NewEndpoint(t)
+			entry := func(name string, e *harness.Endpoint) string {
+				e.Account.AllowClusterIDRead(t)
+				return fmt.Sprintf("%s = { namespace = %q, %s }\n", name, e.Namespace, ownContext(e))
+			}
+			kept, gone := entry("production", production), entry("staging", staging)
+			config := func(entries string) string {
+				return fmt.Sprintf(`resource "billet_memberlist_secret" "test" {
+  for_each   = { %s }
+  namespace  = each.value.namespace
+  kubernetes = each.value.kubernetes
+  %s
+}`, entries, arguments)
+			}
+			s := harness.NewSession(t, config(kept+gone))
 			s.Apply(0)
-			shutDown(e.RecordingProxy)
+			healthy := production.Secret()
+			shutDown(staging.RecordingProxy)
 			s.Plan(harness.Changes, "-refresh-only") // a drift check must not pass
 			output := s.Plan(harness.Refused)
+			harness.Wants(t, output, "remove only this instance")
+
+			command := strings.Fields(strings.ReplaceAll(
+				printed.Parse(output).Line(t, "terraform "+verb), "'ADDRESS'", harness.SecretAddress+`["staging"]`))
+			if verb != "state" {
+				command = append(command, "-auto-approve")
+			}
 			if verb != "destroy" {
-				s.Configure("")
+				s.Configure(config(kept))
 			}
-			if verb == "state" {
-				tearDownAsPrinted(t, s, output, verb)
+			s.Run(0, command[1:]...)
+			if verb == "destroy" {
+				harness.WantsNot(t, s.State(), harness.SecretResource)
 			} else {
-				tearDownAsPrinted(t, s, output, verb, "-auto-approve")
+				s.Plan(harness.Empty)
 			}
+			production.Unchanged(healthy)
 		})
 	}
 }
@@ -109,7 +121,7 @@ func TestAccMemberlistSecret_PrintedTeardownLeavesKeyInPlace(t *testing.T) {
 			before := e.Secret()
 			command := firstCommand(t, s.Run(harness.Refused, "destroy", "-auto-approve"), test.summary)
 			e.RecordingProxy.Intercept(nil) // the outage is over
-			words := strings.Fields(strings.ReplaceAll(command, "ADDRESS", harness.SecretAddress))
+			words := strings.Fields(strings.ReplaceAll(command, "'ADDRESS'", harness.SecretAddress))
 			s.Run(0, words[1:]...)
 			e.Unchanged(before)
 		})
