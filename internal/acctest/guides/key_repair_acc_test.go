@@ -27,6 +27,8 @@ type keyRepair struct {
 	arguments map[string]string
 	// wanted is the key that FINGERPRINT stands for, and uid is the UID in the last refusal.
 	wanted, uid string
+	// changes are pairs of a command's text and what the guide tells this reader to write instead.
+	changes []string
 }
 
 func newKeyRepair(t *testing.T) *keyRepair {
@@ -105,6 +107,7 @@ func (r *keyRepair) follow(heading string) {
 }
 
 func (r *keyRepair) fill(code string) string {
+	code = strings.NewReplacer(r.changes...).Replace(code)
 	if strings.Contains(code, "LIVE_KEY") {
 		_, live := gossipKeys(r.T, r.env)
 		code = strings.ReplaceAll(code, "LIVE_KEY", live[0])
@@ -140,6 +143,19 @@ func TestAccKeyRepair_EndsPinnedAndBackedUpWithAnEmptyPlan(t *testing.T) {
 		"overwritten":      func(r *keyRepair) { r.backUp(); r.env.Put(b); r.repair("If someone overwrote the key") },
 		"garbled":          func(r *keyRepair) { r.backUp(); r.env.Put("garbled"); r.repair("Restore with the script") },
 		"appended comment": func(r *keyRepair) { r.env.Put(a + b + "# rotated\n"); r.repair("Correct an invalid value") },
+		"raw bytes": func(r *keyRepair) {
+			r.wanted, r.changes = "\xff", []string{"| base64 -d", ""}
+			r.arguments["primary_key_fingerprint"] = fmt.Sprintf("%q", harness.Fingerprint(r.wanted))
+			r.env.Put(strings.Repeat(r.wanted, 32))
+			r.repair("Correct an invalid value")
+		},
+		"under a different entry": func(r *keyRepair) {
+			secret := r.env.Secret()
+			secret.Data = map[string][]byte{"gossip.key": []byte(a)}
+			r.env.Update(secret)
+			r.changes = []string{"{.data.keys}", manual.Guide(r.T, "key-repair").Find("as in `({.data.*?})`")}
+			r.repair("Correct an invalid value")
+		},
 		"garbled, without a backup": func(r *keyRepair) {
 			const heading = "If no key can be recovered"
 			garbled, deletion := r.env.Put("garbled"), printedBlock(r.T, "key-repair", heading, "mktemp")
