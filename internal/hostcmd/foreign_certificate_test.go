@@ -51,6 +51,7 @@ func TestOwnCA_IsNamedInTheFirstError(t *testing.T) {
 		"RSA":             request + "-newkey rsa:2048 -subj /O=Example/CN=Root",
 		"no organization": p256 + "-subj /CN=Root",
 		"a chain":         p256 + "-subj /O=Example/CN=Root; cat ca/ca.crt ca/ca.crt >chain; mv chain ca/ca.crt",
+		"a marker":        p256 + "-subj /O=Example/CN=Root; echo " + wirecerttest.Deployment + " >authority-created",
 		"no key":          p256 + "-subj /O=Example/CN=Root; rm ca/ca.key",
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -36,7 +36,7 @@ func checkNamesDeployment(place string, data []byte) error {
 	isDeployment := func(organization string) bool { return CheckDeployment(organization) == nil }
 	if cert, err := x509.ParseCertificate(block.Bytes); err == nil &&
 		!slices.ContainsFunc(cert.Subject.Organization, isDeployment) {
-		return &FileError{Place: place, Err: ErrOwnCA, Detail: "the subject's organization is no deployment ID"}
+		return &FileError{Place: place, Err: ErrOwnCA, Detail: "the subject's organization is not a deployment ID"}
 	}
 	return nil
 }

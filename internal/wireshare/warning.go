@@ -79,6 +79,8 @@ type Warning struct {
 	// Along, for WarnReplaces, is the previous authority of Other, which is removed together with
 	// Other.
 	Along string `json:"along,omitempty"`
+	// Renamed, for WarnReplaces, means that a key stays, under a certificate with a different subject.
+	Renamed bool `json:"renamed,omitempty"`
 }
 
 // Command returns the command that fixes a warning about ownership or permissions, ready to paste.
@@ -188,7 +190,8 @@ func replacementWarnings(o Observation, d Decision) []Warning {
 			side.goes, previous = previous, ""
 		}
 		list = append(list, Warning{Kind: WarnReplaces, Fingerprint: d.Fingerprint, Other: side.goes,
-			Names: []string{side.name}, Carried: kept == side.goes, Drops: drops, Along: previous})
+			Names: []string{side.name}, Carried: kept == side.goes, Drops: drops, Along: previous,
+			Renamed: o.Reissue().Renamed})
 	}
 	return list
 }

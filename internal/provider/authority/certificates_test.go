@@ -60,3 +60,19 @@ func TestPlan_SetsTheCertificatesOfTheAuthorityThatItAccepts(t *testing.T) {
 		}
 	}
 }
+
+func TestReplacement_WarnsThatAChangedSubjectCutsOffNodes(t *testing.T) {
+	reissued := sideOld
+	reissued.Info.CertificateSHA256 = "reissued"
+	observed := observing((&refusalRecord{t: t}).withRenamedCertificates(sideOld, reissued))
+	for _, consent := range []wireshare.Settings{{AllowReplacingLocal: oldPrint}, {AllowReplacingPublished: oldPrint}} {
+		decision, err := wireshare.Decide(observed, oldPrint, consent, exampleTime)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := replacementDetail("/d", destination{}, decision.Warnings[0])
+		if !strings.Contains(text, "cuts off the nodes") || strings.Contains(text, "No node is cut off") {
+			t.Error(text)
+		}
+	}
+}

@@ -188,9 +188,7 @@ func (r *refusalRecord) recordDamage() {
 	r.plan(situation.DamagedBeforeRetirement, same, noMarker, sideRetired)
 	r.plan(situation.DamagedBeforeRotation, same, noKey, sideWith(otherPrint, newPrint))
 	r.plan(situation.DamagedWithoutCopy, same, noKey, sideOld)
-	ownCA := damaged(wirecert.RemoveOwnCA, "ca/ca.crt: "+wirecert.ErrOwnCA.Error())
-	ownCA.Damage.NoMarker = true
-	r.plan(situation.OwnCA, change{planned: state}, ownCA, sideAbsent)
+	r.plan(situation.OwnCA, change{planned: state}, damaged(wirecert.RemoveOwnCA, "ca/ca.crt: "+wirecert.ErrOwnCA.Error()), sideAbsent)
 	for _, host := range []wireshare.Side{noMarker,
 		damaged(wirecert.RestorePair, "ca/ca.key: "+wirecert.ErrKeyMismatch.Error()),
 		damaged(wirecert.ConvertKey, "ca/ca.key: "+wirecert.ErrKeyFormat.Error()),

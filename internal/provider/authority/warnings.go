@@ -211,7 +211,7 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	where, copies := at.String(), "Hosts keep their copies."+at.inEffect()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
-	} else if w.Along != "" || !w.Carried && w.Other != w.Fingerprint {
+	} else if w.Along != "" || w.Renamed || !w.Carried && w.Other != w.Fingerprint {
 		copies = keptInStore(at.storeID) + " " + copies
 	}
 	if w.Drops {
@@ -229,10 +229,14 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 		text += " Nodes that trust only the old authority are cut off from each controller that " +
 			"restarts with the new authority."
 	}
+	if w.Renamed {
+		text += " A certificate's subject changes, which cuts off the nodes that were issued under " +
+			"the replaced certificate."
+	}
 	if w.Along != "" {
 		text += " The previous authority " + w.Along + " is dropped too, which cuts off any node " +
 			"that trusts only that authority."
-	} else if w.Carried || w.Other == w.Fingerprint {
+	} else if !w.Renamed && (w.Carried || w.Other == w.Fingerprint) {
 		text += " No node is cut off."
 	}
 	return text

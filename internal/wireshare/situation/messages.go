@@ -196,7 +196,7 @@ func (i incident) message(situation Situation) advice.Message {
 		finding := "A certificate was reissued: " + i.Detail + ". "
 		if i.Observed.Reissue().Renamed {
 			finding = "The subjects' bytes differ, so each node works only with the certificate under which it " +
-				"was issued. The older certificate comes first. "
+				"was issued. The first option keeps the older certificate. "
 		}
 		return advice.Message{Finding: finding + written, First: first, Second: second, Section: twoCertificates}
 

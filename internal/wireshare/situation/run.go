@@ -119,7 +119,7 @@ func (i incident) facts() []advice.Fact {
 		add("Last published", earlier.Fingerprint)
 		add("Last previous", earlier.PreviousFingerprint)
 	}
-	if reissue := i.Observed.Reissue(); reissue.Renamed {
+	if reissue := i.Observed.Reissue(); reissue.Renamed && errors.Is(i.Err, wireshare.ErrReissued) {
 		add("Host's certificate", "valid from "+reissue.Local.Format(time.RFC3339))
 		add("Store's certificate", "valid from "+reissue.Published.Format(time.RFC3339))
 	}

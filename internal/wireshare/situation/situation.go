@@ -320,8 +320,7 @@ func (i incident) ofDamage() Situation {
 	}
 	missedRotation := slices.Contains(current, i.PublishedPrevious)
 	switch lacksPrevious := slices.ContainsFunc(previous, unpublished); {
-	case i.host.Damage.Repair == wirecert.RemoveOwnCA && i.host.Damage.NoMarker &&
-		!slices.ContainsFunc(current, i.holdings().knows):
+	case i.host.Damage.Repair == wirecert.RemoveOwnCA && !slices.ContainsFunc(current, i.holdings().knows):
 		return OwnCA
 	case i.store.State != wireshare.Whole, slices.ContainsFunc(current, unpublished):
 		return DamagedWithoutCopy
