@@ -140,7 +140,7 @@ jobs:
       - *checkout
       - *go
       - run: go build .
-      # The test harness imports controller-runtime's envtest, which does not compile for Windows.
+      # The test harness uses Unix signals and terminals.
       - run: go vet ./...
         if: runner.os != 'Windows'
       - run: go test ./internal/redact ./internal/failure ./internal/pathname ./internal/wirecert/...

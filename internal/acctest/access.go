@@ -14,7 +14,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
-	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
 // Kubeconfig writes a kubeconfig for the administrator and returns its path.
@@ -64,17 +63,17 @@ func (c *Cluster) limited(
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: user},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: user}},
 	}
-	if _, err := c.Admin.RbacV1().Roles(namespace).Create(ctx, role, metav1.CreateOptions{}); err != nil {
+	if _, err := c.Admin.Roles(namespace).Create(ctx, role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.Admin.RbacV1().RoleBindings(namespace).Create(ctx, binding, metav1.CreateOptions{}); err != nil {
+	if _, err := c.Admin.RoleBindings(namespace).Create(ctx, binding, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	authenticated, err := c.environment.AddUser(envtest.User{Name: user}, c.Config)
+	authenticated, err := c.authority.configFor(c.Config.Host, user)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return authenticated.Config(), filepath.Join(t.TempDir(), "kubeconfig")
+	return authenticated, filepath.Join(t.TempDir(), "kubeconfig")
 }
 
 // Request is one entry of the API server's audit log.

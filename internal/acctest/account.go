@@ -36,11 +36,11 @@ func (c *Cluster) Account(t testing.TB, namespace, name string, rules ...rbacv1.
 	t.Helper()
 	ctx := context.Background()
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if _, err := c.Admin.CoreV1().ServiceAccounts(namespace).Create(ctx, account, metav1.CreateOptions{}); err != nil {
+	if _, err := c.Admin.ServiceAccounts(namespace).Create(ctx, account, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: rules}
-	if _, err := c.Admin.RbacV1().Roles(namespace).Create(ctx, role, metav1.CreateOptions{}); err != nil {
+	if _, err := c.Admin.Roles(namespace).Create(ctx, role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	a := &Account{
@@ -60,7 +60,7 @@ func (a *Account) Bind(t testing.TB, role string) {
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: role},
 		Subjects:   []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: a.namespace, Name: a.name}},
 	}
-	if _, err := a.cluster.Admin.RbacV1().RoleBindings(a.namespace).Create(
+	if _, err := a.cluster.Admin.RoleBindings(a.namespace).Create(
 		context.Background(), binding, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +85,7 @@ func (a *Account) GrantClusterWide(t testing.TB, rule rbacv1.PolicyRule) {
 	role := &rbacv1.ClusterRole{
 		ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: []rbacv1.PolicyRule{rule},
 	}
-	if _, err := a.cluster.Admin.RbacV1().ClusterRoles().Create(ctx, role, metav1.CreateOptions{}); err != nil {
+	if _, err := a.cluster.Admin.ClusterRoles().Create(ctx, role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	binding := &rbacv1.ClusterRoleBinding{
@@ -93,7 +93,7 @@ func (a *Account) GrantClusterWide(t testing.TB, rule rbacv1.PolicyRule) {
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
 		Subjects:   []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: a.namespace, Name: a.name}},
 	}
-	if _, err := a.cluster.Admin.RbacV1().ClusterRoleBindings().Create(ctx, binding, metav1.CreateOptions{}); err != nil {
+	if _, err := a.cluster.Admin.ClusterRoleBindings().Create(ctx, binding, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -106,7 +106,7 @@ func (c *Cluster) PasteRole(t testing.TB, message string) *rbacv1.Role {
 	if err != nil || role.Kind != "Role" {
 		t.Fatalf("there is no Role in the message: %v\n%s", err, message)
 	}
-	ctx, roles := context.Background(), c.Admin.RbacV1().Roles(role.Namespace)
+	ctx, roles := context.Background(), c.Admin.Roles(role.Namespace)
 	_, err = roles.Create(ctx, role, metav1.CreateOptions{})
 	if apierrors.IsAlreadyExists(err) {
 		_, err = roles.Update(ctx, role, metav1.UpdateOptions{})
@@ -120,8 +120,9 @@ func (c *Cluster) PasteRole(t testing.TB, message string) *rbacv1.Role {
 // NewToken requests a new token for the account.
 func (a *Account) NewToken(t testing.TB) string {
 	t.Helper()
-	request, err := a.cluster.Admin.CoreV1().ServiceAccounts(a.namespace).CreateToken(context.Background(),
-		a.name, &authenticationv1.TokenRequest{}, metav1.CreateOptions{})
+	var request authenticationv1.TokenRequest
+	err := a.cluster.Admin.Core.Post().Namespace(a.namespace).Resource("serviceaccounts").Name(a.name).
+		SubResource("token").Body(&request).Do(context.Background()).Into(&request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,7 +133,7 @@ func (a *Account) NewToken(t testing.TB) string {
 // it has cached in the last ten seconds.
 func (a *Account) Delete(t testing.TB) {
 	t.Helper()
-	if err := a.cluster.Admin.CoreV1().ServiceAccounts(a.namespace).Delete(
+	if err := a.cluster.Admin.ServiceAccounts(a.namespace).Delete(
 		context.Background(), a.name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}

@@ -16,14 +16,14 @@ func TestAwait_ReturnsOnceKeysAreValid(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(setup{}, secretWith("garbage"))
 		done := make(chan error, 1)
-		go func() { done <- Await(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName) }()
+		go func() { done <- Await(t.Context(), f.Secrets(namespace), namespace, DefaultName) }()
 		settle()
 		select {
 		case err := <-done:
 			t.Fatalf("it did not wait: %v", err)
 		default:
 		}
-		if _, err := f.CoreV1().Secrets(namespace).Update(
+		if _, err := f.Secrets(namespace).Update(
 			t.Context(), secretWith(line(keyW)), metav1.UpdateOptions{}); err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +61,7 @@ func TestAwait_StopsOnDeadlineOrDenial(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), test.patience)
 			defer cancel()
-			if err := Await(ctx, f.CoreV1().Secrets(namespace), namespace, DefaultName); !test.want(err) {
+			if err := Await(ctx, f.Secrets(namespace), namespace, DefaultName); !test.want(err) {
 				t.Error(err)
 			}
 		})
@@ -70,7 +70,7 @@ func TestAwait_StopsOnDeadlineOrDenial(t *testing.T) {
 
 func TestReveal_ReportsThatAnInvalidSecretExists(t *testing.T) {
 	f := newFixture(setup{}, secretWith("garbage"))
-	live, _, err := Reveal(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName)
+	live, _, err := Reveal(t.Context(), f.Secrets(namespace), namespace, DefaultName)
 	if !errors.Is(err, ErrInvalidSecret) || !live.Exists || live.Primary() != "" {
 		t.Errorf("%+v, %v", live, err)
 	}

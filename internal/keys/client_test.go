@@ -7,14 +7,24 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 // ClassifyingClient makes a client of client-go report the outcome of a failed write, as package
 // kube does. It is exported for the tests in package keys_test.
-type ClassifyingClient struct{ typedcorev1.SecretInterface }
+type ClassifyingClient struct{ SecretInterface }
+
+// SecretInterface is what client-go's real and fake clients have in common.
+type SecretInterface interface {
+	Get(context.Context, string, metav1.GetOptions) (*corev1.Secret, error)
+	List(context.Context, metav1.ListOptions) (*corev1.SecretList, error)
+	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
+	Create(context.Context, *corev1.Secret, metav1.CreateOptions) (*corev1.Secret, error)
+	Update(context.Context, *corev1.Secret, metav1.UpdateOptions) (*corev1.Secret, error)
+	Delete(context.Context, string, metav1.DeleteOptions) error
+}
 
 func (c ClassifyingClient) Create(
 	ctx context.Context, secret *corev1.Secret, options metav1.CreateOptions,

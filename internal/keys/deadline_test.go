@@ -83,7 +83,7 @@ func TestDeleteAccepted_ReadsBackAfterDeadline(t *testing.T) {
 		client := struct {
 			getter
 			SecretDeleter
-		}{slowly{f.provisioner.client, f, false}, f.CoreV1().Secrets(namespace)}
+		}{slowly{f.provisioner.client, f, false}, f.Secrets(namespace)}
 		deleted, err := DeleteAccepted(ctx, client, namespace, DefaultName,
 			Deletion{UID: "uid", Accepted: Fingerprint(keyW)})
 		if err != nil || deleted.Outcome != Gone {

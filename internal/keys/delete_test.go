@@ -26,7 +26,7 @@ func accepted() *corev1.Secret {
 }
 
 func (f *fixture) delete(t *testing.T) (Deleted, error) {
-	return DeleteAccepted(t.Context(), ClassifyingClient{f.CoreV1().Secrets(namespace)}, namespace, DefaultName,
+	return DeleteAccepted(t.Context(), ClassifyingClient{f.Secrets(namespace)}, namespace, DefaultName,
 		Deletion{UID: "uid", Accepted: Fingerprint(keyW)})
 }
 
@@ -93,7 +93,7 @@ func TestDeleteAccepted_DecidesAgainAfterAConflict(t *testing.T) {
 		f.once("delete", func() (bool, runtime.Object, error) {
 			secret := accepted()
 			edit(secret)
-			return true, nil, errors.Join(f.Tracker().Update(secrets, secret, namespace), conflict)
+			return true, nil, errors.Join(f.tracker.Update(secrets, secret, namespace), conflict)
 		})
 	}
 	synctest.Test(t, func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestDeleteAccepted_ReadsBackAfterALostResponse(t *testing.T) {
 					f := newFixture(setup{}, accepted())
 					f.lose("delete", failed, func() {
 						if test.then != nil {
-							if err := f.Tracker().Add(test.then); err != nil {
+							if err := f.tracker.Add(test.then); err != nil {
 								t.Error(err)
 							}
 						}

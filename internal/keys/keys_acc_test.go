@@ -26,7 +26,7 @@ func TestMain(m *testing.M) { os.Exit(acctest.Main(m)) }
 func TestEnsureSecret_ConcurrentCallsAgreeOnOneKey(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	reported := make([]string, 50)
 	made := make([]keys.Change, 50)
 	var all sync.WaitGroup
@@ -61,7 +61,7 @@ func TestEnsureSecret_ConcurrentCallsAgreeOnOneKey(t *testing.T) {
 func TestRun_RestoresADeletedSecretOnARealServer(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	reports := make(chan error, 10)
 	provisioner := keys.NewProvisioner(client, namespace, keys.Options{})
 	delivered := make(chan [][]byte, 10)
@@ -86,7 +86,7 @@ func TestRun_RestoresADeletedSecretOnARealServer(t *testing.T) {
 func TestRun_NamesWhoEmptiedTheSecret(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	reports := make(chan error, 10)
 	provisioner := keys.NewProvisioner(client, namespace, keys.Options{})
 	ensured := ensure(t, provisioner)
@@ -111,7 +111,7 @@ func TestRun_NamesWhoEmptiedTheSecret(t *testing.T) {
 func TestDeleteAccepted_HonorsRealPreconditionsAndFinalizers(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	made, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Request{})
 	if err != nil || made.Writes.Outcome() != failure.Written {
 		t.Fatalf("%+v, %v", made, err)
@@ -189,7 +189,7 @@ func (e *editing) Delete(ctx context.Context, name string, options metav1.Delete
 func TestRun_RestoresAKeyThatWasRotatedAndThenDeleted(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	reports := make(chan error, 100)
 	// A different process of this provider created the Secret.
 	if _, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Request{}); err != nil {
@@ -254,7 +254,7 @@ func receive[T any](t *testing.T, from <-chan T) T {
 func TestEnsureSecret_GeneratesAKeyThatMemberlistAccepts(t *testing.T) {
 	cluster := acctest.SharedCluster(t)
 	namespace := cluster.Namespace(t)
-	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.CoreV1().Secrets(namespace)}
+	client := keys.ClassifyingClient{SecretInterface: cluster.Admin.Secrets(namespace)}
 	if _, err := keys.NewProvisioner(client, namespace, keys.Options{}).EnsureSecret(t.Context(), keys.Request{}); err != nil {
 		t.Fatal(err)
 	}

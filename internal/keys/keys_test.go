@@ -17,7 +17,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/kubernetes/fake"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/gentype"
 	kubetesting "k8s.io/client-go/testing"
 )
 
@@ -44,7 +47,8 @@ func line(key []byte) string { return base64.StdEncoding.EncodeToString(key) + "
 
 // fixture is a fake API server that records what it was asked.
 type fixture struct {
-	*fake.Clientset
+	*kubetesting.Fake
+	tracker kubetesting.ObjectTracker
 	setup
 	provisioner *Provisioner
 	// ensured is the result of the last call of ensure, from which run starts.
@@ -61,9 +65,29 @@ type setup struct {
 }
 
 func newFixture(s setup, objects ...runtime.Object) *fixture {
-	clientset := fake.NewClientset(objects...)
-	client := ClassifyingClient{clientset.CoreV1().Secrets(namespace)}
-	return &fixture{Clientset: clientset, setup: s, provisioner: NewProvisioner(client, namespace, Options{Metadata: s.Metadata})}
+	scheme := runtime.NewScheme()
+	utilruntime.Must(corev1.AddToScheme(scheme))
+	f := &fixture{Fake: &kubetesting.Fake{}, setup: s,
+		tracker: kubetesting.NewObjectTracker(scheme, serializer.NewCodecFactory(scheme).UniversalDecoder())}
+	for _, object := range objects {
+		utilruntime.Must(f.tracker.Add(object))
+	}
+	f.AddReactor("*", "*", kubetesting.ObjectReaction(f.tracker))
+	f.AddWatchReactor("*", func(action kubetesting.Action) (bool, watch.Interface, error) {
+		events, err := f.tracker.Watch(action.GetResource(), namespace, action.(kubetesting.WatchActionImpl).ListOptions)
+		return true, events, err
+	})
+	f.provisioner = NewProvisioner(ClassifyingClient{f.Secrets(namespace)}, namespace, Options{Metadata: s.Metadata})
+	return f
+}
+
+func (f *fixture) Secrets(namespace string) SecretInterface {
+	return gentype.NewFakeClientWithList(f.Fake, namespace,
+		corev1.SchemeGroupVersion.WithResource("secrets"), corev1.SchemeGroupVersion.WithKind("Secret"),
+		func() *corev1.Secret { return new(corev1.Secret) }, func() *corev1.SecretList { return new(corev1.SecretList) },
+		func(to, from *corev1.SecretList) { to.ListMeta = from.ListMeta },
+		func(list *corev1.SecretList) []*corev1.Secret { return gentype.ToPointerSlice(list.Items) },
+		func(list *corev1.SecretList, items []*corev1.Secret) { list.Items = gentype.FromPointerSlice(items) })
 }
 
 func (f *fixture) ensure(ctx context.Context, input Input) (result Result, err error) {
@@ -89,7 +113,7 @@ func (f *fixture) verbs() []string {
 
 func (f *fixture) stored(t *testing.T) *corev1.Secret {
 	t.Helper()
-	object, err := f.Tracker().Get(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName)
+	object, err := f.tracker.Get(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,7 +158,7 @@ func TestEnsureSecret_AdoptsTheWinnerOfACreateRace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(setup{})
 		f.once("create", func() (bool, runtime.Object, error) {
-			return true, nil, errors.Join(f.Tracker().Add(secretWith(line(keyW))),
+			return true, nil, errors.Join(f.tracker.Add(secretWith(line(keyW))),
 				apierrors.NewAlreadyExists(resource, DefaultName))
 		})
 		result, err := f.ensure(t.Context(), Input{})
@@ -154,7 +178,7 @@ func TestEnsureSecret_DecidesAgainAfterALostRace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(setup{})
 		f.once("create", func() (bool, runtime.Object, error) {
-			return true, nil, errors.Join(f.Tracker().Add(secretWith("garbage")),
+			return true, nil, errors.Join(f.tracker.Add(secretWith("garbage")),
 				apierrors.NewAlreadyExists(resource, DefaultName))
 		})
 		_, err := f.ensure(t.Context(), Input{})
@@ -181,7 +205,7 @@ func TestEnsureSecret_RecognizesItsCreateAfterALostResponse(t *testing.T) {
 				return false, nil, nil
 			}
 			done = true
-			return true, nil, errors.Join(f.Tracker().Add(a.(kubetesting.CreateAction).GetObject()),
+			return true, nil, errors.Join(f.tracker.Add(a.(kubetesting.CreateAction).GetObject()),
 				io.ErrUnexpectedEOF)
 		})
 		result, err := f.ensure(t.Context(), Input{})
@@ -202,15 +226,15 @@ func TestEnsureSecret_KeepsConcurrentEditsWhileFilling(t *testing.T) {
 		want   string
 	}{
 		"keys added: theirs count": {func(f *fixture) error {
-			return f.Tracker().Update(corev1.SchemeGroupVersion.WithResource("secrets"), secretWith(line(keyW)), namespace)
+			return f.tracker.Update(corev1.SchemeGroupVersion.WithResource("secrets"), secretWith(line(keyW)), namespace)
 		}, NoChange, Fingerprint(keyW)},
 		"another entry added: it stays": {func(f *fixture) error {
 			secret := secretWith("")
 			secret.Data = map[string][]byte{"other": []byte("x")}
-			return f.Tracker().Update(corev1.SchemeGroupVersion.WithResource("secrets"), secret, namespace)
+			return f.tracker.Update(corev1.SchemeGroupVersion.WithResource("secrets"), secret, namespace)
 		}, FilledSecret, ""},
 		"deleted: created anew": {func(f *fixture) error {
-			return f.Tracker().Delete(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName)
+			return f.tracker.Delete(corev1.SchemeGroupVersion.WithResource("secrets"), namespace, DefaultName)
 		}, CreatedSecret, ""},
 	}
 	for name, test := range edits {
@@ -354,7 +378,7 @@ func TestEnsureSecret_RestoresKeysDeletedDuringALabelUpdate(t *testing.T) {
 	f := newFixture(setup{SuppliedKeys: [][]byte{keyV}, Metadata: Metadata{Labels: map[string]string{"team": "net"}}},
 		secretWith(line(keyW)+line(keyV)))
 	f.once("update", func() (bool, runtime.Object, error) {
-		return true, nil, errors.Join(f.Tracker().Delete(secrets, namespace, DefaultName),
+		return true, nil, errors.Join(f.tracker.Delete(secrets, namespace, DefaultName),
 			apierrors.NewNotFound(resource, DefaultName))
 	})
 	if _, err := f.ensure(t.Context(), Input{Prior: Prior{Accepted: Fingerprint(keyW)}}); err != nil {

@@ -31,12 +31,12 @@ func (f *fixture) lose(verb string, failed error, then func()) {
 		switch action := action.(type) {
 		case kubetesting.UpdateAction: // a create also satisfies this interface
 			if verb == "create" {
-				err = f.Tracker().Add(action.GetObject())
+				err = f.tracker.Add(action.GetObject())
 			} else {
-				err = f.Tracker().Update(secrets, action.GetObject(), namespace)
+				err = f.tracker.Update(secrets, action.GetObject(), namespace)
 			}
 		case kubetesting.DeleteAction:
-			err = f.Tracker().Delete(secrets, namespace, DefaultName)
+			err = f.tracker.Delete(secrets, namespace, DefaultName)
 		}
 		if then != nil {
 			then()
@@ -209,7 +209,7 @@ func TestEnsureSecret_ReadsBackAResponseWithDifferentKeys(t *testing.T) {
 		return secret
 	}
 	answers := func(f *fixture, stored, answer *corev1.Secret) {
-		f.once("create", func() (bool, runtime.Object, error) { return true, answer, f.Tracker().Add(stored) })
+		f.once("create", func() (bool, runtime.Object, error) { return true, answer, f.tracker.Add(stored) })
 	}
 	f := newFixture(setup{SuppliedKeys: [][]byte{keyX}})
 	answers(f, secretWith(line(keyX)), bogus("1"))

@@ -110,7 +110,7 @@ func TestEnsureSecret_RefusesATerminatingSecret(t *testing.T) {
 				!slices.Equal(deleting.Finalizers, secret.Finalizers) || !strings.Contains(err.Error(), "example.com/hold") {
 				t.Errorf("%+v", deleting)
 			}
-			live, _, _ := Reveal(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName)
+			live, _, _ := Reveal(t.Context(), f.Secrets(namespace), namespace, DefaultName)
 			if !live.Deleting.Equal(since.Time) || !slices.Equal(live.Finalizers, secret.Finalizers) {
 				t.Errorf("read %+v", live)
 			}
@@ -139,7 +139,7 @@ func TestDecide_RefusesToChangeAnImmutableSecret(t *testing.T) {
 		secret.Immutable = new(true)
 		f := newFixture(setup{}, secret)
 		_, err := f.ensure(t.Context(), input)
-		live, _, _ := Reveal(t.Context(), f.CoreV1().Secrets(namespace), namespace, DefaultName)
+		live, _, _ := Reveal(t.Context(), f.Secrets(namespace), namespace, DefaultName)
 		_, planned := Decide(live, nil, input)
 		for _, err := range []error{err, planned} {
 			var immutable *ImmutableError

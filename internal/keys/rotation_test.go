@@ -54,7 +54,7 @@ func TestRun_RestoresTheKeyThatEnsureSecretRotatedTo(t *testing.T) {
 			t.Errorf("%+v, %v", result, err)
 		}
 		// No read or event ever shows the rotated key to Run.
-		if err := f.Tracker().Delete(secrets, namespace, DefaultName); err != nil {
+		if err := f.tracker.Delete(secrets, namespace, DefaultName); err != nil {
 			t.Fatal(err)
 		}
 		running(t, f, func(context.Context) { time.Sleep(2 * watchPatience) })
@@ -85,7 +85,7 @@ func TestEnsureSecret_RotatesOnlyTheReviewedKeyAfterARace(t *testing.T) {
 				f.once("update", func() (bool, runtime.Object, error) {
 					left := secretWith(test.left)
 					left.Labels = map[string]string{"theirs": "yes"}
-					return true, nil, errors.Join(f.Tracker().Update(
+					return true, nil, errors.Join(f.tracker.Update(
 						corev1.SchemeGroupVersion.WithResource("secrets"), left, namespace),
 						test.failure)
 				})

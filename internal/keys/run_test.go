@@ -50,7 +50,7 @@ func TestRun_RestoresLostKeysAndReportsEachRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var said reports
 		f := newFixture(setup{Report: said.add}, secretWith(line(keyW)))
-		client := f.CoreV1().Secrets(namespace)
+		client := f.Secrets(namespace)
 		running(t, f, func(ctx context.Context) {
 			if err := client.Delete(ctx, DefaultName, metav1.DeleteOptions{}); err != nil {
 				t.Fatal(err)
@@ -145,11 +145,11 @@ func TestRun_DoesNotPollInvalidData(t *testing.T) {
 			if gets > 2 { // once at the start, once for the first event
 				t.Errorf("%d reads of data that did not change", gets)
 			}
-			if _, err := f.CoreV1().Secrets(namespace).Update(ctx, secretWith(line(keyW)), metav1.UpdateOptions{}); err != nil {
+			if _, err := f.Secrets(namespace).Update(ctx, secretWith(line(keyW)), metav1.UpdateOptions{}); err != nil {
 				t.Fatal(err)
 			}
 			settle()
-			if err := f.Tracker().Delete(secrets, namespace, DefaultName); err != nil {
+			if err := f.tracker.Delete(secrets, namespace, DefaultName); err != nil {
 				t.Fatal(err)
 			}
 			settle()
@@ -169,7 +169,7 @@ func TestRun_DoesNotPollInvalidData(t *testing.T) {
 func TestSecretWatcher_DeliversOnlyChangedValidKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(setup{})
-		client := f.CoreV1().Secrets(namespace)
+		client := f.Secrets(namespace)
 		var got []string
 		stop := make(chan struct{})
 		NewSecretWatcher(client, namespace, DefaultName, nil).Watch(stop, func(keys [][]byte) {
@@ -226,7 +226,7 @@ func TestRun_DoesNotRevertLabels(t *testing.T) {
 		running(t, f, func(ctx context.Context) {
 			theirs := f.stored(t).DeepCopy()
 			theirs.Labels["team"] = "platform"
-			if _, err := f.CoreV1().Secrets(namespace).Update(ctx, theirs, metav1.UpdateOptions{}); err != nil {
+			if _, err := f.Secrets(namespace).Update(ctx, theirs, metav1.UpdateOptions{}); err != nil {
 				t.Fatal(err)
 			}
 			settle()

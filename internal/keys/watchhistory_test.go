@@ -47,9 +47,9 @@ func (l *late) now(t *testing.T, secret *corev1.Secret) {
 	t.Helper()
 	var err error
 	if secret == nil {
-		err = l.Tracker().Delete(secrets, namespace, DefaultName)
+		err = l.tracker.Delete(secrets, namespace, DefaultName)
 	} else {
-		err = l.Tracker().Update(secrets, secret, namespace)
+		err = l.tracker.Update(secrets, secret, namespace)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -252,7 +252,7 @@ func TestRun_LabelsARecreatedSecretAfterAConflict(t *testing.T) {
 		}
 		recreated := version(keyW, "9")
 		recreated.UID = "second"
-		if err := f.Tracker().Update(secrets, recreated, namespace); err != nil {
+		if err := f.tracker.Update(secrets, recreated, namespace); err != nil {
 			t.Fatal(err)
 		}
 		f.once("update", func() (bool, runtime.Object, error) {

@@ -46,7 +46,7 @@ func (w workspace) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	namespace, err := w.cluster.Admin.CoreV1().Namespaces().Create(ctx,
+	namespace, err := w.cluster.Admin.Namespaces().Create(ctx,
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "bench-"}}, metav1.CreateOptions{})
 	if err != nil {
 		return err

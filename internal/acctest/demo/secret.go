@@ -11,14 +11,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 )
 
 // secretReader reads and changes the Secret as an outside party, without using the provider's code.
 // It records every key that was in use.
 type secretReader struct {
-	admin        kubernetes.Interface
+	admin        *kubeclient.Client
 	keys         [][]byte
 	fingerprints []string
 }
@@ -32,8 +32,8 @@ type observation struct {
 
 const secretName = "antrea-memberlist-keys"
 
-func (r *secretReader) secrets() typedcorev1.SecretInterface {
-	return r.admin.CoreV1().Secrets("kube-system")
+func (r *secretReader) secrets() kubeclient.Secrets {
+	return r.admin.Secrets("kube-system")
 }
 
 func (r *secretReader) exists(ctx context.Context) (bool, error) {

@@ -189,7 +189,7 @@ func grantAgentsRole(t *testing.T, e *harness.Endpoint) {
 		t.Fatal(err)
 	}
 	role.Name += "-" + e.Namespace
-	rbac := e.Cluster.Admin.RbacV1()
+	rbac := e.Cluster.Admin
 	if _, err := rbac.ClusterRoles().Create(t.Context(), &role, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

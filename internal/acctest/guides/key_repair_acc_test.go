@@ -257,7 +257,7 @@ func TestAccKeyRepair_FinishesAStoppedApply(t *testing.T) {
 func TestAccKeyRepair_DeletesTheOwnerAndKeepsTheSecret(t *testing.T) {
 	t.Parallel()
 	r, page := newKeyRepair(t), manual.Guide(t, "key-repair").Section("If a controller owns the Secret")
-	owners := r.env.Cluster.Admin.CoreV1().ConfigMaps(r.env.Namespace)
+	owners := r.env.Cluster.Admin.ConfigMaps(r.env.Namespace)
 	owner, err := owners.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "gossip"}}, metav1.CreateOptions{})
 	failOn(t, err)
 	secret := r.env.Put("garbled")

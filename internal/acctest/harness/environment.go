@@ -95,7 +95,7 @@ func (w *Environment) Secret() *corev1.Secret {
 
 func (w *Environment) SecretNamed(name string) *corev1.Secret {
 	w.t.Helper()
-	secret, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Get(
+	secret, err := w.Cluster.Admin.Secrets(w.Namespace).Get(
 		context.Background(), name, metav1.GetOptions{})
 	if err != nil {
 		w.t.Fatal(err)
@@ -123,7 +123,7 @@ func (w *Environment) TryPut(name, text string) (*corev1.Secret, error) {
 	if text != "" {
 		secret.Data = map[string][]byte{"keys": []byte(text)}
 	}
-	secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+	secrets := w.Cluster.Admin.Secrets(w.Namespace)
 	stored, err := secrets.Update(context.Background(), secret, metav1.UpdateOptions{})
 	if err != nil {
 		stored, err = secrets.Create(context.Background(), secret, metav1.CreateOptions{})
@@ -134,7 +134,7 @@ func (w *Environment) TryPut(name, text string) (*corev1.Secret, error) {
 // Update writes the given Secret to the cluster.
 func (w *Environment) Update(secret *corev1.Secret) {
 	w.t.Helper()
-	if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Update(
+	if _, err := w.Cluster.Admin.Secrets(w.Namespace).Update(
 		context.Background(), secret, metav1.UpdateOptions{}); err != nil {
 		w.t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func (w *Environment) Update(secret *corev1.Secret) {
 // Secrets lists every Secret in the namespace with its UID and resourceVersion.
 func (w *Environment) Secrets() string {
 	w.t.Helper()
-	list, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).List(context.Background(), metav1.ListOptions{})
+	list, err := w.Cluster.Admin.Secrets(w.Namespace).List(context.Background(), metav1.ListOptions{})
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -156,7 +156,7 @@ func (w *Environment) Secrets() string {
 
 func (w *Environment) Remove() {
 	w.t.Helper()
-	if err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Delete(
+	if err := w.Cluster.Admin.Secrets(w.Namespace).Delete(
 		context.Background(), keys.DefaultName, metav1.DeleteOptions{}); err != nil {
 		w.t.Fatal(err)
 	}

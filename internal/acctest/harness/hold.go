@@ -18,7 +18,7 @@ func (w *Environment) Meanwhile(act func(*corev1.Secret) error) <-chan error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	go func() {
 		defer cancel()
-		secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+		secrets := w.Cluster.Admin.Secrets(w.Namespace)
 		for {
 			secret, err := secrets.Get(ctx, keys.DefaultName, metav1.GetOptions{})
 			switch {

@@ -23,7 +23,7 @@ type Site struct {
 // Primary returns the fingerprint of the Secret's primary key, or "" if the Secret does not exist.
 func (s *Site) Primary() string {
 	s.T.Helper()
-	secret, err := s.Cluster.Admin.CoreV1().Secrets("kube-system").Get(
+	secret, err := s.Cluster.Admin.Secrets("kube-system").Get(
 		context.Background(), s.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return ""
@@ -41,7 +41,7 @@ func (s *Site) Primary() string {
 // Uid returns the UID of kube-system, which identifies the cluster.
 func (s *Site) Uid() string {
 	s.T.Helper()
-	system, err := s.Cluster.Admin.CoreV1().Namespaces().Get(
+	system, err := s.Cluster.Admin.Namespaces().Get(
 		context.Background(), "kube-system", metav1.GetOptions{})
 	if err != nil {
 		s.T.Fatal(err)

@@ -66,7 +66,7 @@ func run(ctx context.Context, command *exec.Cmd) (*Server, error) {
 		return nil, err
 	}
 	program := command.Path
-	stop, err := startTied(command)
+	stop, err := programs.StartTied(command)
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", program, err)
 	}

@@ -91,9 +91,20 @@ func terraformInit(name string) route {
 	}}
 }
 
-func envtestDownload(version string) route {
+// envtestDownload uses setup-envtest, which verifies the archive's checksum.
+func envtestDownload(version string, flags ...string) route {
 	return route{"envtest's download", func(ctx context.Context, _, prefix string) error {
-		return run(ctx, nil, "go", "run", "./internal/acctest/programs/envtest", version, prefix)
+		if err := run(ctx, nil, "go", append([]string{"-C", filepath.Join("tools", "envtest"), "tool",
+			"setup-envtest", "use", version, "--bin-dir", prefix}, flags...)...); err != nil {
+			return err
+		}
+		releases, err := os.ReadDir(filepath.Join(prefix, "k8s"))
+		if err != nil || len(releases) != 1 {
+			return errors.Join(errors.New("setup-envtest did not install exactly one release"), err)
+		}
+		// The directory is read-only, so it could be neither moved nor emptied.
+		release := filepath.Join(prefix, "k8s", releases[0].Name())
+		return errors.Join(os.Chmod(release, 0o755), os.Rename(release, filepath.Join(prefix, "bin")))
 	}}
 }
 

@@ -100,7 +100,7 @@ func newGossipWorld(t *testing.T, clusters [2]*acctest.Cluster, layout gossipLay
 	case twoNames:
 		w.staging.name = "staging-keys"
 	}
-	_, err := clusters[otherCluster].Admin.CoreV1().Namespaces().Create(t.Context(),
+	_, err := clusters[otherCluster].Admin.Namespaces().Create(t.Context(),
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.production.namespace}}, metav1.CreateOptions{})
 	w.must(err)
 	for i, cluster := range clusters {
@@ -166,7 +166,7 @@ func (w *gossipWorld) put(letters string) { w.at(w.in).PutNamed(w.in.name, keyLi
 func (w *gossipWorld) garble() { w.at(w.in).PutNamed(w.in.name, "damaged") }
 
 func (w *gossipWorld) remove() {
-	secrets := w.clusters[w.in.cluster].Admin.CoreV1().Secrets(w.in.namespace)
+	secrets := w.clusters[w.in.cluster].Admin.Secrets(w.in.namespace)
 	w.must(secrets.Delete(w.T.Context(), w.in.name, metav1.DeleteOptions{}))
 }
 
@@ -195,7 +195,7 @@ func (w *gossipWorld) secrets() (all string) {
 func (w *gossipWorld) provider(in gossipInputs) string {
 	allowed := "null"
 	if in.guards == pinnedWithClusterUID {
-		system, err := w.clusters[in.allowedCluster].Admin.CoreV1().Namespaces().Get(w.T.Context(), metav1.NamespaceSystem, metav1.GetOptions{})
+		system, err := w.clusters[in.allowedCluster].Admin.Namespaces().Get(w.T.Context(), metav1.NamespaceSystem, metav1.GetOptions{})
 		w.must(err)
 		allowed = fmt.Sprintf("[%q]", system.UID)
 	}

@@ -21,12 +21,12 @@ import (
 	ssmtypes "github.com/aws/aws-sdk-go-v2/service/ssm/types"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -172,7 +172,7 @@ type upgradeCluster struct {
 
 	t        *testing.T
 	provider string
-	client   typedcorev1.SecretInterface
+	client   kubeclient.Secrets
 }
 
 func newUpgradeCluster(t *testing.T) upgradeCluster {
@@ -181,7 +181,7 @@ func newUpgradeCluster(t *testing.T) upgradeCluster {
 	server, err := url.Parse(w.Cluster.Config.Host)
 	failOn(t, err)
 	c := upgradeCluster{
-		Environment: w, t: t, client: w.Cluster.Admin.CoreV1().Secrets(w.Namespace),
+		Environment: w, t: t, client: w.Cluster.Admin.Secrets(w.Namespace),
 		provider: fmt.Sprintf("provider \"billet\" {\n  kubernetes = { config_path = %q }\n}\n",
 			w.Kubeconfig),
 		placeholders: placeholders{

@@ -14,9 +14,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
-	typedv1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
@@ -43,7 +43,7 @@ func TestSecrets_SendSameRequestsAsTypedClient(t *testing.T) {
 		}
 	})
 	ours := mustOpen(t, server.settings(), openerIn(connecttest.Variables{})).Secrets(testNamespace)
-	typed, err := typedv1.NewForConfig(&rest.Config{
+	typed, err := kubeclient.New(&rest.Config{
 		Host: server.URL, BearerToken: testToken, UserAgent: testAgent,
 		TLSClientConfig: rest.TLSClientConfig{CAData: []byte(server.ca.PEM)},
 		ContentConfig:   rest.ContentConfig{ContentType: "application/json"},

@@ -69,7 +69,7 @@ func addMutatingWebhook(t *testing.T, env *harness.Environment) {
 	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
 	match := secretWrites(env.Namespace)
 	rule := match.ResourceRules[0].RuleWithOperations
-	webhooks := env.Cluster.Admin.AdmissionregistrationV1().MutatingWebhookConfigurations()
+	webhooks := env.Cluster.Admin.MutatingWebhookConfigurations()
 	if _, err := webhooks.Create(t.Context(), &admissionv1.MutatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
 		Webhooks: []admissionv1.MutatingWebhook{{
@@ -106,7 +106,7 @@ func TestAccKubernetes_AdmissionMetadataCausesNoDiff(t *testing.T) {
 		t.Fatalf("%v %v", secret.Labels, secret.Annotations)
 	}
 	secret.Annotations["kubectl.kubernetes.io/last-applied-configuration"] = "{}"
-	if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Update(ctx, secret, metav1.UpdateOptions{}); err != nil {
+	if _, err := w.Cluster.Admin.Secrets(w.Namespace).Update(ctx, secret, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	s.Plan(harness.Empty)
@@ -117,7 +117,7 @@ func TestAccKubernetes_AdmissionDenialIsShownVerbatim(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	ctx := context.Background()
 	const message = "Secrets here are made by the vault team, ask #vault"
-	policies := w.Cluster.Admin.AdmissionregistrationV1()
+	policies := w.Cluster.Admin
 	if _, err := policies.ValidatingAdmissionPolicies().Create(ctx, &admissionv1.ValidatingAdmissionPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: w.Namespace},
 		Spec: admissionv1.ValidatingAdmissionPolicySpec{
@@ -152,7 +152,7 @@ func TestAccKubernetes_NamesTerminatingNamespace(t *testing.T) {
 	t.Parallel()
 	e := harness.NewEndpoint(t)
 	// The deletion never finishes, because the control plane has no namespace controller.
-	if err := e.Cluster.Admin.CoreV1().Namespaces().Delete(
+	if err := e.Cluster.Admin.Namespaces().Delete(
 		context.Background(), e.Namespace, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}

@@ -10,12 +10,12 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	_ "k8s.io/client-go/plugin/pkg/client/auth/oidc" // as kubectl does
 	"k8s.io/client-go/tools/clientcmd"
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
@@ -112,8 +112,11 @@ users: [{name: u, user: {as: shadowed}}, {name: v, user: {token: %s}}]
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, denial := corev1.NewForConfigOrDie(config).Secrets(w.Namespace).
-				Get(t.Context(), keys.DefaultName, metav1.GetOptions{})
+			client, err := kubeclient.New(config)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, denial := client.Secrets(w.Namespace).Get(t.Context(), keys.DefaultName, metav1.GetOptions{})
 			if !apierrors.IsForbidden(denial) || !strings.Contains(denial.Error(), `User "`+test.want) {
 				t.Fatalf("client-go: %v", denial)
 			}

@@ -100,7 +100,7 @@ func TestAccKubernetes_WriteOnlyTokenDefersDriftDetectionToPlan(t *testing.T) {
 	s.Apply(0)
 	secret := e.Secret()
 	secret.Labels["mine"] = "changed"
-	if _, err := e.Cluster.Admin.CoreV1().Secrets(e.Namespace).Update(
+	if _, err := e.Cluster.Admin.Secrets(e.Namespace).Update(
 		context.Background(), secret, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +156,7 @@ func TestAccKubernetes_DeleteWithWriteOnlyTokenFailsWithRemedies(t *testing.T) {
 			s.Configure(head + e.TestResource(arguments))
 			s.Apply(0)
 			s.Run(0, "destroy", "-auto-approve")
-			list, err := e.Cluster.Admin.CoreV1().Secrets(e.Namespace).List(context.Background(), metav1.ListOptions{})
+			list, err := e.Cluster.Admin.Secrets(e.Namespace).List(context.Background(), metav1.ListOptions{})
 			if err != nil || slices.ContainsFunc(list.Items, harness.IsTheSecret) != stays {
 				t.Errorf("after the destroy: %d Secrets, %v", len(list.Items), err)
 			}
@@ -209,7 +209,7 @@ func TestAccKubernetes_AddingOrRemovingWriteOnlyTokenIsAnUpdate(t *testing.T) {
 func TestAccKubernetes_ClusterChangeShowsNewKey(t *testing.T) {
 	t.Parallel()
 	here, other := harness.NewEndpoint(t), secondCluster(t)
-	if _, err := other.Admin.CoreV1().Namespaces().Create(context.Background(),
+	if _, err := other.Admin.Namespaces().Create(context.Background(),
 		&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: here.Namespace}}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

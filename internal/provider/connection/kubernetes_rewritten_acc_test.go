@@ -30,7 +30,7 @@ func TestAccKubernetes_RereadsKubeconfigRewrittenDuringApply(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			old, dir := harness.NewEnvironment(t), t.TempDir()
-			if _, err := other.Admin.CoreV1().Namespaces().Create(t.Context(),
+			if _, err := other.Admin.Namespaces().Create(t.Context(),
 				&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: old.Namespace}},
 				metav1.CreateOptions{}); err != nil {
 				t.Fatal(err)

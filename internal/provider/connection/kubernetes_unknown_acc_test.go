@@ -16,7 +16,7 @@ func newSite(t *testing.T, cluster *acctest.Cluster, name string) *harness.Site 
 	s := &harness.Site{T: t, Cluster: cluster, RecordingProxy: cluster.RecordingProxy(t),
 		Account: cluster.Account(t, "kube-system", name, acctest.AnySecret), Name: name}
 	t.Cleanup(func() {
-		_ = cluster.Admin.CoreV1().Secrets("kube-system").Delete(
+		_ = cluster.Admin.Secrets("kube-system").Delete(
 			context.Background(), name, metav1.DeleteOptions{})
 	})
 	return s

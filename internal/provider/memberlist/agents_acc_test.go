@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -113,8 +115,8 @@ func countsReadyNodeDespiteTaint(t *testing.T) {
 	f := newAgentFleet(t)
 	f.join("back", "linux")
 	f.silence("back")
-	_, err := f.env.Cluster.Admin.CoreV1().Nodes().PatchStatus(t.Context(), "back",
-		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`))
+	_, err := f.env.Cluster.Admin.Nodes().Patch(t.Context(), "back", types.StrategicMergePatchType,
+		[]byte(`{"status":{"conditions":[{"type":"Ready","status":"True"}]}}`), metav1.PatchOptions{}, "status")
 	must(t, err)
 	f.set(rotationToB())
 	for _, taint := range []string{corev1.TaintNodeOutOfService, "node.cloudprovider.kubernetes.io/shutdown"} {
@@ -308,7 +310,7 @@ func fromRotationGuide(t *testing.T, marker string) string {
 func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	programs.Require(t, "kubectl")
 	f := newAgentFleet(t)
-	pods := f.env.Cluster.Admin.CoreV1().Pods(f.env.Namespace)
+	pods := f.env.Cluster.Admin.Pods(f.env.Namespace)
 	for _, node := range []string{"healthy", "broken", "cut-off"} {
 		f.join(node, "linux")
 		f.beat(node)

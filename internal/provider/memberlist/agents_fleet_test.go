@@ -36,7 +36,7 @@ const (
 
 func installAgentInfoCRD(t *testing.T) {
 	t.Helper()
-	api := acctest.SharedCluster(t).Admin.Discovery().RESTClient()
+	api := acctest.SharedCluster(t).Admin.Core
 	must(t, api.Post().AbsPath(crdPath).SetHeader("Content-Type", "application/json").
 		Body([]byte(agentInfoCRD)).Do(t.Context()).Error())
 	awaitServed := func(want bool) {
@@ -77,7 +77,7 @@ func newUnauthorizedFleet(t *testing.T) *agentFleet {
 	t.Helper()
 	w := harness.NewEnvironment(t)
 	f := &agentFleet{
-		env: w, proxy: w.Cluster.RecordingProxy(t), api: w.Cluster.Admin.Discovery().RESTClient(),
+		env: w, proxy: w.Cluster.RecordingProxy(t), api: w.Cluster.Admin.Core,
 		account: w.Cluster.Account(t, w.Namespace, "terraform", acctest.AnySecret),
 	}
 	f.Session = harness.NewSession(t, f.config(requireAgents+keysWO("a")+rotateAt("1")))
@@ -98,7 +98,7 @@ func (f *agentFleet) grant(printed string) {
 	var role rbacv1.ClusterRole
 	must(f.T, yaml.UnmarshalStrict([]byte(printed), &role))
 	role.Name += "-" + f.env.Namespace
-	rbac := f.env.Cluster.Admin.RbacV1()
+	rbac := f.env.Cluster.Admin
 	_, err := rbac.ClusterRoles().Create(f.T.Context(), &role, metav1.CreateOptions{})
 	must(f.T, err)
 	_, err = rbac.ClusterRoleBindings().Create(f.T.Context(), &rbacv1.ClusterRoleBinding{
@@ -125,7 +125,7 @@ func (f *agentFleet) holds(letters string) {
 func (f *agentFleet) join(name, system string) {
 	f.T.Helper()
 	if system != "" {
-		_, err := f.env.Cluster.Admin.CoreV1().Nodes().Create(f.T.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+		_, err := f.env.Cluster.Admin.Nodes().Create(f.T.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{
 			Name: name, Labels: map[string]string{corev1.LabelOSStable: system}}}, metav1.CreateOptions{})
 		must(f.T, err)
 	}
@@ -140,12 +140,12 @@ func (f *agentFleet) join(name, system string) {
 }
 
 func (f *agentFleet) deleteNode(name string) {
-	f.env.Cluster.Admin.CoreV1().Nodes().Delete(context.Background(), name, metav1.DeleteOptions{})
+	f.env.Cluster.Admin.Nodes().Delete(context.Background(), name, metav1.DeleteOptions{})
 }
 
 func (f *agentFleet) taint(name, key string) {
 	f.T.Helper()
-	_, err := f.env.Cluster.Admin.CoreV1().Nodes().Patch(f.T.Context(), name, types.MergePatchType,
+	_, err := f.env.Cluster.Admin.Nodes().Patch(f.T.Context(), name, types.MergePatchType,
 		fmt.Appendf(nil, `{"spec":{"taints":[{"key":%q,"effect":"NoExecute"}]}}`, key), metav1.PatchOptions{})
 	must(f.T, err)
 }

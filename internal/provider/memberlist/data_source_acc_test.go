@@ -63,7 +63,7 @@ func TestAccMemberlistSecretData_ReportsAbsentEmptyInvalidAndValid(t *testing.T)
 func TestAccMemberlistSecretData_TerminatingSecretIsInvalid(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+	secrets := w.Cluster.Admin.Secrets(w.Namespace)
 	held := w.Put(harness.KeyLine("a"))
 	held.Finalizers = []string{"example.com/wait"}
 	if _, err := secrets.Update(t.Context(), held, metav1.UpdateOptions{}); err != nil {
@@ -124,7 +124,7 @@ func TestAccMemberlistSecretData_WaitsForKeys(t *testing.T) {
 	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, `wait_for = "1m"`)+
 		"output \"print\" {\n  value = data.billet_memberlist_secret.test.primary_key_fingerprint\n}\n")
 	timer := time.AfterFunc(3*time.Second, func() {
-		secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+		secrets := w.Cluster.Admin.Secrets(w.Namespace)
 		secret, err := secrets.Get(context.Background(), keys.DefaultName, metav1.GetOptions{})
 		if err == nil {
 			secret.Data = map[string][]byte{"keys": []byte(harness.KeyLine("a"))}

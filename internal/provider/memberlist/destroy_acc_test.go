@@ -18,7 +18,7 @@ import (
 
 func wantSecretDeleted(t *testing.T, w *harness.Environment) {
 	t.Helper()
-	_, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Get(t.Context(), keys.DefaultName, metav1.GetOptions{})
+	_, err := w.Cluster.Admin.Secrets(w.Namespace).Get(t.Context(), keys.DefaultName, metav1.GetOptions{})
 	if !apierrors.IsNotFound(err) {
 		t.Errorf("the Secret is not gone: %v", err)
 	}
@@ -42,7 +42,7 @@ func TestAccMemberlistSecret_NextDestroyCompletesInterruptedDestroy(t *testing.T
 			recorder.Intercept(func(rw http.ResponseWriter, r *http.Request) bool {
 				if r.Method == http.MethodDelete {
 					cut = true
-					err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Delete(t.Context(), keys.DefaultName, metav1.DeleteOptions{})
+					err := w.Cluster.Admin.Secrets(w.Namespace).Delete(t.Context(), keys.DefaultName, metav1.DeleteOptions{})
 					if err != nil && !apierrors.IsNotFound(err) {
 						t.Error(err)
 					}

@@ -43,7 +43,7 @@ func TestAccRotation_Gateway503MayHaveWritten(t *testing.T) {
 				var secret corev1.Secret
 				err := json.NewDecoder(r.Body).Decode(&secret)
 				if err == nil && test.forwarded {
-					_, err = e.Cluster.Admin.CoreV1().Secrets(e.Namespace).Update(t.Context(), &secret, metav1.UpdateOptions{})
+					_, err = e.Cluster.Admin.Secrets(e.Namespace).Update(t.Context(), &secret, metav1.UpdateOptions{})
 				}
 				if err != nil {
 					t.Error(err)

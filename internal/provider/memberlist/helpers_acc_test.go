@@ -74,7 +74,7 @@ func firstCommand(t *testing.T, output, summary string) string {
 // stored returns the Secret's keys entry, or "" if there is none.
 func stored(t *testing.T, w *harness.Environment) string {
 	t.Helper()
-	list, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).List(t.Context(),
+	list, err := w.Cluster.Admin.Secrets(w.Namespace).List(t.Context(),
 		metav1.ListOptions{FieldSelector: "metadata.name=" + keys.DefaultName})
 	if must(t, err); len(list.Items) == 0 {
 		return ""

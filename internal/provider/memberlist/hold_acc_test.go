@@ -13,22 +13,22 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
 func TestAccMemberlistSecret_HoldRestoresPrunedSecret(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		act  func(secrets typedcorev1.SecretInterface, secret *corev1.Secret) error
+		act  func(secrets kubeclient.Secrets, secret *corev1.Secret) error
 		says []string
 	}{
-		"deleted": {func(secrets typedcorev1.SecretInterface, secret *corev1.Secret) error {
+		"deleted": {func(secrets kubeclient.Secrets, secret *corev1.Secret) error {
 			return secrets.Delete(context.Background(), secret.Name, metav1.DeleteOptions{})
 		}, []string{"was deleted", harness.Fingerprint("a"), "managedFields do not tell"}},
-		"emptied": {func(secrets typedcorev1.SecretInterface, secret *corev1.Secret) error {
+		"emptied": {func(secrets kubeclient.Secrets, secret *corev1.Secret) error {
 			secret.Data, secret.Labels = nil, map[string]string{"janitor": "was-here"}
 			_, err := secrets.Update(context.Background(), secret, metav1.UpdateOptions{FieldManager: "janitor"})
 			return err
@@ -37,7 +37,7 @@ func TestAccMemberlistSecret_HoldRestoresPrunedSecret(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := harness.NewEnvironment(t)
-			secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+			secrets := w.Cluster.Admin.Secrets(w.Namespace)
 			s := harness.NewSession(t, w.Config(keysWO("a")+`hold_for = "4s"`))
 			done := w.Meanwhile(func(secret *corev1.Secret) error { return test.act(secrets, secret) })
 			printed := s.Apply(0)

@@ -31,7 +31,7 @@ func TestAccMemberlistSecret_NextApplyAdoptsInterruptedCreate(t *testing.T) {
 		if err := json.NewDecoder(r.Body).Decode(&secret); err != nil {
 			t.Error(err)
 		}
-		if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Create(
+		if _, err := w.Cluster.Admin.Secrets(w.Namespace).Create(
 			context.WithoutCancel(ctx), &secret, metav1.CreateOptions{}); err != nil {
 			t.Error(err)
 		}

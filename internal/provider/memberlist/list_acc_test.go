@@ -21,7 +21,7 @@ func TestMemberlistSecret_ListFiltersByNameAndOmitsKeys(t *testing.T) {
 	t.Parallel()
 	w, other := harness.NewEnvironment(t), harness.NewEnvironment(t)
 	before, others := w.Put(harness.KeyLine("a")), other.Put(harness.KeyLine("b"))
-	if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Create(context.Background(), &corev1.Secret{
+	if _, err := w.Cluster.Admin.Secrets(w.Namespace).Create(context.Background(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "another"}, Data: map[string][]byte{"keys": []byte(harness.KeyLine("c"))},
 	}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

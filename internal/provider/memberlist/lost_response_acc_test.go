@@ -29,7 +29,7 @@ func lostResponseSession(t *testing.T, w *harness.Environment, arguments string,
 			if !lose || !strings.Contains(r.URL.Path, "/secrets") {
 				return false
 			}
-			secrets := w.Cluster.Admin.CoreV1().Secrets(w.Namespace)
+			secrets := w.Cluster.Admin.Secrets(w.Namespace)
 			var secret corev1.Secret
 			var err error
 			switch r.Method {

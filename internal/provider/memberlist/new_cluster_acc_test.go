@@ -47,7 +47,7 @@ func (r rebuild) start(t *testing.T, second *acctest.Cluster) *twoClusters {
 	t.Helper()
 	old := harness.NewEnvironment(t)
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: old.Namespace}}
-	_, err := second.Admin.CoreV1().Namespaces().Create(t.Context(), namespace, metav1.CreateOptions{})
+	_, err := second.Admin.Namespaces().Create(t.Context(), namespace, metav1.CreateOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -47,7 +47,7 @@ func TestAccMemberlistSecret_NamespaceChangeDeletesOldSecret(t *testing.T) {
 	s.Configure(config(other))
 	harness.Wants(t, s.Apply(0), "Replacement changes the Secret, and deletes the old Secret")
 	other.Secret()
-	list, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).List(t.Context(), metav1.ListOptions{})
+	list, err := w.Cluster.Admin.Secrets(w.Namespace).List(t.Context(), metav1.ListOptions{})
 	if err != nil || slices.ContainsFunc(list.Items, harness.IsTheSecret) {
 		t.Errorf("the first Secret was not deleted: %v", err)
 	}

@@ -182,7 +182,7 @@ func TestAccMemberlistSecret_ManagesOnlyConfiguredLabels(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	before := w.Put(harness.KeyLine("a"))
 	before.Labels = map[string]string{"foreign": "x"}
-	if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Update(
+	if _, err := w.Cluster.Admin.Secrets(w.Namespace).Update(
 		context.Background(), before, metav1.UpdateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -203,7 +203,7 @@ func TestAccMemberlistSecret_ManagesOnlyConfiguredLabels(t *testing.T) {
 			PreConfig: func() {
 				secret := w.Secret()
 				secret.Labels["mine"] = "changed"
-				if _, err := w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Update(
+				if _, err := w.Cluster.Admin.Secrets(w.Namespace).Update(
 					context.Background(), secret, metav1.UpdateOptions{}); err != nil {
 					t.Fatal(err)
 				}
@@ -238,7 +238,7 @@ func TestAccMemberlistSecret_DeletesOnlySecretItCreated(t *testing.T) {
 	created, adopted, remade := harness.NewEnvironment(t), harness.NewEnvironment(t), harness.NewEnvironment(t)
 	const policy = `deletion_policy = "delete"`
 	harness.Run(t, resource.TestStep{Config: created.Config(policy)})
-	_, err := created.Cluster.Admin.CoreV1().Secrets(created.Namespace).Get(
+	_, err := created.Cluster.Admin.Secrets(created.Namespace).Get(
 		context.Background(), keys.DefaultName, metav1.GetOptions{})
 	if !apierrors.IsNotFound(err) {
 		t.Errorf("the created Secret is still there: %v", err)

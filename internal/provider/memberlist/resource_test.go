@@ -223,7 +223,7 @@ func TestAccMemberlistSecret_ApplyFailsIfKeyChangedSincePlan(t *testing.T) {
 func TestAccMemberlistSecret_RefusesDisallowedCluster(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	system, err := w.Cluster.Admin.CoreV1().Namespaces().Get(context.Background(), "kube-system", metav1.GetOptions{})
+	system, err := w.Cluster.Admin.Namespaces().Get(context.Background(), "kube-system", metav1.GetOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

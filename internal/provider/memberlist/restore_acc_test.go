@@ -35,7 +35,7 @@ func TestAccRestore_OneInstanceOfFleetLosesKey(t *testing.T) {
 	w.PutNamed("eu", harness.KeyLine("a"))
 	s := harness.NewSession(t, fleet(`"eu"`, ""))
 	s.Apply(0)
-	must(t, w.Cluster.Admin.CoreV1().Secrets(w.Namespace).Delete(t.Context(), "eu", metav1.DeleteOptions{}))
+	must(t, w.Cluster.Admin.Secrets(w.Namespace).Delete(t.Context(), "eu", metav1.DeleteOptions{}))
 	s.Write("keys.backup", harness.KeyLine("a"))
 	output := s.Plan(harness.Refused)
 	harness.Wants(t, output, `["eu"]`)

@@ -31,7 +31,7 @@ func TestAccMemberlistSecret_TwoClustersAtOneAddressNameTheGuard(t *testing.T) {
 	proxy, dir := first.RecordingProxy(t), t.TempDir()
 	routes, uids := map[string]http.Handler{}, map[string]string{}
 	for name, cluster := range map[string]*acctest.Cluster{"a": first, "b": second} {
-		system, err := cluster.Admin.CoreV1().Namespaces().Get(t.Context(), "kube-system", metav1.GetOptions{})
+		system, err := cluster.Admin.Namespaces().Get(t.Context(), "kube-system", metav1.GetOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestAccMemberlistSecret_TwoClustersAtOneAddressNameTheGuard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := harness.NewEnvironment(t)
 			namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
-			if _, err := second.Admin.CoreV1().Namespaces().Create(t.Context(), namespace, metav1.CreateOptions{}); err != nil {
+			if _, err := second.Admin.Namespaces().Create(t.Context(), namespace, metav1.CreateOptions{}); err != nil {
 				t.Fatal(err)
 			}
 			config := func(allowed string) string {

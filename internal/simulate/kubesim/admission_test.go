@@ -21,7 +21,7 @@ func policy(
 ) (name string) {
 	t.Helper()
 	name = namespace + "-" + label
-	admin, ctx := acctest.SharedCluster(t).Admin.AdmissionregistrationV1(), context.Background()
+	admin, ctx := acctest.SharedCluster(t).Admin, context.Background()
 	fail, all := admissionv1.Fail, admissionv1.OperationAll
 	rule := &admissionv1.ValidatingAdmissionPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: name},

@@ -32,7 +32,7 @@ func both(t *testing.T) *clusters {
 	t.Helper()
 	cluster := acctest.SharedCluster(t)
 	c := &clusters{namespace: cluster.Namespace(t), ending: cluster.Namespace(t)}
-	err := cluster.Admin.CoreV1().Namespaces().Delete(context.Background(), c.ending,
+	err := cluster.Admin.Namespaces().Delete(context.Background(), c.ending,
 		metav1.DeleteOptions{})
 	if err != nil {
 		t.Fatal(err)

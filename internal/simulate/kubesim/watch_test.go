@@ -16,9 +16,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/kubeclient"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/kubesim"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/network"
@@ -89,9 +89,9 @@ func TestWatch_EventsMatchRealServer(t *testing.T) {
 }
 
 // clientset returns a real client-go client that reaches the cluster without a socket.
-func clientset(t *testing.T, transport http.RoundTripper) kubernetes.Interface {
+func clientset(t *testing.T, transport http.RoundTripper) *kubeclient.Client {
 	t.Helper()
-	client, err := kubernetes.NewForConfig(&rest.Config{
+	client, err := kubeclient.New(&rest.Config{
 		Host: "http://sim", BearerToken: kubesim.AdminToken, Transport: transport, QPS: -1,
 		ContentConfig: rest.ContentConfig{ContentType: "application/json"},
 	})
@@ -104,7 +104,7 @@ func clientset(t *testing.T, transport http.RoundTripper) kubernetes.Interface {
 func TestCluster_SupportsProvisionerAndWatcher(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cluster := kubesim.New(kubesim.Options{})
-		secrets := clientset(t, network.Direct(cluster)).CoreV1().Secrets("kube-system")
+		secrets := clientset(t, network.Direct(cluster)).Secrets("kube-system")
 		stop, seen := make(chan struct{}), make(chan [][]byte, 8)
 		keys.NewSecretWatcher(secrets, "kube-system", keys.DefaultName, nil).Watch(stop, func(k [][]byte) { seen <- k })
 		if _, err := keys.NewProvisioner(secrets, "kube-system", keys.Options{}).EnsureSecret(t.Context(), keys.Request{}); err != nil {
@@ -166,7 +166,7 @@ func TestCluster_RestoresSnapshotAndForksIndependently(t *testing.T) {
 // Each successful update appends one byte, so the final length shows whether a write was lost.
 func TestUpdate_ConcurrentConditionalWritesAreNotLost(t *testing.T) {
 	cluster := kubesim.New(kubesim.Options{})
-	secrets := clientset(t, network.Direct(cluster)).CoreV1().Secrets("default")
+	secrets := clientset(t, network.Direct(cluster)).Secrets("default")
 	_, err := secrets.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "a"}, Data: map[string][]byte{"n": {}},
 	}, metav1.CreateOptions{})
@@ -208,7 +208,7 @@ func TestUpdate_ConcurrentConditionalWritesAreNotLost(t *testing.T) {
 func TestWatch_LeaksNoGoroutineAfterCancel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		secrets := clientset(t, network.Direct(kubesim.New(kubesim.Options{}))).CoreV1().Secrets("default")
+		secrets := clientset(t, network.Direct(kubesim.New(kubesim.Options{}))).Secrets("default")
 		stream, err := secrets.Watch(ctx, metav1.ListOptions{})
 		if err != nil {
 			t.Fatal(err)

@@ -1,4 +1,4 @@
-package main
+package programs
 
 import (
 	"archive/tar"
@@ -15,8 +15,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // serveIndex publishes archive as release 1.34.1 on loopback.
@@ -35,9 +33,9 @@ func serveIndex(t *testing.T, archive []byte, hash [sha512.Size]byte) string {
 	return server.URL
 }
 
-func TestDownload_InstallsWorkingControlPlane(t *testing.T) {
-	programs.SkipUnlessAcceptance(t)
-	assets, err := programs.Provide(t.Context(), "controlplane", t.Output())
+func TestEnvtestDownload_InstallsWorkingControlPlane(t *testing.T) {
+	SkipUnlessAcceptance(t)
+	assets, err := Provide(t.Context(), "controlplane", t.Output())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +52,7 @@ func TestDownload_InstallsWorkingControlPlane(t *testing.T) {
 	}
 	prefix := filepath.Join(t.TempDir(), "prefix")
 	index := serveIndex(t, archive.Bytes(), sha512.Sum512(archive.Bytes()))
-	if err := download(index, "1.34", prefix); err != nil {
+	if err := envtestDownload("1.34", "--index", index).install(t.Context(), "", prefix); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"etcd", "kube-apiserver"} {
@@ -64,8 +62,10 @@ func TestDownload_InstallsWorkingControlPlane(t *testing.T) {
 	}
 }
 
-func TestDownload_RejectsCorruptArchive(t *testing.T) {
-	err := download(serveIndex(t, []byte("corrupt"), sha512.Sum512(nil)), "1.34", t.TempDir())
+func TestEnvtestDownload_RejectsCorruptArchive(t *testing.T) {
+	SkipUnlessAcceptance(t)
+	index := serveIndex(t, []byte("corrupt"), sha512.Sum512(nil))
+	err := envtestDownload("1.34", "--index", index).install(t.Context(), "", t.TempDir())
 	if err == nil || !strings.Contains(err.Error(), "checksum mismatch") {
 		t.Errorf("got %v", err)
 	}
