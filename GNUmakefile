@@ -21,24 +21,43 @@ PLUGIN := billetdev/billet/$(VERSION)/$(shell go env GOOS)_$(shell go env GOARCH
 # The race detector needs a C compiler; without one the same tests run without it.
 RACE = $(if $(filter 1,$(shell go env CGO_ENABLED)),-race)
 # -race compiles every dependency again, so it is for the packages with locks of their own, except
-# keys, whose tests import all of client-go. The workflow sets RACED=internal to race everything.
+# keys, whose tests import much of client-go. The workflow sets RACED=internal to race everything.
 RACED := internal/(connect/(awsclient|kube)|redact|wait|provider/(claims|perconn)|startup|wirecert/safefile|wireshare/secretsmanagerstore)$$
+# With RACED on the command line, a package runs only once, and so make test races too.
+EXPLICIT_RACED := $(filter command,$(origin RACED))
+# make test runs the product's packages, and make test-all adds the packages that match this pattern.
+SUITES := internal/acctest
+# The compiler, the linter and the tests are short-lived programs, which would spend up to a quarter
+# of their time on garbage collection.
+LESS_GC := GOGC=400
+# -vet=off is safe because the linters run vet, which would otherwise analyse every dependency.
+GO_TEST := $(LESS_GC) go test -vet=off
 # -count 1 disables Go's test cache, which does not notice a new version of Terraform or moto.
-# -vet=off is safe because the linters run vet. GOGC=400 saves time: most test programs are
-# short-lived, and would spend an eighth of their time on garbage collection.
-# The timeout only ends a hang. On two busy cores, the playbook tests take about 20 minutes.
-TEST = GOGC=400 go test -count 1 -vet=off -timeout 45m -parallel 6
+# The timeout only ends a hang.
+TEST = $(GO_TEST) -count 1 -timeout 45m -parallel 6
+# Conditions on a package's path, for awk.
+is_raced = $$0 ~ "$(RACED)"
+is_suite = $$0 ~ "$(SUITES)"
+# $(call test-packages,CONDITION,FLAGS,LOG) tests the packages that meet the condition, if any.
+test-packages = $(WITH_CLI) chosen=$$(go list ./... | awk '$(1)') && \
+	{ [ -z "$$chosen" ] || $(TEST) -p 3 $(2) $$chosen | tee .cache/test-$(3).log; }
+# $(call test-once,CONDITION,LOG) is test-packages, with the race detector only for an explicit RACED.
+test-once = $(if $(EXPLICIT_RACED),$(call test-packages,$(1) && !($(is_raced)),,$(2)) && \
+	$(call test-packages,$(1) && $(is_raced),$(RACE),$(2)-raced),$(call test-packages,$(1),,$(2)))
 # A lock file holds the binary's checksum, so the bytes must not depend on the directory, git, a C
 # compiler or personal Go settings. GOFLAGS has a value, because an empty GOFLAGS would not override
 # go env -w. The build ID is left out, because it changes with the source's line endings.
-REPRODUCIBLE_BUILD = CGO_ENABLED=0 GOFLAGS=-mod=readonly GOWORK=off GOAMD64=v1 GOARM64=v8.0 \
+REPRODUCIBLE_BUILD = $(LESS_GC) CGO_ENABLED=0 GOFLAGS=-mod=readonly GOWORK=off GOAMD64=v1 GOARM64=v8.0 \
 	go build -trimpath -buildvcs=false -ldflags "-s -w -buildid= -X main.version=$(VERSION)"
 # $(call unavailable,PROGRAM) skips the target that needs the program, or fails in CI.
 unavailable = [ -z "$$CI$$BILLET_TEST_REQUIRE_ALL" ] && echo "SKIP: $(1)" && \
 	printf 'needs %s\tmake %s\n' $(1) $@ >>"$${BILLET_TEST_SKIP_LOG:-/dev/null}"
+# Without one of these programs, the tests that need the program report their own skips.
+provide-optional = $(WITH_CLI) for program in $(1); do $(PROVIDE) $$program || [ -z "$$CI" ] || exit 1; done
 
 .PHONY: build build-for-checks install host-binaries quick
-.PHONY: test test-steps test-docs test-others test-raced test-compat test-cli test-aws testacc-aws
+.PHONY: test test-all test-steps test-product test-suites test-docs test-others test-raced
+.PHONY: test-compat test-cli test-aws testacc-aws
 .PHONY: test-python test-playbooks test-billet test-playbook-failures test-corpus test-oldest-ansible
 .PHONY: lint lint-go lint-ansible lint-python docs simulate demo bench release-snapshot
 
@@ -47,7 +66,7 @@ build: ## the provider, into .cache/bin
 
 # This build shares its compiled packages with go test. The flags of build would compile them all again.
 build-for-checks:
-	go build -buildvcs=false -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
+	$(LESS_GC) go build -buildvcs=false -ldflags "-s -w -X main.version=$(VERSION)" -o $(PROVIDER) .
 
 # The binary is replaced by a rename, because macOS may kill a program that was overwritten in place.
 install: build ## the provider, to where Terraform and OpenTofu find it
@@ -60,29 +79,41 @@ host-binaries: ## the binary for Linux controllers of both architectures, into .
 		-o .cache/host-binaries/terraform-provider-billet_linux_$$arch . || exit 1; done
 
 quick: ## the tests that need only Go
-	go test -short ./...
+	$(GO_TEST) -short ./...
 
 # go test hides skips, so programs.Missing logs them, and the summary follows even a failure.
-test: export BILLET_TEST_SKIP_LOG := $(CURDIR)/.cache/skipped.log
-test: ## the linters, all tests, and whether docs/ is up to date
-	@mkdir -p .cache && : >"$$BILLET_TEST_SKIP_LOG"
-	@trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG"' EXIT; $(MAKE) --no-print-directory test-steps
+test test-all: export BILLET_TEST_SKIP_LOG := $(CURDIR)/.cache/skipped.log
+with-skip-summary = mkdir -p .cache && rm -f .cache/test-*.log && : >"$$BILLET_TEST_SKIP_LOG" && \
+	trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG"' EXIT && $(MAKE) --no-print-directory
 
-# Without a peer or Ansible, the tests that need that program report their own skips.
-test-steps: build-for-checks lint-python test-python lint-go lint-ansible
-	$(PROVIDE) controlplane moto
-	@$(WITH_CLI) for program in terraform-provider-{helm,kubernetes,random,time} ansible-core; do \
-		$(PROVIDE) $$program || [ -z "$$CI" ] || exit 1; done
-	$(MAKE) --no-print-directory -j test-docs test-others test-raced
+test: ## the provider and the host commands: unit tests, simulation and acceptance tests
+	+@$(with-skip-summary) test-product
+	@echo "make test-all also runs the linters, the race detector, and the tests of the guides, modules and playbooks."
+
+test-all: ## the linters, make test, and the other suites that must pass before a change lands
+	+@$(with-skip-summary) test-steps
+
+test-steps: build-for-checks lint-python lint-go lint-ansible
+	$(MAKE) --no-print-directory test-product
+	@$(call provide-optional,terraform-provider-helm ansible-core)
+	$(MAKE) --no-print-directory -j test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
 	@echo "These targets run separately: test-compat, test-billet, test-playbook-failures, testacc-aws, simulate."
 
+test-product: build-for-checks
+	$(PROVIDE) controlplane moto
+	@$(call provide-optional,terraform-provider-kubernetes terraform-provider-random terraform-provider-time)
+	@$(call test-once,!($(is_suite)),product)
+
+test-suites:
+	@$(call test-once,$(is_suite),suites)
+
 test-others:
-	@$(WITH_CLI) all=$$(go list ./... | grep -vE '$(RACED)') && $(TEST) -p 3 $$all | tee .cache/test-others.log
+	@$(call test-packages,!($(is_raced)),,others)
 
 test-raced:
-	@$(WITH_CLI) all=$$(go list ./... | grep -E '$(RACED)') && $(TEST) -p 2 $(RACE) $$all | tee .cache/test-raced.log
+	@$(call test-packages,$(is_raced),$(RACE),raced)
 
 test-python: ## the unit tests of the collection's plugins
 	@if pytest=$$($(PROVIDE) pytest); then "$$pytest"; else $(call unavailable,pytest); fi
@@ -90,7 +121,7 @@ test-python: ## the unit tests of the collection's plugins
 test-docs:
 	@$(WITH_CLI) tools/docs/generate.sh --check $(PROVIDER)
 
-test-compat: ## the install guide's version table, then hashicorp/aws, a shared lock file, the released collections and the oldest Ansible
+test-compat: ## the install guide's version table, then hashicorp/aws, a shared lock file, the corpus of fleets and the oldest Ansible
 	for cli in $(VERSIONS); do \
 		$(MAKE) --no-print-directory test-cli CLI=$$cli \
 		ARGS='-v -run "TestAcc(ThisVersion|Pin|Authority)_" ./internal/acctest/guides ./internal/acctest/modules' || exit 1; done
@@ -136,7 +167,7 @@ test-cli: ## go test ARGS under CLI, such as opentofu or terraform-1.8.5
 # golangci-lint caches findings by file content, with absolute paths. A shared cache would replay
 # the findings of another checkout, whose nolint comments cannot be read once it is deleted.
 lint-go:
-	linter=$$($(PROVIDE) golangci-lint) && GOLANGCI_LINT_CACHE="$(CURDIR)/.cache/golangci-lint" \
+	linter=$$($(PROVIDE) golangci-lint) && $(LESS_GC) GOLANGCI_LINT_CACHE="$(CURDIR)/.cache/golangci-lint" \
 		"$$linter" run --allow-serial-runners ./...
 
 # ansible-lint runs the ansible-playbook beside it, which finds the plugins only in an installed collection.
@@ -154,7 +185,7 @@ lint-python: ## ruff and mypy
 lint: build-for-checks lint-python lint-go lint-ansible ## ruff, mypy, golangci-lint, ansible-lint, actionlint, go vet for macOS, known vulnerabilities and licences
 	linter=$$($(PROVIDE) actionlint) && shellcheck=$$($(PROVIDE) shellcheck) && \
 		"$$linter" -shellcheck "$$shellcheck" -pyflakes ""
-	GOOS=darwin go vet ./...
+	$(LESS_GC) GOOS=darwin go vet ./...
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt
 
@@ -166,8 +197,9 @@ simulate: ## random scenarios for SECONDS or until stopped; PLANTED=1 checks tha
 		-run '$(if $(PLANTED),TestMutations_AreAllCaught,TestSimulation_RandomSeedsViolateNoRule)$$' ./internal/simulate/life
 
 demo: ## the provider at work on a real API server, step by step
-	go build -o $(BIN)/demo ./internal/acctest/demo
-	@$(WITH_CLI) $(BIN)/demo
+	@echo "Compiling the demo. The first time, Go compiles its Kubernetes libraries for a few minutes."
+	@$(LESS_GC) go build -o $(BIN)/demo ./internal/acctest/demo
+	@$(WITH_CLI) $(LESS_GC) $(BIN)/demo
 
 bench: build-for-checks ## CPU, memory and requests beside hashicorp/kubernetes; BENCH="-aws -sizes 1,1000 -runs 5" for more
 	go build -o $(BIN)/bench ./internal/acctest/bench

@@ -32,7 +32,7 @@ jobs:
         run: tools/pinned-ansible.sh "$RUNNER_TEMP/ansible" >>"$GITHUB_PATH"
       - uses: hashicorp/setup-terraform@5e8dbf3c6d9deaf4193ca7a8fb23f2ac83bb6c85 # v4.0.0
         with: { terraform_version: "${{ matrix.terraform }}", terraform_wrapper: false }
-      - run: make test
+      - run: make test-all
   # The job above skips the tests that need root or a namespace. Here a missing prerequisite fails.
   no-skips:
     runs-on: ubuntu-latest
@@ -93,7 +93,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
-      # The released collections come from the history.
+      # A test of the modules upgrades from an earlier commit.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { fetch-depth: 0 }
       - *go
@@ -118,7 +118,7 @@ jobs:
       - *go
       - *micromamba
       - *ansible
-      - run: RAPID_SEED=0 RAPID_CHECKS=100 make test RACED=internal
+      - run: RAPID_SEED=0 RAPID_CHECKS=100 make test-all RACED=internal
   # The simulation must find each fault that is planted in a copy of the provider.
   planted-faults:
     runs-on: ubuntu-latest

@@ -55,7 +55,7 @@ func demo(ctx context.Context, out io.Writer) (err error) {
 		cancel()
 		err = errors.Join(err, background.stop(), os.RemoveAll(scratch))
 	}()
-	fmt.Fprintf(out, "Building the provider. Terraform works in %s.\n", scratch)
+	fmt.Fprintf(out, "Compiling the provider, which takes a few minutes the first time. Terraform works in %s.\n", scratch)
 	mirror, err := acctest.BuildProvider(ctx)
 	if err != nil {
 		return err

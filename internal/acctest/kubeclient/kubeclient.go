@@ -3,6 +3,7 @@
 package kubeclient
 
 import (
+	"cmp"
 	"errors"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -33,6 +34,7 @@ func New(config *rest.Config) (*Client, error) {
 	open := func(path string, version schema.GroupVersion) rest.Interface {
 		group := rest.CopyConfig(config)
 		group.APIPath, group.GroupVersion, group.QPS = path, &version, -1
+		group.UserAgent = cmp.Or(config.UserAgent, rest.DefaultKubernetesUserAgent())
 		group.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 		client, failed := rest.RESTClientFor(group)
 		err = errors.Join(err, failed)

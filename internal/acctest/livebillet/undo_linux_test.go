@@ -91,7 +91,7 @@ func TestUndo_CanBeRepeatedAfterSkippingStoreRestore(t *testing.T) {
 func TestUndo_RestoresAnAWSStoreFromItsHistoryAfterRetiring(t *testing.T) {
 	t.Parallel()
 	if Enabled() {
-		t.Skip("make test runs this test; the network namespace of make test-billet cannot install moto")
+		t.Skip("make test-all runs this test; the network namespace of make test-billet cannot install moto")
 	}
 	programs.Require(t, "aws")
 	const currentVersion = "aws secretsmanager get-secret-value --secret-id NAME " +
