@@ -33,15 +33,15 @@ import (
 
 const (
 	upgradeFixtures = "testdata"
-	// Only the releases after thirdRelease have these two fixtures.
-	refreshFixture  = "memberlist_refresh"
-	settingsFixture = "authority_settings"
-	// Only the releases after fourthRelease have this fixture.
-	unreadFixture = "authority_refresh"
-	// Only the releases after fifthRelease have this fixture.
-	unchangedFixture = "authority_unchanged"
-	// Only 12a38c30 and later releases have this fixture.
+
+	memberlistFixture  = "memberlist"
+	refreshFixture     = "memberlist_refresh"
+	authorityFixture   = "authority"
+	settingsFixture    = "authority_settings"
+	unreadFixture      = "authority_refresh"
+	unchangedFixture   = "authority_unchanged"
 	overwrittenFixture = "authority_overwritten"
+
 	// recordedDefaultTags is the provider argument of every fixture that has store settings.
 	recordedDefaultTags = `default_tags = { stage = "prod" }`
 )
@@ -60,7 +60,7 @@ func failOn(t *testing.T, err error) {
 // upgradeFixture is what a release wrote; see README.md. HostFiles is keyed by path and
 // the other maps by resource name.
 type upgradeFixture struct {
-	config, state string
+	release, config, state string
 
 	Secrets           map[string]*corev1.Secret `json:"secrets,omitempty"`
 	HostFiles         map[string]fixtureFile    `json:"host_files,omitempty"`
@@ -92,7 +92,7 @@ func loadUpgradeFixture(t *testing.T, release, resource string) upgradeFixture {
 		failOn(t, err)
 		return content
 	}
-	fixture := upgradeFixture{config: string(read("main.tf")), state: string(read("state.json"))}
+	fixture := upgradeFixture{release: release, config: string(read("main.tf")), state: string(read("state.json"))}
 	failOn(t, json.Unmarshal(read("objects.json"), &fixture))
 	return fixture
 }

@@ -27,23 +27,23 @@ func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 	if binary == "" {
 		t.Skip("set RECORD_PROVIDER to record upgrade fixtures; see README.md")
 	}
-	t.Run("memberlist", func(t *testing.T) { recordMemberlist(t, binary) })
-	t.Run("authority", func(t *testing.T) { recordAuthority(t, binary) })
-	release := filepath.Base(binary)
-	if slices.Contains([]string{firstRelease, secondRelease, thirdRelease}, release) {
-		return
-	}
-	t.Run(refreshFixture, func(t *testing.T) { recordRefresh(t, binary) })
-	t.Run(settingsFixture, func(t *testing.T) { recordSettings(t, binary) })
-	if release == fourthRelease {
-		return
-	}
-	t.Run(unreadFixture, func(t *testing.T) { recordUnread(t, binary) })
-	if release != fifthRelease {
-		t.Run(unchangedFixture, func(t *testing.T) { recordUnchanged(t, binary) })
-	}
-	if !slices.Contains([]string{fifthRelease, "9670126", "d3a6a3a", "3507f558", "41eed184"}, release) {
-		t.Run(overwrittenFixture, func(t *testing.T) { recordOverwritten(t, binary) })
+	// A release that has fixtures keeps its selection, because its other fixtures would repeat a
+	// stored form or need a later feature.
+	dir := filepath.Join(upgradeFixtures, filepath.Base(binary))
+	existing, err := filepath.Glob(filepath.Join(dir, "*"))
+	failOn(t, err)
+	for name, record := range map[string]func(t *testing.T, binary string){
+		memberlistFixture:  recordMemberlist,
+		refreshFixture:     recordRefresh,
+		authorityFixture:   recordAuthority,
+		settingsFixture:    recordSettings,
+		unreadFixture:      recordUnread,
+		unchangedFixture:   recordUnchanged,
+		overwrittenFixture: recordOverwritten,
+	} {
+		if len(existing) == 0 || slices.Contains(existing, filepath.Join(dir, name)) {
+			t.Run(name, func(t *testing.T) { record(t, binary) })
+		}
 	}
 }
 
@@ -157,7 +157,7 @@ func recordMemberlist(t *testing.T, binary string) {
 	set("consent")
 	set("rotated", first)
 	set("token", `kubernetes = { host = "https://@SERVER@", insecure = true, token = "@TOKEN@" }`)
-	if r.release != firstRelease {
+	if has(r.release, keptKeys) {
 		set("kept", first)
 		set("staged", first)
 	}
@@ -169,15 +169,17 @@ func recordMemberlist(t *testing.T, binary string) {
 	set("rotated", second, `labels = { team = "network" }`, `timeouts = { read = "4m" }`)
 	r.apply()
 
-	if r.release != firstRelease {
+	if has(r.release, consentLedger) {
 		cluster.PutNamed("consent", lostKey) // only the ledger now says that the consent is spent
+	}
+	if has(r.release, keptKeys) {
 		set("kept", second, "keep_previous_key = true")
 		set("staged", second, "keep_previous_key = true",
 			fmt.Sprintf("promote_key = %q", cluster.fingerprints("staged")[0]))
 		r.apply()
 	}
 	r.Plan(harness.Empty)
-	r.save("memberlist", upgradeFixture{Secrets: r.secrets(cluster)})
+	r.save(memberlistFixture, upgradeFixture{Secrets: r.secrets(cluster)})
 }
 
 // recordRefresh records the private state that a refresh leaves when no apply follows.
@@ -246,7 +248,7 @@ func recordAuthority(t *testing.T, binary string) {
 		r.setAuthority(kind, "adopted", `deletion_policy = "delete_published"`)
 		r.setAuthority(kind, "minted", `deletion_policy = "delete_published"`)
 		r.setAuthority(kind, "rotating", "publish_rotations = true")
-		if r.release != firstRelease && r.release != secondRelease {
+		if has(r.release, storeOnlyMode) {
 			r.setAuthority(kind, storeOnlyScenario, `deletion_policy = "delete_published"`)
 		}
 		name := kind + "_consent"
@@ -264,7 +266,7 @@ func recordAuthority(t *testing.T, binary string) {
 	r.apply()
 
 	r.Plan(harness.Empty)
-	r.save("authority", upgradeFixture{
+	r.save(authorityFixture, upgradeFixture{
 		HostFiles: readFixtureFiles(t, filepath.Join(stores.root, "hosts")),
 		Documents: r.documents(stores), ReplacedDocuments: replaced,
 	})
@@ -336,12 +338,12 @@ func recordSettings(t *testing.T, binary string) {
 		moto.Deny("PutParameter"))
 	set("secret_denied", "new")
 	set("parameter_denied", "new")
-	if r.release == fourthRelease { // this release recorded denied settings as applied
-		r.apply()
-		r.Plan(harness.Empty)
-	} else {
+	if has(r.release, retryOfDenied) {
 		r.configure()
 		r.Apply(1)
+	} else { // the release recorded denied settings as applied
+		r.apply()
+		r.Plan(harness.Empty)
 	}
 
 	proxy.Heal()

@@ -21,7 +21,7 @@ func TestAccUpgrade_SecretThatIsRespelledAsARNPlansEmpty(t *testing.T) {
 
 func TestAccUpgrade_FinalSlashInStateDirPlansEmpty(t *testing.T) {
 	t.Parallel()
-	fixture := loadUpgradeFixture(t, lastReleaseWithoutTagsAll, "authority")
+	fixture := loadUpgradeFixture(t, lastReleaseWithoutTagsAll, authorityFixture)
 	fixture.config = regexp.MustCompile(`(/hosts/\w+)"`).ReplaceAllString(fixture.config, `${1}/"`)
 	wantEmptyPlans(newUpgradeStores(t).restore(fixture))
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,42 +17,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
 
-const (
-	// firstRelease had no consent ledger, keep_previous_key or promote_key.
-	firstRelease = "58ba21e"
-	// secondRelease was the last release that required state_dir.
-	secondRelease = "c1ea69a"
-	// thirdRelease was the last release that recorded no store settings, version or failed refresh.
-	thirdRelease = "30b4565"
-	// fourthRelease was the last release that recorded neither the previous key nor the last read.
-	fourthRelease = "37d996a"
-	// fifthRelease was the last release that did not record the version whose KMS key it had checked.
-	fifthRelease = "f886c25"
-)
-
-func forEachRelease(t *testing.T, test func(t *testing.T, release string)) {
-	t.Parallel()
-	releases, err := os.ReadDir(upgradeFixtures)
-	failOn(t, err)
-	for _, release := range releases {
-		t.Run(release.Name(), func(t *testing.T) { test(t, release.Name()) })
-	}
-}
-
-// forEachFixture runs the test for the releases that have the named fixture.
-func forEachFixture(t *testing.T, name string, test func(t *testing.T, fixture upgradeFixture)) {
-	t.Parallel()
-	dirs, err := filepath.Glob(filepath.Join(upgradeFixtures, "*", name))
-	failOn(t, err)
-	if len(dirs) == 0 {
-		t.Fatalf("no release has the fixture %s", name)
-	}
-	for _, dir := range dirs {
-		release := filepath.Base(filepath.Dir(dir))
-		t.Run(release, func(t *testing.T) { test(t, loadUpgradeFixture(t, release, name)) })
-	}
-}
-
 // wantEmptyPlans checks the state as the release wrote it, and as this build rewrites it.
 func wantEmptyPlans(s *harness.Session) {
 	s.T.Helper()
@@ -64,7 +27,8 @@ func wantEmptyPlans(s *harness.Session) {
 }
 
 // wantRefusals applies, and expects for each resource name an error with the given fingerprint.
-func wantRefusals(s *harness.Session, fingerprints map[string]string) {
+// It returns the errors' details by resource name.
+func wantRefusals(s *harness.Session, fingerprints map[string]string) map[string]string {
 	s.T.Helper()
 	details := map[string]string{}
 	for line := range strings.Lines(s.Apply(harness.Refused, "-json")) {
@@ -81,12 +45,13 @@ func wantRefusals(s *harness.Session, fingerprints map[string]string) {
 			s.T.Errorf("%s: want an error that names %q, got %q", name, fingerprint, details[name])
 		}
 	}
+	return details
 }
 
 func TestAccUpgrade_MemberlistStatePlansEmpty(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
+	forEachFixture(t, memberlistFixture, func(t *testing.T, fixture upgradeFixture) {
 		cluster := newUpgradeCluster(t)
-		s := cluster.restore(loadUpgradeFixture(t, release, "memberlist"))
+		s := cluster.restore(fixture)
 		before := cluster.Secrets()
 		wantEmptyPlans(s)
 		if cluster.Secrets() != before {
@@ -97,8 +62,8 @@ func TestAccUpgrade_MemberlistStatePlansEmpty(t *testing.T) {
 
 // In releases with a ledger, the resource "consent" has a spent consent for its accepted key.
 func TestAccUpgrade_LostKeysAreNotRegenerated(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		cluster, fixture := newUpgradeCluster(t), loadUpgradeFixture(t, release, "memberlist")
+	forEachFixture(t, memberlistFixture, func(t *testing.T, fixture upgradeFixture) {
+		cluster := newUpgradeCluster(t)
 		s := cluster.restore(fixture)
 		for name := range fixture.Secrets {
 			cluster.deleteSecret(name)
@@ -111,10 +76,10 @@ func TestAccUpgrade_LostKeysAreNotRegenerated(t *testing.T) {
 }
 
 func TestAccUpgrade_DestroyDeletesOnlyCreatedSecrets(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
+	forEachFixture(t, memberlistFixture, func(t *testing.T, fixture upgradeFixture) {
 		for _, refresh := range []string{"-refresh=true", "-refresh=false"} {
 			cluster := newUpgradeCluster(t)
-			s := cluster.restore(loadUpgradeFixture(t, release, "memberlist"))
+			s := cluster.restore(fixture)
 			want := cluster.versions()
 			delete(want, "created")
 			s.Apply(0, "-destroy", refresh)
@@ -126,11 +91,9 @@ func TestAccUpgrade_DestroyDeletesOnlyCreatedSecrets(t *testing.T) {
 }
 
 func TestAccUpgrade_KeyRotationsCanBeFinished(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		if release == firstRelease {
-			t.Skip("this release kept no previous key")
-		}
-		cluster, fixture := newUpgradeCluster(t), loadUpgradeFixture(t, release, "memberlist")
+	forEachFixture(t, memberlistFixture, func(t *testing.T, fixture upgradeFixture) {
+		skipWithout(t, fixture.release, keptKeys)
+		cluster := newUpgradeCluster(t)
 		s := cluster.restore(fixture)
 		kept, staged := cluster.fingerprints("kept"), cluster.fingerprints("staged")
 		if len(kept) != 2 || len(staged) != 2 {
@@ -150,58 +113,50 @@ func TestAccUpgrade_KeyRotationsCanBeFinished(t *testing.T) {
 }
 
 func TestAccUpgrade_AuthorityStatePlansEmpty(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
 		stores := newUpgradeStores(t)
-		s := stores.restore(loadUpgradeFixture(t, release, "authority"))
+		s := stores.restore(fixture)
 		defer stores.expectNoWrites()()
 		wantEmptyPlans(s)
 	})
 }
 
-// Most fixtures lack the resource identity, so the exit status of -refresh-only says nothing about the
+// Some fixtures lack the resource identity, so the exit status of -refresh-only says nothing about the
 // provider. The test compares what else decides that status: the attributes and private state.
 func TestAccUpgrade_RefreshLeavesAuthorityStateUnchanged(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		s := newUpgradeStores(t).restore(loadUpgradeFixture(t, release, "authority"))
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
+		s := newUpgradeStores(t).restore(fixture)
 		privateState := func() []string { return regexp.MustCompile(`"private": ?"[^"]*"`).FindAllString(s.State(), -1) }
 		before := privateState()
 		harness.Wants(t, s.Apply(0, "-refresh-only"), "No changes")
-		// The first three releases did not record what the guards of an AWS store need.
-		if !slices.Contains([]string{firstRelease, secondRelease, thirdRelease}, release) &&
-			(len(before) == 0 || !slices.Equal(before, privateState())) {
+		// A refresh adds the records that the guards of an AWS store need.
+		if has(fixture.release, storeRecords) && (len(before) == 0 || !slices.Equal(before, privateState())) {
 			t.Error("the refresh changed private state")
 		}
 	})
 }
 
 func TestAccUpgrade_LostAuthoritiesAreNotMintedAgain(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
 		fixture.HostFiles, fixture.Documents = nil, nil
 		s := stores.restore(fixture)
 		defer stores.expectNoWrites()()
-		wantRefusals(s, acceptedFingerprints(t, fixture.state))
-	})
-}
-
-func TestAccUpgrade_RefusalNamesTheAcceptedPreviousAuthority(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
-		fixture.HostFiles, fixture.Documents = nil, nil
-		rows, before := map[string]string{}, upgradeResources(t, fixture.state)
+		details := wantRefusals(s, acceptedFingerprints(t, fixture.state))
+		before := upgradeResources(t, fixture.state)
 		for _, kind := range upgradeStoreKinds {
-			rows[kind+"_rotating"] = "Accepted previous:  " + before[kind+"_rotating"].PublishedPrevious
+			name := kind + "_rotating"
+			if row := "Accepted previous:  " + before[name].PublishedPrevious; !strings.Contains(details[name], row) {
+				t.Errorf("%s: want an error with the row %q, got %q", name, row, details[name])
+			}
 		}
-		wantRefusals(stores.restore(fixture), rows)
 	})
 }
 
 func TestAccUpgrade_SpentAuthorityConsentStaysSpent(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		if release == firstRelease {
-			t.Skip("this release did not record spent consents")
-		}
-		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
+		skipWithout(t, fixture.release, consentLedger)
+		stores := newUpgradeStores(t)
 		maps.Copy(fixture.Documents, fixture.ReplacedDocuments)
 		s := stores.restore(fixture)
 		defer stores.expectNoWrites()()
@@ -216,8 +171,8 @@ func TestAccUpgrade_SpentAuthorityConsentStaysSpent(t *testing.T) {
 }
 
 func TestAccUpgrade_DifferentLocalAuthorityIsNotPublished(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
 		fixture.HostFiles = nil
 		s := stores.restore(fixture)
 		accepted := acceptedFingerprints(t, fixture.state)
@@ -231,9 +186,9 @@ func TestAccUpgrade_DifferentLocalAuthorityIsNotPublished(t *testing.T) {
 }
 
 func TestAccUpgrade_DestroyDeletesOnlyOwnPublishedCopies(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
 		for _, refresh := range []string{"-refresh=true", "-refresh=false"} {
-			stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+			stores := newUpgradeStores(t)
 			s := stores.restore(fixture)
 			checkHosts := harness.Untouched(t, filepath.Join(stores.root, "hosts"))
 			s.Apply(0, "-destroy", refresh)
@@ -251,8 +206,8 @@ func TestAccUpgrade_DestroyDeletesOnlyOwnPublishedCopies(t *testing.T) {
 }
 
 func TestAccUpgrade_AuthorityRotationsCanBeFinished(t *testing.T) {
-	forEachRelease(t, func(t *testing.T, release string) {
-		stores, fixture := newUpgradeStores(t), loadUpgradeFixture(t, release, "authority")
+	forEachFixture(t, authorityFixture, func(t *testing.T, fixture upgradeFixture) {
+		stores := newUpgradeStores(t)
 		s := stores.restore(fixture)
 		for _, kind := range upgradeStoreKinds {
 			stores.cloud.Retire(stores.stateDir(kind + "_rotating"))
@@ -299,10 +254,8 @@ func TestAccUpgrade_FailedRefreshBlocksDeleteUntilNextRefresh(t *testing.T) {
 // An undo is exempt from require_healthy_agents, so only the recorded previous key lets an account
 // that may not list the agents make this change.
 func TestAccUpgrade_UndoOfRecordedRotationIsRecognised(t *testing.T) {
-	forEachFixture(t, "memberlist", func(t *testing.T, fixture upgradeFixture) {
-		if !strings.Contains(fixture.state, `"previous_key"`) {
-			t.Skip("this release did not record the previous key")
-		}
+	forEachFixture(t, memberlistFixture, func(t *testing.T, fixture upgradeFixture) {
+		skipWithout(t, fixture.release, previousPrimary)
 		cluster := newUpgradeCluster(t)
 		s := cluster.restore(fixture)
 		kept := cluster.fingerprints("kept")
@@ -437,19 +390,19 @@ func TestAccUpgrade_UnchangedStoreSettingsPlanEmpty(t *testing.T) {
 	})
 }
 
+// Terraform, not the release, decides whether a state has the identity, so one fixture is enough.
 func TestAccUpgrade_StateOfOlderTerraformGainsOnlyTheIdentity(t *testing.T) {
-	forEachFixture(t, unchangedFixture, func(t *testing.T, fixture upgradeFixture) {
-		s := newUpgradeStores(t).restore(fixture)
-		if acctest.UnderOpenTofu() {
-			t.Skip("OpenTofu stores no resource identity")
-		}
-		s.SkipBelow(tfversion.Version1_12_0, "resource identity")
-		s.Write("terraform.tfstate", identityInState.ReplaceAllString(s.State(), ""))
-		harness.Wants(t, s.Plan(harness.Changes, "-refresh-only"), "No changes")
-		s.Plan(harness.Empty)
-		s.Apply(0, "-refresh-only")
-		s.Plan(harness.Empty, "-refresh-only")
-	})
+	t.Parallel()
+	s := newUpgradeStores(t).restore(loadUpgradeFixture(t, lastReleaseWithoutTagsAll, unchangedFixture))
+	if acctest.UnderOpenTofu() {
+		t.Skip("OpenTofu stores no resource identity")
+	}
+	s.SkipBelow(tfversion.Version1_12_0, "resource identity")
+	s.Write("terraform.tfstate", identityInState.ReplaceAllString(s.State(), ""))
+	harness.Wants(t, s.Plan(harness.Changes, "-refresh-only"), "No changes")
+	s.Plan(harness.Empty)
+	s.Apply(0, "-refresh-only")
+	s.Plan(harness.Empty, "-refresh-only")
 }
 
 // appliedSecret selects the resource of settingsFixture that has nothing left to apply.
