@@ -91,7 +91,7 @@ func runMutation(t *testing.T, dir, patch string) (how string, took time.Duratio
 		return "", 0, err
 	}
 	if named := caughtBy.FindStringSubmatch(string(content)); named != nil {
-		return runNamedTests(t, dir, named[1], named[2])
+		return runScenarios(t, dir, named[1])
 	}
 	binary := filepath.Join(dir, "life.test")
 	text, err := command(t.Context(), dir, "go", "test", "-c", "-o", binary,
@@ -115,17 +115,19 @@ func runMutation(t *testing.T, dir, patch string) (how string, took time.Duratio
 	return match[1] + match[2], took, nil
 }
 
-// caughtBy matches the first line of a mutation that the simulation cannot reach, because the
-// simulation has no real transport or credential plugin: "Caught by: PACKAGE TEST-PATTERN".
-var caughtBy = regexp.MustCompile(`^Caught by: (\S+) (\S+)\n`)
+const scenariosPackage = "./internal/simulate/scenarios"
+
+// caughtBy matches the first line of a mutation that this package's simulation does not reach. The
+// line ends with the pattern of the tests in scenariosPackage that catch the mutation.
+var caughtBy = regexp.MustCompile(`^Caught by: ` + regexp.QuoteMeta(scenariosPackage) + ` (\S+)\n`)
 
 var failedTest = regexp.MustCompile(`(?m)^--- FAIL: (\S+)`)
 
-// runNamedTests returns the test that the mutation made fail.
-func runNamedTests(t *testing.T, dir, pkg, pattern string) (how string, took time.Duration, err error) {
+// runScenarios returns the test that the mutation made fail.
+func runScenarios(t *testing.T, dir, pattern string) (how string, took time.Duration, err error) {
 	t.Helper()
 	began := time.Now()
-	text, _ := command(t.Context(), dir, "go", "test", "-count=1", "-failfast", "-run", pattern, pkg)
+	text, _ := command(t.Context(), dir, "go", "test", "-count=1", "-failfast", "-run", pattern, scenariosPackage)
 	match := failedTest.FindStringSubmatch(text)
 	if match == nil {
 		return "", 0, fmt.Errorf("no test failed: %s", text)
