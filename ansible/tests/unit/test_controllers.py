@@ -1,10 +1,14 @@
+import getpass
+import os
+from types import SimpleNamespace
+
 import pytest
-from support import NEW, OLD, controller, run_action
+from support import NEW, OLD, Module, controller, run_action
 
 from plugins.module_utils.errors import Refusal
-from plugins.module_utils.state_directory import identify
-from plugins.module_utils.unit import RUNNING, STOPPED
-from plugins.plugin_utils.controllers import choose_active, require_a_server, require_distinct
+from plugins.module_utils.unit import ABSENT, RUNNING, STOPPED
+from plugins.modules import controller_info
+from plugins.plugin_utils.controllers import choose_active, require_a_server
 
 
 def fleet(names, answering):
@@ -48,6 +52,15 @@ def test_a_running_billet_must_answer_unless_it_has_no_tls():
         require_a_server([controller("a", unit_state=STOPPED), controller("b")])
 
 
+def read_controller(server, unit_state):
+    modules = {
+        "controller_info": lambda _: {"unit_state": unit_state, "config_text": f"server: {server}"},
+        "listener_info": lambda module: {"presented": module.params["listen"]},
+    }
+    arguments = {"target": {"host": "a", "store": "file=s"}, "unit": {"name": "u"}, "restart_command": ""}
+    return run_action("controller_info", {}, modules, **arguments)
+
+
 @pytest.mark.parametrize(
     ("server", "listen"),
     [
@@ -60,14 +73,13 @@ def test_a_running_billet_must_answer_unless_it_has_no_tls():
     ],
 )
 def test_the_node_port_is_probed_wherever_billet_serves_tls(server, listen):
-    modules = {
-        "controller_info": lambda _: {"unit_state": RUNNING, "config_text": f"server: {server}"},
-        "listener_info": lambda module: {"presented": module.params["listen"]},
-    }
-    arguments = {"target": {"host": "a", "store": "file=s"}, "unit": {"name": "u"}, "restart_command": ""}
-    result = run_action("controller_info", {}, modules, **arguments)
-    assert (result["listen"], result["presented"]) == (listen, listen)
+    result = read_controller(server, RUNNING)
+    assert (result["listen"], result["presented"], result["store"]) == (listen, listen, "file=s")
     assert "config_text" not in result
+
+
+def test_a_controller_without_a_unit_or_a_restart_command_is_refused():
+    assert "systemd has no unit u on a, so billet could not be restarted" in read_controller("{}", ABSENT)["msg"]
 
 
 BEFORE, AFTER = OLD.issue(), OLD.issue()
@@ -104,11 +116,77 @@ def test_a_controller_must_present_a_new_certificate_after_a_restart(a, b, expec
     assert expected in result["summary" if expected.startswith("Answering") else "msg"]
 
 
-def test_two_names_for_one_state_directory_are_refused(tmp_path):
-    for name in ("first", "second"):
-        (tmp_path / name).mkdir()
+HELD = {"fingerprint": "old"}
+ROTATED = {"fingerprint": "new", "previous_fingerprint": "old"}
+FINISHED = {"local": ROTATED, "published": ROTATED, "loaded_overlap": "new"}
+
+
+def check_rotation(a, b, **inventory):
+    """a and b change what controller_info has found on two controllers, of which a serves."""
+    found = {"local": HELD, "published": HELD, "certificates": {"old": OLD.pem}}
+    hostvars = {
+        "a": {"_controller": vars(controller("a", presented=BEFORE)) | found | a, **inventory},
+        "b": {"_controller": vars(controller("b")) | found | b},
+    }
+    variables = {"hostvars": hostvars, "ansible_play_hosts_all": ["a", "b"]}
+    return run_action("check_controllers", variables, playbook="rotate", hosts=["a", "b"], fingerprint="old")
+
+
+@pytest.mark.parametrize(
+    ("a", "b", "inventory", "reason"),
+    [
+        ({}, {"identity": "a"}, {}, "a and b are the same machine"),
+        ({"presented": None}, {}, {}, "runs on a, but no controller answers"),
+        ({}, {}, {"authority_active_controller": "b"}, "is b, but a serves the nodes"),
+        (FINISHED | {"presented": NEW.issue()}, FINISHED, {}, "a certificate that old did not issue"),
+        ({"published": {"fingerprint": "x"}, "store": "ssm_parameter=/billet"}, {}, {}, "AWS may be lagging"),
+    ],
+)
+def test_the_check_of_the_controllers_refuses_with_the_reason(a, b, inventory, reason):
+    result = check_rotation(a, b, **inventory)
+    assert not result["passed"]
+    assert reason in result["msg"]
+
+
+@pytest.mark.parametrize(
+    ("a", "inventory", "warns"),
+    [({}, {}, False), ({"has_pool": True}, {}, True), ({}, {"billet_config": {"server": {"pool": {}}}}, True)],
+)
+def test_rotate_warns_of_a_pool_in_the_file_or_the_inventory(a, inventory, warns):
+    assert ("server.pool is set on a." in str(check_rotation(a, {}, **inventory)["reminders"])) is warns
+
+
+@pytest.fixture
+def inspect(monkeypatch):
+    """Runs the module controller_info on a state directory, for which the status command reports the given sides."""
+    unit = SimpleNamespace(read_healthy=lambda: SimpleNamespace(state=RUNNING))
+    monkeypatch.setattr(controller_info, "Unit", lambda *_: unit)
+
+    def run(directory, user=None, **sides):
+        status = {"local": HELD, "published": HELD, "message": "Check the store."} | sides
+        monkeypatch.setattr(controller_info, "read_status", lambda _: status)
+        (directory / "ca").mkdir(parents=True, exist_ok=True)
+        (directory / "ca/ca.crt").write_text(OLD.pem)
+        params = {"target": {"host": "a", "state_dir": str(directory)}, "user": user or getpass.getuser()}
+        return controller_info.inspect(Module(params | {"config": os.devnull, "overlap_file": os.devnull}))
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("arguments", "reason"),
+    [
+        ({"published": {}}, "Check the store."),
+        ({"local": {}}, "a holds no authority .* authority_dir"),
+        ({"user": "other"}, "not to other"),
+    ],
+)
+def test_a_controller_that_cannot_take_part_is_refused(inspect, tmp_path, arguments, reason):
+    with pytest.raises(Refusal, match=reason):
+        inspect(tmp_path, **arguments)
+
+
+def test_two_paths_to_one_state_directory_have_one_identity(inspect, tmp_path):
     (tmp_path / "link").symlink_to("first")
-    a, b, c = (controller(name, identity=identify(str(tmp_path / name))) for name in ("first", "second", "link"))
-    require_distinct([a, b])
-    with pytest.raises(Refusal, match="first and link are the same machine"):
-        require_distinct([a, b, c])
+    first, second, link = (inspect(tmp_path / name)["identity"] for name in ("first", "second", "link"))
+    assert first == link != second

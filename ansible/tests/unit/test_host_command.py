@@ -30,6 +30,12 @@ def test_a_commands_message_names_the_variable_behind_each_flag(error, variables
         assert [word.strip(".,") for word in message.split() if word.startswith("authority_")] == variables
 
 
+@pytest.mark.parametrize(("command", "status"), [("adopt", 0), ("status", 2)])
+def test_files_that_billet_cannot_read_are_refused(command, status):
+    with pytest.raises(Refusal, match="chown"):
+        run_host_command(module('{"inaccessible": {"remedy": "chown"}}', status=status), command)
+
+
 @pytest.mark.parametrize("command", ["adopt", "publish"])
 def test_a_command_that_writes_does_not_run_in_check_mode(command):
     with pytest.raises(Refusal, match="check mode"):

@@ -52,7 +52,7 @@ func New(t *testing.T) *Runner {
 	return r
 }
 
-// NewFrom is New for a collection that ansible-galaxy installs from a directory or a git URL.
+// NewFrom is New for a collection that ansible-galaxy installs from a git URL.
 func NewFrom(t *testing.T, source string) *Runner {
 	t.Helper()
 	r := newRunner(t)
@@ -90,12 +90,12 @@ func (r *Runner) Play(arguments ...string) Result {
 	return r.run("ansible-playbook", arguments...)
 }
 
-// WriteJSON writes an inventory or a variables file into Home, and returns the file's path.
+// WriteJSON writes an inventory or a variables file below Home, and returns the file's path.
 func WriteJSON[T any](r *Runner, name string, content T) string {
 	r.t.Helper()
 	path := filepath.Join(r.Home, name)
 	text, err := json.Marshal(content)
-	if err := errors.Join(err, os.WriteFile(path, text, 0o644)); err != nil {
+	if err := errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, text, 0o644)); err != nil {
 		r.t.Fatal(err)
 	}
 	return path

@@ -17,6 +17,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
+// startGuide is the next step after a first adoption.
+const startGuide = "controllers.md#4-start-billet"
+
 // installFromDirectory makes adopt install the binary, from a relative path.
 func (f *fleet) installFromDirectory() {
 	must(f.t, os.Mkdir(filepath.Join(f.ansible.Home, "built"), 0o755))
@@ -39,6 +42,7 @@ func TestAdopt_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	wantChanges(t, changes, "a: Copy the binary", "a: Create the state directory for billet's account",
 		"a: Adopt the authority")
 	harness.WantsNot(t, output, "changed=1")
+	harness.WantsNot(t, output, startGuide)
 	f.wantAuthority(f.variables.Fingerprint, "")
 	f.wantRestarts()
 	f.systemd.serve("a")
@@ -94,13 +98,9 @@ func TestAdopt_RepairsTheBinaryWithANoexecTemporaryDirectory(t *testing.T) {
 		`mount -t tmpfs -o noexec tmpfs "$0"; exec "$@"`, temporary}
 	f.ansible.Environment = []string{"ANSIBLE_REMOTE_TEMP=" + temporary}
 	f.installFromDirectory()
-	pointer := filepath.Join(f.ansible.Home, "terraform-provider-billet_linux_"+runtime.GOARCH)
-	for _, path := range []string{pointer, f.variables.Binary} {
-		must(t, os.WriteFile(path, []byte(lfsPointer), 0o755))
-	}
+	must(t, os.WriteFile(f.variables.Binary, []byte(lfsPointer), 0o755))
 
 	untouched := harness.Untouched(t, filepath.Dir(f.variables.Binary))
-	f.refuses("adopt", pointer, "-e", "authority_binary_dir=.")
 	f.changesNothing("adopt", "--check")
 	untouched()
 
@@ -108,43 +108,23 @@ func TestAdopt_RepairsTheBinaryWithANoexecTemporaryDirectory(t *testing.T) {
 	f.wantAuthority(f.variables.Fingerprint, "")
 }
 
-func TestAdopt_CheckModeReportsALostAuthority(t *testing.T) {
+func TestAdopt_RestoresAnAuthorityWhoseFilesWereMovedAside(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	dir := f.controllers[0].stateDir
 	f.inventory.host("a").Config.Server = serverConfig{IdentityDir: dir}
-	must(t, os.RemoveAll(filepath.Join(dir, "ca")))
+	must(t, os.Rename(filepath.Join(dir, "ca"), filepath.Join(dir, "ca.damaged")))
 	harness.Wants(t, f.changesNothing("adopt", "--check"), "Would adopt", "changed=1")
 	harness.Wants(t, f.play("adopt"), "Restart billet-server", "changed=1")
 	f.wantAuthority(f.variables.Fingerprint, "")
 }
 
-func TestAdopt_NamesTheNextStepOnlyAfterAFirstAdoption(t *testing.T) {
+func TestAdopt_NamesTheNextStepAfterAFirstAdoption(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t, newBillet(t, augustStandIn), "a")
-	const guide = "controllers.md#4-start-billet"
 	output := f.play("adopt")
-	harness.Wants(t, output, guide)
+	harness.Wants(t, output, startGuide)
 	harness.WantsNot(t, output, "#with-a-ledger-volume")
-	harness.WantsNot(t, f.changesNothing("adopt"), guide)
-}
-
-func TestAdopt_Refusals(t *testing.T) {
-	t.Parallel()
-	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	f.refuses("adopt", "billet_ledger_volume_id cannot be computed", "-e", `{"billet_ledger_volume_id":"{{ outputs.volume }}"}`)
-	harness.Wants(t, f.refuses("adopt", "is not mounted", "-e", "billet_ledger_volume_id=vol-12345678"),
-		`controllers.md#with-a-ledger-volume"`)
-	f.refuses("adopt", "/nowhere does not exist on a", "-e", "authority_binary=/nowhere")
-	f.refuses("adopt", "_linux_"+runtime.GOARCH+" does not exist", "-e", "authority_binary_dir=.")
-
-	otherFingerprint := "-eauthority_fingerprint=" + harness.Fingerprint("a")
-	const export = "terraform output -json ansible_vars >authority.json"
-	harness.Wants(t, f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint), export)
-	harness.Wants(t, f.refuses("adopt", harness.Fingerprint("a"), otherFingerprint, "--check"), export)
-	f.mintUnrelated(f.controllers[0])
-	f.refuses("adopt", "hold different authorities", "--check")
-	f.refuses("adopt", "hold different authorities")
 }
 
 func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {
@@ -188,22 +168,19 @@ func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	f.addNode("linux", "n1")
-	f.refuses("adopt", "No controller matches", "--limit", "n1")
+	f.refuses("rotate", "No controller matches", "--limit", "n1")
 	f.inventory["servers"] = f.inventory["control_plane"]
 	delete(f.inventory, "control_plane")
-	for _, playbook := range []string{"rotate", "retire"} {
-		f.refuses(playbook, "No controller matches")
-	}
+	f.refuses("retire", "No controller matches")
 }
 
-func TestPlaybooks_RefuseAKeyThatBilletCannotRead(t *testing.T) {
+func TestAdopt_RefusesAKeyThatBilletCannotRead(t *testing.T) {
 	t.Parallel()
 	programs.RequireRoot(t)
 	f := runningFleet(t, newBillet(t, augustStandIn), "a")
 	key := wirecert.Path(f.controllers[0].stateDir, wirecert.KeyName)
 	must(t, os.Chown(key, 0, 0))
 	f.refuses("adopt", "chown --reference")
-	f.refuses("rotate", "chown --reference")
 }
 
 func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {

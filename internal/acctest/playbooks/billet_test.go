@@ -1,8 +1,6 @@
 package playbooks_test
 
 import (
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -37,8 +35,6 @@ type controller struct {
 	issue func(name string) *node
 	// deny runs billet nodes deny.
 	deny func(name string)
-	// loseLedger stops the server, and deletes billet's database.
-	loseLedger func()
 }
 
 type node struct {
@@ -53,16 +49,13 @@ type node struct {
 }
 
 // realBillet is the binary that make test-billet names.
-type realBillet struct {
-	*livebillet.Deployment
-	t *testing.T
-}
+type realBillet struct{ *livebillet.Deployment }
 
 // newBillet returns the real billet if the user supplied it, and otherwise the named stand-in.
 func newBillet(t *testing.T, standInName string) billet {
 	t.Helper()
 	if livebillet.Enabled() {
-		return realBillet{livebillet.New(t), t}
+		return realBillet{livebillet.New(t)}
 	}
 	return newStandIn(t, standInName)
 }
@@ -81,14 +74,6 @@ func (b realBillet) addController(name string) *controller {
 		deny: func(name string) {
 			table := strings.Fields(c.MustRun("nodes", "pending", "--all"))
 			c.MustRun("nodes", "deny", name, "--fingerprint", table[slices.Index(table, name)+1])
-		},
-		loseLedger: func() {
-			c.Stop()
-			files, err := filepath.Glob(filepath.Join(c.StateDir, "billet.db*"))
-			must(b.t, err)
-			for _, file := range files {
-				must(b.t, os.Remove(file))
-			}
 		},
 		issue: func(name string) *node {
 			n := c.Issue(name)

@@ -136,14 +136,11 @@ func TestRetire_AccountsForEveryNodeThatAHostOrAControllerShows(t *testing.T) {
 	// Neither an admitted node outside the inventory nor an unreadable list stops the run.
 	f.variables.Abandoned = []string{"away", "hidden", "lazy", "rekeyed"}
 	f.inventory.host("b").BilletBinary = "false"
-	wantsAll(t, f.changesNothing("retire", "--check"), "Would retire", "given up (4): away, hidden, lazy, rekeyed.",
+	wantsAll(t, f.changesNothing("retire", "--check"), "Would retire", "changed=1", "given up (4): away, hidden, lazy, rekeyed.",
 		"no host showed a certificate (5): away, by-hand, ", "could not be read (b: billet exited with status 1)")
 	for _, name := range []string{"away", "unrelated"} {
 		if f.wasDialled(name) {
 			t.Errorf("the playbook connected to %s", name)
 		}
 	}
-
-	f.addSecondName("a", "twin")
-	f.refuses("retire", "The controllers a and twin are the same machine and state directory")
 }

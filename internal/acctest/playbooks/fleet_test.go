@@ -14,16 +14,16 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-// fleet is one deployment: an authority that Terraform minted, the hosts and their inventory.
+// fleet is one deployment: a published authority, the hosts and their inventory.
 type fleet struct {
 	t         *testing.T
 	billet    billet
 	systemd   *systemd
 	ansible   *ansible.Runner
-	terraform *harness.Session
 	inventory inventory
 	variables extraVariables
 	// controllers starts with the active controller.
@@ -34,8 +34,8 @@ type fleet struct {
 	store string
 }
 
-// newFleet returns controllers that have not adopted the authority.
-func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
+// emptyFleet returns controllers whose store holds no authority yet.
+func emptyFleet(t *testing.T, b billet, controllers ...string) *fleet {
 	t.Helper()
 	f := &fleet{t: t, ansible: ansible.New(t), billet: b, inventory: inventory{},
 		systemd: &systemd{t: t, units: map[string]*unit{}}, store: filepath.Join(t.TempDir(), "authority.json")}
@@ -55,13 +55,19 @@ func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
 			BilletBinary: f.billet.binary(), Environment: map[string]string{"PATH": f.systemd.add(c)},
 		})
 	}
-	f.terraform = harness.NewSession(t, `
-resource "billet_wire_authority" "this" {
-  deployment = "`+wirecerttest.Deployment+`"
-  store      = { file = { path = "`+f.store+`" } }
+	return f
 }
-output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, harness.StartedByTerraform)
-	f.applyTerraform()
+
+// newFleet returns controllers that have not adopted the published authority.
+func newFleet(t *testing.T, b billet, controllers ...string) *fleet {
+	t.Helper()
+	f := emptyFleet(t, b, controllers...)
+	minter := &controller{name: "minter", stateDir: t.TempDir()}
+	pair, err := wirecerttest.Mint(minter.stateDir, wirecerttest.Options{})
+	must(t, err)
+	f.hostCommand(minter, "publish")
+	f.variables.Fingerprint, err = wirecert.CertificateFingerprint(pair.CertificatePEM)
+	must(t, err)
 	return f
 }
 
@@ -69,21 +75,19 @@ output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, harnes
 func runningFleet(t *testing.T, b billet, controllers ...string) *fleet {
 	t.Helper()
 	f := newFleet(t, b, controllers...)
-	for _, c := range f.controllers {
-		f.hostCommand(c, "adopt")
-	}
-	f.systemd.serve(controllers[0])
-	for _, name := range controllers[1:] {
-		f.systemd.start(name)
-	}
+	f.adoptAndStart()
 	return f
 }
 
-// applyTerraform is the Terraform step: apply, and export the fingerprint again.
-func (f *fleet) applyTerraform() {
+func (f *fleet) adoptAndStart() {
 	f.t.Helper()
-	f.terraform.Apply(0)
-	f.variables.Fingerprint = f.terraform.Run(0, "output", "-raw", "fingerprint")
+	for _, c := range f.controllers {
+		f.hostCommand(c, "adopt")
+	}
+	f.systemd.serve(f.controllers[0].name)
+	for _, c := range f.controllers[1:] {
+		f.systemd.start(c.name)
+	}
 }
 
 func (f *fleet) addNode(groupName, name string) *node {
@@ -152,12 +156,6 @@ func (f *fleet) makeUnreachable(name string) (restore func()) {
 func (f *fleet) wasDialled(name string) bool {
 	_, err := os.Stat(f.inventory.host(name).SSHExecutable + ".ran")
 	return err == nil
-}
-
-// addSecondName lists a controller again, as when two addresses lead to one machine.
-func (f *fleet) addSecondName(controller, name string) (remove func()) {
-	f.inventory.add("control_plane", name, f.inventory.host(controller))
-	return func() { delete(f.inventory["control_plane"].Hosts, name) }
 }
 
 func (f *fleet) arguments(playbook string, more ...string) []string {

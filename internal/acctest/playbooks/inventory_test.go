@@ -17,7 +17,6 @@ type hostVariables struct {
 	Config       billetConfig `json:"billet_config,omitzero"`
 	User         string       `json:"billet_service_user,omitempty"`
 	Group        string       `json:"billet_service_group,omitempty"`
-	Home         string       `json:"billet_service_home,omitempty"`
 	LedgerVolume string       `json:"billet_ledger_volume_id,omitempty"`
 
 	BilletBinary     string            `json:"authority_billet_binary,omitempty"`
@@ -48,9 +47,9 @@ type nodeTLS struct {
 // extraVariables is the file that is passed with -e.
 type extraVariables struct {
 	Deployment       string   `json:"authority_deployment,omitempty"`
-	Store            string   `json:"authority_store"`
-	Fingerprint      string   `json:"authority_fingerprint"`
-	Binary           string   `json:"authority_binary"`
+	Store            string   `json:"authority_store,omitempty"`
+	Fingerprint      string   `json:"authority_fingerprint,omitempty"`
+	Binary           string   `json:"authority_binary,omitempty"`
 	BinaryDir        string   `json:"authority_binary_dir,omitempty"`
 	Abandoned        []string `json:"authority_abandoned_nodes,omitempty"`
 	ActiveController string   `json:"authority_active_controller,omitempty"`

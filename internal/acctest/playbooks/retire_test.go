@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
@@ -21,7 +22,6 @@ func TestRetire_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	f.rotateByHand()
 	n.renew()
 	// authority_fingerprint stays the old fingerprint, which no host records after the retirement.
-	f.terraform.Apply(0)
 	rotated := hostsim.Judge(f.controllers[0].stateDir).Fingerprint
 
 	changes, output := f.playInterrupted("retire", func() {})
@@ -34,8 +34,6 @@ func TestRetire_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	f.wantRestarts("b", "a")
 	f.systemd.serve("b")
 	f.wantNodesConnect()
-	f.applyTerraform()
-	f.terraform.Plan(harness.Empty)
 }
 
 func TestRetire_FailsIfTheStoreCannotKeepACopyAndFinishesWhenRepeated(t *testing.T) {
@@ -44,7 +42,7 @@ func TestRetire_FailsIfTheStoreCannotKeepACopyAndFinishesWhenRepeated(t *testing
 	n := f.addNode("linux", "n1")
 	f.rotateByHand()
 	n.renew()
-	f.applyTerraform()
+	f.variables.Fingerprint = hostsim.Judge(f.controllers[0].stateDir).Fingerprint
 	overlap, err := os.ReadFile(f.store)
 	must(t, err)
 
@@ -74,9 +72,22 @@ func TestRetire_FailsIfTheStoreCannotKeepACopyAndFinishesWhenRepeated(t *testing
 	}
 }
 
+// This test also shows that the playbooks and Terraform accept each other's work.
 func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) {
 	t.Parallel()
-	f := runningFleet(t, newBillet(t, laterStandIn), "a")
+	f := emptyFleet(t, newBillet(t, augustStandIn), "a")
+	terraform := harness.NewSession(t, `
+resource "billet_wire_authority" "this" {
+  deployment = "`+f.variables.Deployment+`"
+  store      = { file = { path = "`+f.store+`" } }
+}
+output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, harness.StartedByTerraform)
+	applyAndExport := func() {
+		terraform.Apply(0)
+		f.variables.Fingerprint = terraform.Run(0, "output", "-raw", "fingerprint")
+	}
+	applyAndExport()
+	f.adoptAndStart()
 	f.inventory["controllers"] = f.inventory["control_plane"]
 	delete(f.inventory, "control_plane")
 	renewed, lazy, away := f.addNode("linux", "n10"), f.addNode("macos", "n1"), f.addNode("linux", "away")
@@ -93,7 +104,7 @@ func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) 
 
 	f.play("rotate")
 	f.wantRestarts("a")
-	f.applyTerraform()
+	applyAndExport()
 	renewed.renew()
 	away.renew()
 	f.breakSudo("no-sudo")
@@ -106,18 +117,19 @@ func TestRetire_RefusesUntilEveryNodeIsRenewedOrListedAsAbandoned(t *testing.T) 
 	restore()
 
 	colocated.renew()
-	const others = "authority_abandoned_nodes=mistyped,no-sudo,"
-	wantsAll(t, f.refuses("retire", "has not renewed (1): "+lazy.verdict()+".", "-e", others+"n10",
-		"--limit", "!away", "--check"),
-		"was not checked (1): away. Remove --limit")
 	f.nodes = []*node{renewed, away, colocated}
-	harness.Wants(t, f.changesNothing("retire", "-e", others+"n1", "--check"), "Would retire", "changed=1")
-	harness.Wants(t, f.play("retire", "-e", others+"n1"), "terraform apply")
+	report, closing, _ := strings.Cut(f.play("retire", "-e", "authority_abandoned_nodes=mistyped,no-sudo,n1"),
+		"TASK [Show the next steps]")
+	const unseen = "billet has admitted nodes for which no host showed a certificate (2): n1, no-sudo."
+	wantsAll(t, report, "3 of 3 nodes are ready. "+unseen, f.denyCommand())
+	wantsAll(t, closing, "terraform apply", unseen, "is now cut off", f.denyCommand())
 	f.wantAuthority(f.variables.Fingerprint, "")
 	f.wantRestarts("a")
 	if lazy.connect() == nil {
 		t.Error("the server still accepts the retired authority")
 	}
+	terraform.Apply(0)
+	terraform.Plan(harness.Empty)
 }
 
 func (f *fleet) breakSudo(name string) {

@@ -1,7 +1,6 @@
 package playbooks_test
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -76,11 +75,7 @@ func TestRotate_Refusals(t *testing.T) {
 	restore := f.makeUnreachable("b")
 	f.refuses("rotate", "The controller b is unreachable")
 	restore()
-	remove := f.addSecondName("a", "twin")
-	f.refuses("rotate", "The controllers a and twin are the same machine and state directory")
-	remove()
 	f.refuses("rotate", "--limit excludes b", "--limit", "a")
-	f.refuses("rotate", "not to other", "-e", "billet_service_user=other")
 
 	must(t, os.RemoveAll(filepath.Join(f.controllers[1].stateDir, "ca")))
 	f.refuses("rotate", "b holds no authority")
@@ -90,11 +85,7 @@ func TestRotate_WarnsOfAPoolBeforeAndAfterTheRotation(t *testing.T) {
 	t.Parallel()
 	f := runningFleet(t, newStandIn(t, laterStandIn), "a")
 	const warning = "server.pool is set on a. The pool cannot add or replace a host"
-	harness.WantsNot(t, f.changesNothing("rotate", "--check"), "server.pool")
 	a := f.controllers[0]
-	harness.Wants(t, f.changesNothing("rotate", "--check", "-e", `{"billet_config": {"server": {"pool": {}}}}`,
-		"-e", fmt.Sprintf(`{"authority_dir": %q}`, a.stateDir)), "[WARNING]: "+warning)
-
 	config, err := os.ReadFile(a.config)
 	must(t, err)
 	must(t, os.WriteFile(a.config, append(config, "  pool: {}\n"...), 0o644))

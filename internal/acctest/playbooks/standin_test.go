@@ -171,10 +171,6 @@ func (s *standIn) addController(name string) *controller {
 		return s.issue(name)
 	}
 	c.deny = func(name string) { must(s.t, os.Remove(filepath.Join(admittedDir(c.stateDir), name))) }
-	c.loseLedger = func() {
-		c.stop()
-		must(s.t, errors.Join(os.RemoveAll(admittedDir(c.stateDir)), os.Mkdir(admittedDir(c.stateDir), 0o755)))
-	}
 	c.appKey = filepath.Join(s.dir, name, "app.pem")
 	must(s.t, os.WriteFile(c.appKey, nil, 0o600))
 	c.port = s.listen(name)

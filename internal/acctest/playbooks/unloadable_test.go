@@ -14,8 +14,9 @@ import (
 var becomeVault string
 
 const (
-	mayBeNodes    = "These hosts may be nodes, but their variables cannot be loaded "
-	nodeVariables = "billet_config: {node: {}}\n"
+	mayBeNodes     = "These hosts may be nodes, but their variables cannot be loaded "
+	nodeVariables  = "billet_config: {node: {}}\n"
+	computedConfig = `billet_config: "{{ role_config }}"` + "\n"
 )
 
 // renewedFleet returns a fleet in an overlap, whose node n1 has renewed. Each runner is a node in the
@@ -44,47 +45,18 @@ func TestUnloadable_NodeIsRefusedUntilThePasswordIsPassed(t *testing.T) {
 	f.wantNodesConnect()
 
 	password := "--vault-password-file=" + f.writeFile("password", "runners")
-	f.refuses("retire", "has not renewed (1): r1", password)
 	f.nodes[1].renew()
 	wantsAll(t, f.play("retire", password), "2 of 2 nodes are ready.", "was retired")
 }
 
-func TestUnloadable_NodeUnderAnotherNameIsRefusedUntilItsFileIsRepaired(t *testing.T) {
-	t.Parallel()
-	f := renewedFleet(t, "r1")
-	delete(f.inventory, "runners")
-	f.inventory.add("runners", "rack7", &hostVariables{BilletConfigFile: f.nodes[1].config})
-	f.writeFile("host_vars/rack7.yml", nodeVariables+"password: [hunter2\n")
-	harness.WantsNot(t, f.refuses("retire", mayBeNodes+"(1): rack7. billet has admitted"), "hunter2")
-
-	f.writeFile("host_vars/rack7.yml", nodeVariables)
-	f.nodes[1].renew()
-	harness.Wants(t, f.changesNothing("retire", "--check"), "2 of 2 nodes are ready.")
-}
-
-func TestUnloadable_NodesCanBeGivenUpBesideAnUnrelatedVault(t *testing.T) {
+// Ansible loads a file with inline vault values, and fails only when a value is used.
+func TestUnloadable_InlineVaultFailsOnlyTheHostThatUsesTheValue(t *testing.T) {
 	t.Parallel()
 	f := renewedFleet(t, "r1", "r2")
-	f.addGroupWithVariables("databases", "db1", vault)
-	f.writeFile("host_vars/r1.yml", vault)
-	// Ansible loads a file with inline vault values, and fails only when a value is used.
+	f.writeFile("host_vars/r1.yml", computedConfig+"ansible_become_password: "+inlineVault())
 	f.writeFile("host_vars/r2.yml", "billet_config: {node: {name: "+inlineVault()+"}}\n")
-	f.refuses("retire", "has not renewed (1): r2", "-e", "authority_abandoned_nodes=r1")
-
-	f.nodes, f.variables.Abandoned = f.nodes[:1], []string{"r1", "r2"}
-	wantsAll(t, f.play("retire"), "given up (2): r1, r2.", "cannot be loaded (1): db1.", "was retired")
-}
-
-func TestUnloadable_UnrelatedHostIsSkippedOnlyIfEveryAdmittedNodeWasSeen(t *testing.T) {
-	t.Parallel()
-	f := renewedFleet(t)
-	f.addGroupWithVariables("databases", "db1", vault)
-	f.refuses("retire", mayBeNodes+"(1): db1. The list of admitted nodes could not be read",
-		"-e", "authority_billet_binary=false")
-	f.controllers[0].issue("gone")
-	f.refuses("retire", mayBeNodes+"(1): db1. billet has admitted")
-	f.controllers[0].deny("gone")
-	wantsAll(t, f.play("retire"), "cannot be loaded (1): db1.", "was retired")
+	wantsAll(t, f.refuses("retire", "may be nodes, but could not be inspected (1): r1. billet has admitted"),
+		"failed (1): r1", "has not renewed (1): r2")
 }
 
 // sourcesInventory names each host after the source of its billet_config. billet has admitted none of them.
@@ -120,7 +92,7 @@ func TestUnloadable_EveryReadableSourceCanShowANode(t *testing.T) {
 	const template = `billet_config: "{{ {'node': {}} if inventory_hostname == runner else {} }}"`
 	for name, content := range map[string]string{
 		"site/hosts.yml":                     sourcesInventory,
-		"site/group_vars/all.yml":            "runner: not_a_node",
+		"site/group_vars/all.yml":            computedConfig + "runner: not_a_node",
 		"site/group_vars/locked/vault.yml":   vault,
 		"site/group_vars/locked/vars.yml":    "runner: template",
 		"site/group_vars/beside/secrets.yml": vault,

@@ -43,6 +43,9 @@ func TestPlaybooks_PassOverUnrelatedHosts(t *testing.T) {
 	f.addGroupWithVariables("broken", "db2", "password: [hunter2\n")
 	f.addGroupWithVariables("workstation", "localhost", vault)
 	f.inventory.add("web", "web1", &hostVariables{})
+	// Unless its entry is cleared, a machine that is gone could be any of these hosts.
+	f.controllers[0].issue("gone")
+	f.controllers[0].deny("gone")
 
 	f.changesNothing("adopt", "--check")
 	f.play("rotate", "--limit", "!localhost")
@@ -52,8 +55,6 @@ func TestPlaybooks_PassOverUnrelatedHosts(t *testing.T) {
 	restore := f.makeUnreachable("n1")
 	f.refuses("retire", "is unreachable (1): n1", "--check")
 	restore()
-	f.refuses("retire", "was not checked (1): n1. Remove --limit", "--limit", "!n1")
-	harness.Wants(t, f.changesNothing("retire", "--list-hosts"), "Inspect the nodes")
 
 	output := f.play("retire")
 	f.wantRestarts("a")
@@ -90,20 +91,4 @@ func TestRetire_StopsIfANodesVariablesCannotBeLoaded(t *testing.T) {
 		t.Errorf("the playbook succeeded:\n%s", result.Output)
 	}
 	harness.Wants(t, result.Output, "Attempting to decrypt")
-}
-
-func TestRetire_NamesTheUnseenNodesInTheCountAndAtTheEnd(t *testing.T) {
-	t.Parallel()
-	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	f.addNode("linux", "away")
-	n := f.addNode("linux", "n1")
-	f.controllers[0].issue("by-hand")
-	f.rotateByHand()
-	n.renew()
-	f.nodes, f.variables.Abandoned = []*node{n}, []string{"away"}
-
-	const unseen = "billet has admitted nodes for which no host showed a certificate (2): away, by-hand."
-	report, closing, _ := strings.Cut(f.play("retire"), "TASK [Show the next steps]")
-	wantsAll(t, report, "1 of 1 nodes are ready. "+unseen, "under another name: by-hand.", f.denyCommand())
-	wantsAll(t, closing, unseen, "is now cut off", f.denyCommand())
 }

@@ -1,43 +1,61 @@
 package playbooks_test
 
 import (
-	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// The two deployments share an ID, so only the fingerprints tell them apart.
-func TestWrongInput_IsNamedAndNoOverwriteIsOffered(t *testing.T) {
+// A host that adopt refuses does not stop the other hosts, so one run shows every refusal.
+func TestAdopt_NamesEachHostsWrongInputAndOffersNoOverwrite(t *testing.T) {
 	t.Parallel()
-	f := runningFleet(t, newStandIn(t, augustStandIn), "a")
+	// The two deployments share an ID, so only the fingerprints tell them apart.
 	staging := runningFleet(t, newStandIn(t, augustStandIn), "a")
 	defer staging.untouched()()
-	empty := filepath.Join(filepath.Dir(f.controllers[0].stateDir), "empty")
-	must(t, os.Mkdir(empty, 0o755))
-	must(t, os.Chown(empty, f.billet.account().UID, f.billet.account().GID))
-
-	all := [][]string{{"adopt"}, {"adopt", "--check"}, {"rotate"}}
-	for _, slip := range []struct {
+	hosts := map[string]struct {
 		variable, value string
-		runs            [][]string
+		refusal         []string
 	}{
-		{"authority_deployment", strings.Repeat("f", 32), all},
-		{"authority_store", staging.variables.Store, all},
-		{"authority_fingerprint", staging.variables.Fingerprint, all},
-		// The playbooks see a wrong inventory in the same way.
-		{"authority_dir", staging.controllers[0].stateDir, all},
-		{"authority_dir", empty, [][]string{{"rotate"}}},
-	} {
-		for _, run := range slip.runs {
-			flags := append([]string{"-e", fmt.Sprintf("{%q: %q}", slip.variable, slip.value)}, run[1:]...)
-			_, refusal, _ := strings.Cut(f.refuses(run[0], slip.variable, flags...), "\nfatal: ")
-			harness.WantsNot(t, refusal, "allow-replacing-published")
-			// The other host looks like a restored controller, and an adoption keeps the old files.
-			if slip.value != staging.controllers[0].stateDir {
+		"undefined":  {"billet_ledger_volume_id", "{{ outputs.volume }}", []string{"billet_ledger_volume_id cannot be computed"}},
+		"unmounted":  {"billet_ledger_volume_id", "vol-12345678", []string{"is not mounted", `controllers.md#with-a-ledger-volume"`}},
+		"binary":     {"authority_binary", "/nowhere", []string{"/nowhere does not exist on binary"}},
+		"source":     {"authority_binary_dir", ".", []string{"_linux_" + runtime.GOARCH + " does not exist"}},
+		"deployment": {"authority_deployment", strings.Repeat("f", 32), []string{"authority_deployment"}},
+		"store":      {"authority_store", staging.variables.Store, []string{"authority_store"}},
+		"fingerprint": {"authority_fingerprint", staging.variables.Fingerprint, []string{
+			"authority_fingerprint is " + staging.variables.Fingerprint, "terraform output -json ansible_vars >authority.json"}},
+		// adopt sees a wrong inventory in the same way.
+		"directory": {"authority_dir", staging.controllers[0].stateDir, []string{"hold different authorities", "authority_dir"}},
+		"damaged":   {refusal: []string{"The store holds a whole copy"}},
+	}
+	f := runningFleet(t, newStandIn(t, augustStandIn), slices.Sorted(maps.Keys(hosts))...)
+	must(t, os.Truncate(wirecert.Path(f.inventory.host("damaged").Config.Server.StateDir, wirecert.CertificateName), 0))
+	// With -e, the right values would outrank each host's wrong value.
+	ansible.WriteJSON(f.ansible, "group_vars/all.json", f.variables)
+	f.variables = extraVariables{}
+	for name, host := range hosts {
+		if host.variable != "" {
+			ansible.WriteJSON(f.ansible, filepath.Join("host_vars", name+".json"), map[string]string{host.variable: host.value})
+		}
+	}
+
+	for _, flags := range [][]string{nil, {"--check"}} {
+		output := f.refuses("adopt", "FAILED!", flags...)
+		harness.WantsNot(t, output, "allow-replacing-published")
+		for name, host := range hosts {
+			_, refusal, _ := strings.Cut(output, "\nfatal: ["+name+"]")
+			refusal, _, _ = strings.Cut(refusal, "\n")
+			wantsAll(t, refusal, host.refusal...)
+			// staging's host looks like a restored controller, and an adoption keeps the old files.
+			if name != "directory" {
 				harness.WantsNot(t, refusal, "allow-replacing-local")
 			}
 		}
