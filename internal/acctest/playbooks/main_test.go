@@ -1,5 +1,5 @@
 // Package playbooks_test runs the collection in ansible/ with real Ansible on local connections.
-// make test uses a stand-in for billet; make test-billet runs the same tests with a real server and
+// make test-all uses a stand-in for billet; make test-billet runs the same tests with a real server and
 // real nodes.
 //
 // A run is slow, so there is one for each path through the tasks. The inputs of each decision are

@@ -18,7 +18,7 @@ type scenario struct {
 	name, playbook string
 	// prepare returns what an operator does between the failed run and the next run.
 	prepare func(f *fleet) (beforeRerun func())
-	// quick holds the few failures that make test injects, in place of every failure at every step.
+	// quick holds the few failures that make test-all injects, in place of every failure at every step.
 	quick []ansible.Injection
 }
 

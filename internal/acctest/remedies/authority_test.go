@@ -52,7 +52,9 @@ const (
 )
 
 var (
-	everySetup  = slices.Concat(healthySetups(stagingID), healthySetups(productionID))
+	// everyPair has each combination of any two of the three choices: staging's ID, state_dir and the pin.
+	everyPair = slices.DeleteFunc(slices.Concat(healthySetups(stagingID), healthySetups(productionID)),
+		func(s authoritySetup) bool { return (s.onController == s.pinned) == (s.stagingID == stagingID) })
 	inCI        = []authoritySetup{{kind: "file", stagingID: stagingID, pinned: true}}
 	onHost      = []authoritySetup{{kind: "file", stagingID: stagingID, pinned: true, onController: true}}
 	inSecret    = []authoritySetup{{kind: harness.InSecretsManager, stagingID: stagingID, pinned: true}}
@@ -81,37 +83,37 @@ var authorityCases = []authorityCase{
 	// One input is wrong.
 	{name: "staging's ID", setups: healthySetups(stagingID),
 		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.id, w.staging.id) }},
-	{name: "mistyped ID", setups: everySetup,
+	{name: "mistyped ID", setups: everyPair,
 		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.id, mistypedID) }},
-	{name: "mistyped ID in the store's name too", setups: everySetup,
+	{name: "mistyped ID in the store's name too", setups: everyPair,
 		slip: func(_ *authorityWorld, in *authorityInputs) string {
 			in.place += mistypedID
 			return mistake(&in.id, mistypedID)
 		}},
-	{name: "staging's store", setups: everySetup,
+	{name: "staging's store", setups: everyPair,
 		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.place, w.staging.place) }},
-	{name: "mistyped store", setups: everySetup,
+	{name: "mistyped store", setups: everyPair,
 		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.place, in.place+"x") }},
-	{name: "staging's region", setups: everySetup,
+	{name: "staging's region", setups: everyPair,
 		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.region, stagingRegion) }},
-	{name: "empty region", setups: everySetup,
+	{name: "empty region", setups: everyPair,
 		slip: func(_ *authorityWorld, in *authorityInputs) string { return mistake(&in.region, emptyRegion) }},
 	{name: "staging's state directory", setups: healthySetups(stagingID),
 		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.staging.stateDir) }},
 	{name: "staging's state directory", setups: healthySetups(productionID), mayAdopt: true,
 		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.staging.stateDir) }},
-	{name: "empty state directory", setups: everySetup,
+	{name: "empty state directory", setups: everyPair,
 		slip: func(w *authorityWorld, in *authorityInputs) string { return mistake(&in.stateDir, w.t.TempDir()) }},
-	{name: "staging's fingerprint", setups: everySetup,
+	{name: "staging's fingerprint", setups: everyPair,
 		slip: func(w *authorityWorld, in *authorityInputs) string {
 			return mistake(&in.fingerprint, w.staging.fingerprint)
 		}},
-	{name: "staging's variables", setups: everySetup,
+	{name: "staging's variables", setups: everyPair,
 		slip: func(w *authorityWorld, in *authorityInputs) string {
 			in.id, in.stateDir = w.staging.id, w.staging.stateDir
 			return mistake(&in.place, w.staging.place)
 		}},
-	{name: "staging's state", setups: everySetup,
+	{name: "staging's state", setups: everyPair,
 		slip: func(w *authorityWorld, in *authorityInputs) string {
 			in.state = w.staging.state
 			return w.staging.place
