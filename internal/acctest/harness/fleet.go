@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
@@ -178,11 +177,9 @@ func Holds(attribute, value string) statecheck.StateCheck {
 // changed.
 func (f *Fleet) Refuses(dir, arguments string, parts ...string) {
 	f.t.Helper()
-	before := Tree(f.t, dir, filepath.Dir(f.Store))
-	Run(f.t, resource.TestStep{Config: f.Config(dir, arguments), ExpectError: Says(parts...)})
-	if Tree(f.t, dir, filepath.Dir(f.Store)) != before {
-		f.t.Error("the refusal touched the host or the store")
-	}
+	untouched := Untouched(f.t, dir, filepath.Dir(f.Store))
+	Wants(f.t, NewSession(f.t, f.Config(dir, arguments)).Apply(Refused), parts...)
+	untouched()
 }
 
 // DocumentOf encodes the host's authority as a store document.

@@ -6,10 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -29,12 +25,14 @@ func TestAccWireAuthority_LostResponseCreatesNoSecondVersion(t *testing.T) {
 					c.Proxy.Inject(moto.LoseResponse(write, 1))
 				}
 			}
-			harness.Run(t, resource.TestStep{
-				PreConfig: lose, Config: config, ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "minted")},
-			}, resource.TestStep{
-				PreConfig: func() { c.Rotate(dir); lose() }, Config: config,
-				ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")},
-			})
+			s := harness.NewSession(t, config)
+			lose()
+			s.Apply(0)
+			wantState(s, "outcome", "minted")
+			c.Rotate(dir)
+			lose()
+			converge(s, config)
+			wantState(s, "outcome", "published")
 			if c.PublishedFingerprint(p) != c.Local(dir) || c.Versions(p) != 2 {
 				t.Errorf("%d versions", c.Versions(p))
 			}
@@ -57,14 +55,13 @@ func TestAccWireAuthority_NextPlanResolvesUnknownWriteOutcome(t *testing.T) {
 		faults := harness.After(write, moto.Unavailable(readBack, 0))
 		reached := faults[1].Act
 		faults[1].Act = func(x *moto.Exchange) moto.Response { reached(x); x.Lose(); return moto.Response{} }
-		harness.Run(t, resource.TestStep{
-			PreConfig: func() { c.Proxy.Inject(faults...) }, Config: config,
-			ExpectError: harness.Says("The authority may not have been published", write, "could not determine whether"),
-		}, resource.TestStep{
-			PreConfig: func() { c.Proxy.Heal(); c.Proxy.Forget() }, Config: config,
-			ConfigStateChecks: []statecheck.StateCheck{
-				harness.Holds("outcome", "already_held"), harness.Holds("published_fingerprint", want)},
-		})
+		c.Proxy.Inject(faults...)
+		s := harness.NewSession(t, config)
+		harness.Wants(t, s.Apply(harness.Refused), "The authority may not have been published", write, "could not determine whether")
+		c.Proxy.Heal()
+		c.Proxy.Forget()
+		converge(s, config)
+		wantAccepted(s, "already_held", want)
 		c.WroteNothing(p)
 		if c.Versions(p) != 1 {
 			t.Errorf("%d versions", c.Versions(p))
@@ -136,13 +133,7 @@ func TestAccWireAuthority_ImportsFromAWSWithEmptyPlan(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			id := "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + "," + test.id
-			harness.Run(t, resource.TestStep{
-				Config:           c.In(test.p, dir, "") + importOf(id),
-				ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-				ConfigStateChecks: []statecheck.StateCheck{
-					harness.Holds("fingerprint", want), harness.Holds("published_fingerprint", want),
-				},
-			}, resource.TestStep{Config: c.In(test.p, dir, ""), PlanOnly: true})
+			wantAccepted(imported(t, c.In(test.p, dir, ""), id), "already_held", want)
 		})
 	}
 	c.WroteNothing(named)

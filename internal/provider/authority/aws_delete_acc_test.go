@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -163,11 +161,7 @@ func TestAccWireAuthority_EquivalentSecretSpellingsAreOneStore(t *testing.T) {
 	}
 	region := fmt.Sprintf("region = %q, tags = {}", harness.TestRegion)
 	for _, config := range []string{spelled(c.Name, ""), spelled(c.Name, region), spelled(arn, "")} {
-		harness.Run(t, resource.TestStep{
-			Config: config + importOf(fmt.Sprintf("deployment=%s,state_dir=%s,secrets_manager=%s",
-				wirecerttest.Deployment, dir, c.Name)),
-			ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-		})
+		imported(t, config, fmt.Sprintf("deployment=%s,state_dir=%s,secrets_manager=%s", wirecerttest.Deployment, dir, c.Name))
 	}
 	d := harness.NewCloud(t)
 	q := d.Secret()

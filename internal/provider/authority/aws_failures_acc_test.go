@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -95,15 +93,14 @@ func TestAccWireAuthority_DeniedCallNamesRequiredPermissions(t *testing.T) {
 		} {
 			c.Proxy.Heal()
 			c.Proxy.Inject(fault)
-			c.RefusesIn(p, dir, "", "The published authority cannot be read", p.Read+" on", "billet/acc-",
+			refusesIn(t, c, p, dir, "", "The published authority cannot be read", p.Read+" on", "billet/acc-",
 				"AccessDeniedException", message, ":"+p.Read, "kms:Decrypt")
 		}
 		c.Proxy.Heal()
 		write := map[string]string{harness.InSecretsManager: "CreateSecret", harness.InParameterStore: "PutParameter"}[p.Kind]
 		c.Proxy.Inject(moto.DenyKMS(write))
-		harness.Run(t, resource.TestStep{Config: c.In(p, dir, ""), ExpectError: harness.Says(
-			"The authority was not published", write+" on", "Access to KMS is not allowed",
-			"kms:GenerateDataKey")})
+		harness.Wants(t, harness.NewSession(t, c.In(p, dir, "")).Apply(harness.Refused),
+			"The authority was not published", write+" on", "Access to KMS is not allowed", "kms:GenerateDataKey")
 		c.Proxy.Heal()
 		if c.PublishedDocument(p) != "" {
 			t.Error("something is published")
@@ -119,8 +116,8 @@ func TestAccWireAuthority_RefusesBareKMSKeyForCrossAccountSecret(t *testing.T) {
 	c.Mint(dir, wirecerttest.Options{})
 	c.Name = "arn:aws:secretsmanager:" + harness.TestRegion + ":210987654321:secret:billet-Ab12Cd"
 	p := c.Secret(`kms_key_id = "1234abcd-12ab-34cd-56ef-1234567890ab"`)
-	harness.Run(t, resource.TestStep{Config: c.Provider("") + c.Authority(p, dir, ""),
-		ExpectError: harness.Says("kms_key_id", "210987654321", "123456789012", "full ARN of the key")})
+	harness.Wants(t, harness.NewSession(t, c.Provider("")+c.Authority(p, dir, "")).Plan(harness.Refused),
+		"kms_key_id", "210987654321", "123456789012", "full ARN of the key")
 	c.Asked("GetCallerIdentity")
 }
 
@@ -173,8 +170,8 @@ func TestAccWireAuthority_EndlessThrottlingReportsAttemptsAndLastMessage(t *test
 		c.Mint(dir, wirecerttest.Options{})
 		config := c.Provider("skip_credentials_validation = true\n    max_retries = 2") + c.Authority(p, dir, "")
 		c.Proxy.Inject(moto.Throttle(p.Read, 0))
-		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says(
-			p.Read+" on", "ThrottlingException: Rate exceeded", "after 3 attempts")})
+		harness.Wants(t, harness.NewSession(t, config).Plan(harness.Refused),
+			p.Read+" on", "ThrottlingException: Rate exceeded", "after 3 attempts")
 		if got := c.Proxy.Count(p.Read); got != 3 {
 			t.Errorf("%d attempts", got)
 		}

@@ -8,12 +8,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -22,21 +16,14 @@ func TestAccWireAuthority_FirstHostMintsAndSecondHostAdopts(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	first, second := f.Host(), f.Host()
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(first, ""),
-		ConfigPlanChecks: expects(plancheck.ResourceActionCreate,
-			plancheck.ExpectUnknownValue(harness.Authority, tfjsonpath.New("fingerprint"))),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "minted")},
-	})
+	s := harness.NewSession(t, "")
+	harness.Wants(t, converge(s, f.Config(first, "")), "+ fingerprint = (known after apply)", createsOnly)
 	minted := f.Local(first)
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(second, "mint_if_absent = false"),
-		ConfigPlanChecks: expects(plancheck.ResourceActionCreate, plancheck.ExpectKnownValue(
-			harness.Authority, tfjsonpath.New("fingerprint"), knownvalue.StringExact(minted))),
-		ConfigStateChecks: []statecheck.StateCheck{
-			harness.Holds("outcome", "adopted"), harness.Holds("local_fingerprint", minted), harness.Holds("published_fingerprint", minted),
-		},
-	})
+	wantAccepted(s, "minted", minted)
+	s = harness.NewSession(t, "")
+	harness.Wants(t, converge(s, f.Config(second, "mint_if_absent = false")), fmt.Sprintf("+ fingerprint = %q", minted), createsOnly)
+	wantAccepted(s, "adopted", minted)
+	wantState(s, "local_fingerprint", minted)
 	if f.Local(second) != minted {
 		t.Error("the second host holds another authority")
 	}
@@ -50,18 +37,9 @@ func TestAccWireAuthority_RefusesEmptyStoreIfMintingIsDisabled(t *testing.T) {
 
 func TestAccWireAuthority_NeverMintsAfterAcceptedAuthorityIsLost(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
-	dir := f.Host()
-	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, resource.TestStep{
-		PreConfig: func() {
-			for _, path := range []string{dir, f.Store} {
-				if err := os.RemoveAll(path); err != nil {
-					t.Fatal(err)
-				}
-			}
-		},
-		Config: f.Config(dir, ""), ExpectError: harness.Says("Refusing to mint: the accepted authority is gone", "SHA256:"),
-	})
+	s, f, dir := harness.Published(t, "")
+	prepare(t, os.RemoveAll(dir), os.Remove(f.Store))
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to mint: the accepted authority is gone", "SHA256:")
 }
 
 func TestAccWireAuthority_RefusesToMintIfMarkerFileRemains(t *testing.T) {
@@ -78,16 +56,11 @@ func TestAccWireAuthority_RefusesToMintIfMarkerFileRemains(t *testing.T) {
 func TestAccWireAuthority_AdoptsIfOnlyMarkerFileRemains(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
-	dir, other := f.Host(), f.Host()
-	want := f.Mint(other, wirecerttest.Options{})
-	f.Publish(other)
+	_, want := f.Publisher()
+	dir := f.Host()
 	f.Mint(dir, wirecerttest.Options{})
-	if err := os.RemoveAll(filepath.Join(dir, "ca")); err != nil {
-		t.Fatal(err)
-	}
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(dir, ""), ConfigStateChecks: []statecheck.StateCheck{harness.Holds("fingerprint", want)},
-	})
+	removeTree(t, filepath.Join(dir, "ca"))
+	wantAccepted(converged(t, f.Config(dir, "")), "adopted", want)
 }
 
 func TestAccWireAuthority_PublishesLocalAuthorityWheneverStoreIsEmpty(t *testing.T) {
@@ -95,22 +68,15 @@ func TestAccWireAuthority_PublishesLocalAuthorityWheneverStoreIsEmpty(t *testing
 	f := harness.NewFleet(t)
 	dir := f.Host()
 	want := f.Mint(dir, wirecerttest.Options{})
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(dir, ""),
-		ConfigPlanChecks: expects(plancheck.ResourceActionCreate,
-			plancheck.ExpectKnownValue(harness.Authority, tfjsonpath.New("published_fingerprint"), knownvalue.StringExact(want)),
-			plancheck.ExpectUnknownValue(harness.Authority, tfjsonpath.New("published_at"))),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")},
-	}, resource.TestStep{
-		PreConfig: func() {
-			if err := os.Remove(f.Store); err != nil {
-				t.Fatal(err)
-			}
-		},
-		Config: f.Config(dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionUpdate,
-			plancheck.ExpectKnownValue(harness.Authority, tfjsonpath.New("fingerprint"), knownvalue.StringExact(want)),
-			plancheck.ExpectKnownValue(harness.Authority, tfjsonpath.New("certificate_pem"), knownvalue.NotNull())),
-	})
+	s := harness.NewSession(t, "")
+	harness.Wants(t, converge(s, f.Config(dir, "")),
+		"+ published_at = (known after apply)", fmt.Sprintf("+ published_fingerprint = %q", want), createsOnly)
+	wantAccepted(s, "published", want)
+	removeTree(t, f.Store)
+	output := converge(s, f.Config(dir, ""))
+	harness.Wants(t, output, updatesInPlace)
+	harness.WantsNot(t, output, "~ fingerprint")
+	harness.WantsNot(t, output, "~ certificate_pem")
 	if info, err := os.Stat(f.Store); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the published file: %v, %v", info, err)
 	}
@@ -127,17 +93,14 @@ func TestAccWireAuthority_RotationNeedsConsentOrPublishRotations(t *testing.T) {
 			dir, old := f.Publisher()
 			_, new := f.Rotate(dir)
 			f.Refuses(dir, "", "Refusing to replace the published authority", new, old, "allow_replacing_published", old, "publish_rotations = true")
-			harness.Run(t, resource.TestStep{
-				Config:            f.Config(dir, consent(old)),
-				ConfigStateChecks: []statecheck.StateCheck{harness.Holds("fingerprint", new), harness.Holds("published_previous_fingerprint", old)},
-			}, resource.TestStep{
-				// The state recorded the previous authority on this host, so publishing the retirement
-				// needs no consent.
-				PreConfig: func() { f.Retire(dir) },
-				Config:    f.Config(dir, ""),
-				ConfigStateChecks: []statecheck.StateCheck{statecheck.ExpectKnownValue(
-					harness.Authority, tfjsonpath.New("published_previous_fingerprint"), knownvalue.Null())},
-			})
+			s := converged(t, f.Config(dir, consent(old)))
+			wantState(s, "fingerprint", new)
+			wantState(s, "published_previous_fingerprint", old)
+			// The state recorded the previous authority on this host, so publishing the retirement
+			// needs no consent.
+			f.Retire(dir)
+			converge(s, f.Config(dir, ""))
+			harness.Wants(t, s.State(), `"published_previous_fingerprint": null`)
 		})
 	}
 }
@@ -148,15 +111,12 @@ func TestAccWireAuthority_OutdatedHostAdoptsWithConsentAndKeepsOldFiles(t *testi
 	dir, behind := f.Host(), f.Host()
 	old := f.Mint(dir, wirecerttest.Options{})
 	f.Publish(dir)
-	harness.Run(t, resource.TestStep{Config: f.Config(behind, "")})
+	harness.NewSession(t, f.Config(behind, "")).Apply(0)
 	_, new := f.Rotate(dir)
 	f.Publish(dir)
 	f.Refuses(behind, "", "Refusing to replace the local authority", old, new, "allow_replacing_local", old)
 	f.Refuses(behind, fmt.Sprintf("allow_replacing_published = %q", new), "Refusing to replace the local authority")
-	harness.Run(t, resource.TestStep{
-		Config:            f.Config(behind, fmt.Sprintf("allow_replacing_local = %q", old)),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("fingerprint", new), harness.Holds("outcome", "adopted")},
-	})
+	wantAccepted(converged(t, f.Config(behind, fmt.Sprintf("allow_replacing_local = %q", old))), "adopted", new)
 	aside, err := filepath.Glob(filepath.Join(behind, "ca.superseded-*", "ca.key"))
 	if err != nil || len(aside) != 1 || f.Local(behind) != new {
 		t.Errorf("moved aside: %v (%v); the host holds %s", aside, err, f.Local(behind))
@@ -171,17 +131,12 @@ func TestAccWireAuthority_RefusesHostThatPresentsRetiredAuthority(t *testing.T) 
 	old := f.Local(dir)
 	f.Rotate(dir)
 	f.Publish(dir)
-	harness.Run(t, resource.TestStep{Config: f.Config(other, "")}) // other has the previous pair, too
+	harness.NewSession(t, f.Config(other, "")).Apply(0) // other has the previous pair, too
 	f.Retire(dir)
 	f.Publish(dir)
-	untouched := harness.Untouched(t, other)
 	f.Refuses(other, "", "still presents a retired authority",
 		"Only if no node still uses the retired authority", "allow_replacing_local", old)
-	untouched()
-	consented := f.Config(other, fmt.Sprintf("allow_replacing_local = %q", old))
-	harness.Run(t, resource.TestStep{Config: consented, ConfigStateChecks: []statecheck.StateCheck{
-		harness.Holds("outcome", "adopted"),
-	}})
+	wantState(converged(t, f.Config(other, fmt.Sprintf("allow_replacing_local = %q", old))), "outcome", "adopted")
 }
 
 func TestAccWireAuthority_UnrelatedAuthoritiesNeedConsentInEitherDirection(t *testing.T) {
@@ -193,16 +148,13 @@ func TestAccWireAuthority_UnrelatedAuthoritiesNeedConsentInEitherDirection(t *te
 			x := f.Mint(dir, wirecerttest.Options{})
 			y := f.Mint(other, wirecerttest.Options{})
 			f.Publish(other)
-			goes, stays := y, x
+			goes, stays, outcome := y, x, "published"
 			if attribute == "allow_replacing_local" {
-				goes, stays = x, y
+				goes, stays, outcome = x, y, "adopted"
 			}
 			f.Refuses(dir, "", "Refusing to choose between two authorities", x, y)
 			f.Refuses(dir, fmt.Sprintf("%s = %q", attribute, stays), "Refusing to choose between two authorities", x, y)
-			harness.Run(t, resource.TestStep{
-				Config:            f.Config(dir, fmt.Sprintf("%s = %q", attribute, goes)),
-				ConfigStateChecks: []statecheck.StateCheck{harness.Holds("fingerprint", stays), harness.Holds("published_fingerprint", stays)},
-			})
+			wantAccepted(converged(t, f.Config(dir, fmt.Sprintf("%s = %q", attribute, goes))), outcome, stays)
 			if f.Local(dir) != stays {
 				t.Errorf("the host holds %s", f.Local(dir))
 			}
@@ -285,6 +237,5 @@ func TestAccWireAuthority_ReissuedCertificateNeedsConsent(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.Refuses(dir, "", "Host and store hold different certificates for the same key", want)
-	consent := f.Config(dir, fmt.Sprintf("allow_replacing_published = %q", want))
-	harness.Run(t, resource.TestStep{Config: consent, ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")}})
+	wantAccepted(converged(t, f.Config(dir, fmt.Sprintf("allow_replacing_published = %q", want))), "published", want)
 }

@@ -7,9 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -249,11 +246,7 @@ func TestAccWireAuthority_ImportPlansEmptyForEquivalentSpellings(t *testing.T) {
 		"respelt":     strings.Replace(f.Config(respelt, ""), f.Store, filepath.Dir(f.Store)+"//"+filepath.Base(f.Store), 1),
 	} {
 		t.Run(name, func(t *testing.T) {
-			harness.Run(t, resource.TestStep{
-				Config: config + importOf(fmt.Sprintf("deployment=%s,state_dir=%s,file=%s",
-					wirecerttest.Deployment, dir, f.Store)),
-				ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-			})
+			imported(t, config, fmt.Sprintf("deployment=%s,state_dir=%s,file=%s", wirecerttest.Deployment, dir, f.Store))
 		})
 	}
 }

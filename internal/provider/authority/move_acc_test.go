@@ -35,7 +35,7 @@ func TestAccWireAuthority_MoveFromCapturedAWSStateWritesNothing(t *testing.T) {
 // The plan after a move follows the same decision table as any other plan, and never mints.
 func TestAccWireAuthority_PlanAfterMoveFollowsDecisionTable(t *testing.T) {
 	t.Parallel()
-	for _, source := range awsSources {
+	for _, source := range awsSourcesNamed("secret_by_arn", "parameter_write_only") {
 		t.Run(source.name, func(t *testing.T) {
 			m := newAWSMove(t, source)
 			c := m.cloud

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -39,6 +40,11 @@ var awsSources = []awsSource{
 	{"parameter", parameterType, parameterHead + `value = "@DOCUMENT@"`},
 	{"parameter_write_only", parameterType, parameterHead + `value_wo = "@DOCUMENT@"
 		value_wo_version = 1`},
+}
+
+// awsSourcesNamed is for tests that need only each store once, with and without a document in state.
+func awsSourcesNamed(names ...string) []awsSource {
+	return slices.DeleteFunc(slices.Clone(awsSources), func(a awsSource) bool { return !slices.Contains(names, a.name) })
 }
 
 func (a awsSource) writeOnly() bool { return strings.HasSuffix(a.name, "_write_only") }

@@ -9,19 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-const (
-	wireType = "billet_wire_authority"
-	dataWire = "data.billet_wire_authority.test"
-)
+const wireType = "billet_wire_authority"
 
 // readLocal and readPublished return a data or ephemeral block that reads the host or the store.
 func readLocal(kind, dir string) string {
@@ -34,20 +28,14 @@ func readPublished(kind, object string) string {
 		kind, wireType, wirecerttest.Deployment, object)
 }
 
-// absentAuthority returns the data source's attributes for a missing authority.
-func absentAuthority() map[string]any {
-	return map[string]any{
-		"exists": false, "fingerprint": nil, "previous_fingerprint": nil, "replaces": nil, "certificate_pem": nil,
-		"trust_bundle_pem": nil, "not_after": nil, "published_at": nil, "leftovers": []string{},
-	}
-}
-
 func TestAccWireAuthorityData_ReadsHostWithoutWriting(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir := f.Host()
-	config := readLocal("data", dir)
-	harness.Run(t, resource.TestStep{Config: config, ConfigStateChecks: harness.Has(dataWire, absentAuthority())})
+	s := harness.NewSession(t, readLocal("data", dir))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"certificate_pem": null`, `"exists": false`, `"fingerprint": null`, `"leftovers": []`,
+		`"not_after": null`, `"previous_fingerprint": null`, `"published_at": null`, `"replaces": null`, `"trust_bundle_pem": null`)
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
 		t.Errorf("the directory was made: %v", err)
 	}
@@ -57,11 +45,9 @@ func TestAccWireAuthorityData_ReadsHostWithoutWriting(t *testing.T) {
 		t.Fatal(err)
 	}
 	untouched := harness.Untouched(t, dir)
-	harness.Run(t, resource.TestStep{Config: config, ConfigStateChecks: harness.Has(dataWire, map[string]any{
-		"exists": true, "fingerprint": current, "previous_fingerprint": old, "replaces": old, "published_at": nil,
-		"leftovers": []string{"ca.crt.new"}, "not_after": knownvalue.StringRegexp(harness.Says("T", "Z")),
-		"certificate_pem": knownvalue.StringRegexp(harness.Says("BEGIN CERTIFICATE")),
-	})})
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"certificate_pem": "-----BEGIN CERTIFICATE`, `"exists": true`, `"fingerprint": "`+current,
+		`"leftovers": [ "ca.crt.new" ]`, `"not_after": "2`, `"previous_fingerprint": "`+old, `"published_at": null`, `"replaces": "`+old)
 	untouched()
 }
 
@@ -116,10 +102,9 @@ func TestAccWireAuthorityData_ReadsAWSStores(t *testing.T) {
 		dir := c.Host()
 		print := c.Mint(dir, wirecerttest.Options{})
 		c.PublishTo(p, dir)
-		harness.Run(t, resource.TestStep{Config: config, ConfigStateChecks: harness.Has(dataWire, map[string]any{
-			"exists": true, "fingerprint": print, "previous_fingerprint": nil, "replaces": nil,
-			"published_at": knownvalue.StringRegexp(harness.Says("T", "Z")), "leftovers": []string{},
-		})})
+		s.Apply(0)
+		harness.Wants(t, s.State(), `"exists": true`, `"fingerprint": "`+print, `"leftovers": []`,
+			`"previous_fingerprint": null`, `"published_at": "2`, `"replaces": null`)
 		c.Proxy.Forget()
 		s.Plan(harness.Empty)
 		c.Asked(p.Read)
@@ -134,25 +119,30 @@ func TestAccWireAuthorityData_ReadsAWSStores(t *testing.T) {
 
 func TestAccWireAuthorityRead_RequiresArgumentThatMatchesSource(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
+	dir, store := `state_dir = "/d"`, "store = "+harness.NewFleet(t).Object()
+	config, want := "", map[string][]string{}
 	for _, kind := range []string{"data", "ephemeral"} {
-		block := func(source, more string) string {
-			return fmt.Sprintf("\n%s %q \"test\" {\n  deployment = %q\n  source = %q\n  %s\n}\n",
-				kind, wireType, wirecerttest.Deployment, source, more)
-		}
-		dir, store := `state_dir = "/d"`, "store = "+f.Object()
-		for _, wrong := range []struct {
-			config string
-			want   []string
+		for name, wrong := range map[string]struct {
+			source, arguments string
+			want              []string
 		}{
-			{block("local", ""), []string{"Missing argument for this source", "state_dir"}},
-			{block("published", ""), []string{"Missing argument for this source", "store"}},
-			{block("local", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
-			{block("published", dir+"\n"+store), []string{"Argument does not apply to this source", "remove it"}},
-			{block("both", dir), []string{"source", "use local or published"}},
+			"no_dir":      {"local", "", []string{"Missing argument for this source", "state_dir"}},
+			"no_store":    {"published", "", []string{"Missing argument for this source", "store"}},
+			"extra_store": {"local", dir + "\n" + store, []string{"Argument does not apply to this source", "remove it"}},
+			"extra_dir":   {"published", dir + "\n" + store, []string{"Argument does not apply to this source", "remove it"}},
+			"both":        {"both", dir, []string{"source", "use local or published"}},
 		} {
-			harness.Run(t, resource.TestStep{Config: wrong.config, ExpectError: harness.Says(wrong.want...)})
+			block := fmt.Sprintf("%s %q %q", kind, wireType, name)
+			config += fmt.Sprintf("%s {\ndeployment = %q\nsource = %q\n%s\n}\n", block, wirecerttest.Deployment, wrong.source, wrong.arguments)
+			want[block] = wrong.want
 		}
+	}
+	said := map[string]string{}
+	for _, problem := range harness.NewSession(t, config).Errors("plan") {
+		said[problem.Snippet.Context] += problem.Summary + "\n" + problem.Detail
+	}
+	for block, parts := range want {
+		harness.Wants(t, block+": "+said[block], parts...)
 	}
 }
 
@@ -193,15 +183,18 @@ func TestAccWireAuthorityEphemeral_RefusesMissingOrExpiredAuthority(t *testing.T
 	t.Parallel()
 	f := harness.NewFleet(t)
 	dir := f.Host()
+	s := harness.NewSession(t, "")
 	for _, config := range []string{readLocal("ephemeral", dir), readPublished("ephemeral", f.Object())} {
-		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says("There is no authority to read", "never mints")})
+		planFails(s, config, "There is no authority to read", "never mints")
 	}
 	if left := harness.Tree(t, dir, f.Store); left != "" {
 		t.Errorf("made %s", left)
 	}
 	f.Mint(dir, wirecerttest.Options{NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(-time.Hour)})
-	harness.Run(t, resource.TestStep{Config: readLocal("ephemeral", dir), ExpectError: harness.Says("Refusing to copy an expired authority")})
-	harness.Run(t, resource.TestStep{Config: readLocal("data", dir), ConfigStateChecks: harness.Has(dataWire, map[string]any{"exists": true})})
+	planFails(s, readLocal("ephemeral", dir), "Refusing to copy an expired authority")
+	s.Configure(readLocal("data", dir))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"exists": true`)
 }
 
 func TestAccWireAuthorityRead_SendsNoRequestWhileAWSSettingsAreUnknown(t *testing.T) {

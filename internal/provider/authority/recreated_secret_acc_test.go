@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -68,10 +67,7 @@ func TestAccWireAuthority_ImportWithWrongStoreNeverMints(t *testing.T) {
 		id := "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + "," + p.Kind + "=" +
 			map[string]string{harness.InSecretsManager: c.Name, harness.InParameterStore: c.Prefix}[p.Kind]
 		misspelt := strings.NewReplacer(c.Name+`"`, c.Name+`x"`, c.Prefix+`"`, c.Prefix+`x"`).Replace(c.In(p, dir, ""))
-		harness.Run(t, resource.TestStep{
-			Config:      misspelt + importOf(id),
-			ExpectError: harness.Says("There is no authority to adopt"),
-		})
+		harness.Wants(t, harness.NewSession(t, misspelt+importOf(id)).Apply(harness.Refused), "There is no authority to adopt")
 		if _, err := os.Stat(dir); err == nil {
 			t.Error("something was made on the host")
 		}

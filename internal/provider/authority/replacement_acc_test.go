@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -109,11 +107,8 @@ func TestAccWireAuthority_RefusesTwoMintsForOneDeployment(t *testing.T) {
 	t.Parallel()
 	f, other := harness.NewFleet(t), harness.NewFleet(t)
 	two := strings.Replace(other.Config(other.Host(), ""), `"test"`, `"other"`, 1)
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(f.Host(), "") + two,
-		ExpectError: harness.PlanFails("Plan may create two authorities for one deployment",
-			"Nothing was written"),
-	})
+	harness.Wants(t, harness.NewSession(t, f.Config(f.Host(), "")+two).Plan(harness.Refused),
+		"Plan may create two authorities for one deployment", "Nothing was written")
 }
 
 func TestAccWireAuthority_ReplacementReportsDeniedRead(t *testing.T) {

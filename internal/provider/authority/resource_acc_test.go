@@ -8,10 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -24,27 +20,15 @@ func TestAccWireAuthority_RefusesToPublishExpiredAuthority(t *testing.T) {
 	f.Refuses(dir, "", "Refusing to copy an expired authority", expired)
 }
 
-// endsUntouched applies an authority, damages the host or the store, and then runs the test step
-// given as end. That step must change neither the host nor the store. If the step has no
-// configuration, it uses the original configuration.
-func endsUntouched(t *testing.T, spoil func(*harness.Fleet, string) error, end resource.TestStep) {
+// endsUntouched applies an authority, damages the host or the store, and then calls end, which must
+// destroy the resource and change neither the host nor the store.
+func endsUntouched(t *testing.T, spoil func(*harness.Fleet, string) error, end func(*harness.Session) string) {
 	t.Helper()
-	f := harness.NewFleet(t)
-	dir := f.Host()
-	var after string
-	end.PreConfig = func() {
-		if err := spoil(f, dir); err != nil {
-			t.Fatal(err)
-		}
-		after = harness.Tree(t, dir, filepath.Dir(f.Store))
-	}
-	if end.Config == "" {
-		end.Config = f.Config(dir, "")
-	}
-	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, end)
-	if harness.Tree(t, dir, filepath.Dir(f.Store)) != after {
-		t.Error("the end touched the host or the store")
-	}
+	s, f, dir := harness.Published(t, "")
+	prepare(t, spoil(f, dir))
+	untouched := harness.Untouched(t, dir, filepath.Dir(f.Store))
+	harness.Wants(t, end(s), "1 destroyed")
+	untouched()
 }
 
 // Destroy only removes the resource from state, so it works with a missing directory or store file.
@@ -57,7 +41,7 @@ func TestAccWireAuthority_DestroyWorksWithMissingHostOrStore(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			endsUntouched(t, spoil, resource.TestStep{Destroy: true})
+			endsUntouched(t, spoil, func(s *harness.Session) string { return s.Apply(0, "-destroy") })
 		})
 	}
 }
@@ -65,13 +49,10 @@ func TestAccWireAuthority_DestroyWorksWithMissingHostOrStore(t *testing.T) {
 // A change of store publishes to the new store and leaves the old store unchanged.
 func TestAccWireAuthority_StoreChangeUpdatesInPlace(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
-	dir := f.Host()
+	s, f, dir := harness.Published(t, "")
 	moved := harness.NewFleet(t)
-	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, resource.TestStep{
-		Config: moved.Config(dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionUpdate),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")},
-	})
+	harness.Wants(t, converge(s, moved.Config(dir, "")), updatesInPlace)
+	wantState(s, "outcome", "published")
 	for _, path := range []string{f.Store, moved.Store} {
 		if _, err := os.Stat(path); err != nil {
 			t.Error(err)
@@ -100,18 +81,12 @@ func TestAccWireAuthority_UnknownStoreDefersChecksToApply(t *testing.T) {
 
 func TestAccWireAuthority_StopsIfPublishedAuthorityChangedAfterPlan(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
-	dir, other := f.Host(), f.Host()
-	x := f.Mint(dir, wirecerttest.Options{})
-	y := f.Mint(other, wirecerttest.Options{})
-	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, resource.TestStep{
-		Config: f.Config(dir, "publish_rotations = true"),
-		ConfigPlanChecks: expects(plancheck.ResourceActionUpdate, harness.PlanHook(func(plancheck.CheckPlanRequest) error {
-			f.Publish(other)
-			return nil
-		})),
-		ExpectError: harness.Says(x, y),
-	})
+	s, f, dir := harness.Published(t, "")
+	x := f.Local(dir)
+	s.Configure(f.Config(dir, "publish_rotations = true"))
+	harness.Wants(t, s.Plan(harness.Changes), updatesInPlace)
+	_, y := f.Publisher()
+	harness.Wants(t, s.ApplySaved(harness.Refused), x, y)
 	if f.Local(dir) != x {
 		t.Error("the host lost its authority")
 	}
@@ -122,15 +97,12 @@ func TestAccWireAuthority_ImportsWithEmptyPlan(t *testing.T) {
 	f := harness.NewFleet(t)
 	dir, want := f.Publisher()
 	untouched := harness.Untouched(t, dir, filepath.Dir(f.Store))
-	imported := func(id string) string { return f.Config(dir, "") + importOf(id) }
+	s := harness.NewSession(t, "")
 	id := "deployment=" + wirecerttest.Deployment + ",state_dir=" + dir + ",file=" + f.Store
 	for _, bad := range []string{dir, "deployment=x,state_dir=" + dir + ",file=" + f.Store, strings.Replace(id, "file=/", "file=", 1)} {
-		harness.Run(t, resource.TestStep{Config: imported(bad), ExpectError: harness.Says("Invalid import ID", "deployment=ID,state_dir=PATH", "file=PATH")})
+		planFails(s, f.Config(dir, "")+importOf(bad), "Invalid import ID", "deployment=ID,state_dir=PATH", "file=PATH")
 	}
-	harness.Run(t, resource.TestStep{
-		Config: imported(id), ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("fingerprint", want)},
-	}, resource.TestStep{Config: f.Config(dir, ""), PlanOnly: true})
+	wantState(imported(t, f.Config(dir, ""), id), "fingerprint", want)
 	untouched()
 }
 
@@ -146,10 +118,7 @@ func TestAccWireAuthority_RemovalFromConfigurationWorksDespiteRefusal(t *testing
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			endsUntouched(t, spoil, resource.TestStep{
-				Config:           `provider "billet" {}`,
-				ConfigPlanChecks: expects(plancheck.ResourceActionDestroy),
-			})
+			endsUntouched(t, spoil, func(s *harness.Session) string { s.Configure(""); return s.Apply(0) })
 		})
 	}
 }

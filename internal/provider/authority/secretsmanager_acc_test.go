@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -29,7 +26,7 @@ func TestAccWireAuthority_RefusesSecretInRecoveryWindow(t *testing.T) {
 			c.Empty()
 			date := time.Date(2031, 2, 3, 4, 5, 6, 0, time.UTC)
 			c.Proxy.Inject(moto.ScheduledForDeletion(date, text)...)
-			c.RefusesIn(p, dir, "", "The secret is scheduled for deletion", c.Name, "2031-02-03T04:05:06Z",
+			refusesIn(t, c, p, dir, "", "The secret is scheduled for deletion", c.Name, "2031-02-03T04:05:06Z",
 				"aws secretsmanager restore-secret --secret-id "+c.Name+" --region")
 		}
 	}
@@ -39,34 +36,23 @@ func TestAccWireAuthority_RefusesSecretInRecoveryWindow(t *testing.T) {
 // error.
 func TestAccWireAuthority_DeletedSecretIsNotRepublished(t *testing.T) {
 	t.Parallel()
-	c := harness.NewCloud(t)
-	p, dir := c.Secret(), c.Host()
-	config := c.In(p, dir, "")
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() {
-			if _, err := c.Secrets.DeleteSecret(context.Background(),
-				&secretsmanager.DeleteSecretInput{SecretId: &c.Name}); err != nil {
-				t.Fatal(err)
-			}
-			c.Proxy.Forget()
-		},
-		Config: config, PlanOnly: true, ExpectError: harness.Says("Error: The secret is scheduled for deletion",
-			"restore-secret"),
-	})
-	c.WroteNothing(p)
+	s, c, _ := harness.PublishedSecret(t, "")
+	deleteSecret(t, c, secretsmanager.DeleteSecretInput{})
+	c.Proxy.Forget()
+	harness.Wants(t, s.Plan(harness.Refused), "Error: The secret is scheduled for deletion", "restore-secret")
+	c.WroteNothing(c.Secret())
 }
 
 // The destroy leaves the secret in its recovery window, where the name is still reserved.
 func TestAccWireAuthority_DestroyedSecretIsNotRecreated(t *testing.T) {
 	t.Parallel()
-	c := harness.NewCloud(t)
-	p, dir := c.Secret(), c.Host()
-	harness.Run(t, resource.TestStep{Config: c.In(p, dir, `deletion_policy = "delete_published"`)})
+	s, c, dir := harness.PublishedSecret(t, deletesPublished)
+	s.Apply(0, "-destroy")
 	date := c.Described().DeletedDate
 	if date == nil {
 		t.Fatal("the secret was not deleted")
 	}
-	c.RefusesIn(p, dir, "", "The secret is scheduled for deletion", date.UTC().Format(time.RFC3339), "restore-secret")
+	refusesIn(t, c, c.Secret(), dir, "", "The secret is scheduled for deletion", date.UTC().Format(time.RFC3339), "restore-secret")
 }
 
 func TestAccWireAuthority_EmptySecretCountsAsUnpublished(t *testing.T) {
@@ -82,12 +68,9 @@ func TestAccWireAuthority_EmptySecretCountsAsUnpublished(t *testing.T) {
 				c.Move("AWSCURRENT", version, "")
 				c.Proxy.Inject(harness.RecordBodies(&requests), c.FirstCurrent())
 			}
-			c.RefusesIn(p, dir, "mint_if_absent = false", "There is no authority to adopt")
+			refusesIn(t, c, p, dir, "mint_if_absent = false", "There is no authority to adopt")
 			want := c.Mint(dir, wirecerttest.Options{})
-			harness.Run(t, resource.TestStep{
-				Config: c.In(p, dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionCreate),
-				ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")},
-			})
+			wantAccepted(converged(t, c.In(p, dir, "")), "published", want)
 			if c.Proxy.Count("CreateSecret") != 0 {
 				t.Error("the secret was created again")
 			}
@@ -108,25 +91,20 @@ func TestAccWireAuthority_RetriesStaleReadAfterWrite(t *testing.T) {
 		c := harness.NewCloud(t)
 		p, dir := c.Secret(), c.Host()
 		c.Proxy.Inject(harness.After("CreateSecret", moto.NotFound("GetSecretValue", 2))...)
-		harness.Run(t, resource.TestStep{Config: c.In(p, dir, "")})
+		converged(t, c.In(p, dir, ""))
 		if got := len(c.Described().VersionIdsToStages); got != 1 || c.Proxy.Count("CreateSecret") != 1 {
 			t.Errorf("%d versions", got)
 		}
 	})
 	t.Run("the version before", func(t *testing.T) {
 		t.Parallel()
-		c := harness.NewCloud(t)
-		p, dir := c.Secret(), c.Host()
-		config := c.In(p, dir, "publish_rotations = true")
-		harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-			PreConfig: func() {
-				c.Rotate(dir)
-				c.Proxy.Inject(harness.After("UpdateSecretVersionStage", moto.StaleRead("GetSecretValue", 1))...)
-			},
-			Config: config, ConfigPlanChecks: expects(plancheck.ResourceActionUpdate),
-			ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "published")},
-		}, resource.TestStep{PreConfig: c.Proxy.Heal, Config: config, PlanOnly: true})
-		if c.PublishedFingerprint(p) != c.Local(dir) || len(c.Described().VersionIdsToStages) != 2 {
+		s, c, dir := harness.PublishedSecret(t, "publish_rotations = true")
+		c.Rotate(dir)
+		c.Proxy.Inject(harness.After("UpdateSecretVersionStage", moto.StaleRead("GetSecretValue", 1))...)
+		harness.Wants(t, s.Apply(0), updatesInPlace)
+		wantState(s, "outcome", "published")
+		s.Plan(harness.Empty)
+		if c.PublishedFingerprint(c.Secret()) != c.Local(dir) || len(c.Described().VersionIdsToStages) != 2 {
 			t.Errorf("stages: %v", c.Described().VersionIdsToStages)
 		}
 	})
@@ -136,47 +114,32 @@ func TestAccWireAuthority_RetriesStaleReadAfterWrite(t *testing.T) {
 		p, dir := c.Secret(), c.Host()
 		want := c.Mint(dir, wirecerttest.Options{})
 		c.Proxy.Inject(harness.After("CreateSecret", moto.NotFound("GetSecretValue", 0))...)
-		harness.Run(t, resource.TestStep{
-			Config: c.In(p, dir, ""),
-			ExpectError: harness.Says("Published authority is not visible yet", "was written",
-				"succeeded", "#plan-again"),
-		}, resource.TestStep{
-			PreConfig: func() {
-				c.Proxy.Heal()
-				c.Proxy.Forget()
-			},
-			Config: c.In(p, dir, ""),
-			ConfigStateChecks: []statecheck.StateCheck{
-				harness.Holds("outcome", "already_held"), harness.Holds("published_fingerprint", want),
-			},
-		})
+		s := harness.NewSession(t, c.In(p, dir, ""))
+		harness.Wants(t, s.Apply(harness.Refused), "Published authority is not visible yet", "was written", "succeeded", "#plan-again")
+		c.Proxy.Heal()
+		c.Proxy.Forget()
+		converge(s, c.In(p, dir, ""))
+		wantAccepted(s, "already_held", want)
 		c.WroteNothing(p)
 	})
 }
 
 func TestAccWireAuthority_FollowsAWSCURRENTAndKeepsOtherStages(t *testing.T) {
 	t.Parallel()
-	c := harness.NewCloud(t)
-	p, dir, other := c.Secret(), c.Host(), c.Host()
-	x := c.Mint(dir, wirecerttest.Options{})
-	config := c.In(p, dir, "")
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() {
-			y := c.Mint(other, wirecerttest.Options{})
-			ours := c.At("AWSCURRENT")
-			theirs := c.Put(c.DocumentOf(other), "SOMEBODYS")
-			c.Move("AWSCURRENT", ours, theirs)
-			before := fmt.Sprint(c.Described().VersionIdsToStages)
-			c.RefusesIn(p, dir, "", "Refusing to choose between two authorities", x, y)
-			if got := fmt.Sprint(c.Described().VersionIdsToStages); got != before {
-				t.Errorf("stages: %s, before %s", got, before)
-			}
-			c.Move("AWSCURRENT", theirs, ours)
-			c.Proxy.Forget()
-		},
-		Config: config, ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-	})
-	c.WroteNothing(p)
+	s, c, dir := harness.PublishedSecret(t, "")
+	other := c.Host()
+	x, y := c.Local(dir), c.Mint(other, wirecerttest.Options{})
+	ours := c.At("AWSCURRENT")
+	theirs := c.Put(c.DocumentOf(other), "SOMEBODYS")
+	c.Move("AWSCURRENT", ours, theirs)
+	before := fmt.Sprint(c.Described().VersionIdsToStages)
+	refusesIn(t, c, c.Secret(), dir, "", "Refusing to choose between two authorities", x, y)
+	if got := fmt.Sprint(c.Described().VersionIdsToStages); got != before {
+		t.Errorf("stages: %s, before %s", got, before)
+	}
+	c.Move("AWSCURRENT", theirs, ours)
+	harness.Wants(t, s.Apply(0), "0 added, 0 changed, 0 destroyed")
+	c.WroteNothing(c.Secret())
 }
 
 func TestAccWireAuthority_RefusesAndKeepsBinarySecret(t *testing.T) {
@@ -199,7 +162,7 @@ func TestAccWireAuthority_RefusesAndKeepsBinarySecret(t *testing.T) {
 				t.Fatal(err)
 			}
 			version := c.At("AWSCURRENT")
-			c.RefusesIn(p, dir, "", "The secret is stored as binary", c.Name)
+			refusesIn(t, c, p, dir, "", "The secret is stored as binary", c.Name)
 			if c.At("AWSCURRENT") != version {
 				t.Error("another version is current")
 			}
@@ -214,19 +177,17 @@ func TestAccWireAuthority_AdoptsFromReplicaButNeverPublishesThere(t *testing.T) 
 	c.Mint(other, wirecerttest.Options{})
 	c.PublishTo(p, other)
 	c.Proxy.Inject(moto.Replica("us-east-1")...)
-	config := c.In(p, dir, "publish_rotations = true")
-	harness.Run(t, resource.TestStep{
-		Config: config, ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "adopted")},
-	}, resource.TestStep{
-		PreConfig: func() { c.Rotate(other); c.PublishTo(p, other) },
-		Config:    config, ExpectError: harness.Says("Refusing to replace the local authority"), // drift shows
-	})
+	s := converged(t, c.In(p, dir, "publish_rotations = true"))
+	wantState(s, "outcome", "adopted")
+	c.Rotate(other)
+	c.PublishTo(p, other)
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to replace the local authority") // drift shows
 	c.Rotate(dir)
 	c = harness.NewCloud(t)
 	p = c.Secret()
 	c.Empty()
 	c.Proxy.Inject(moto.Replica("us-east-1")...)
-	c.RefusesIn(p, dir, "", "Refusing to publish to a replica", c.Name, "us-east-1")
+	refusesIn(t, c, p, dir, "", "Refusing to publish to a replica", c.Name, "us-east-1")
 }
 
 // The next publish's plan names the staging label that a killed publish left, and its apply removes

@@ -8,10 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -34,21 +30,13 @@ func TestAccWireAuthority_ParameterGrowsIntoAdvancedTierInPlace(t *testing.T) {
 	var requests harness.RequestLog
 	c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter", "DeleteParameter"))
 	c.Proxy.Inject(moto.SizeLimits()...)
-	c.Mint(dir, wirecerttest.Options{})
-	config := c.In(p, dir, "publish_rotations = true")
-	old, consent := "", ""
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() {
-			old = c.Local(dir)
-			c.Mint(dir, padded(2_000))
-			consent = fmt.Sprintf("allow_replacing_published = %q", old)
-		},
-		Config: config, ExpectError: harness.Says("Refusing to choose between two authorities"),
-	})
-	harness.Run(t, resource.TestStep{
-		Config: c.In(p, dir, consent), ConfigStateChecks: []statecheck.StateCheck{
-			harness.Holds("outcome", "published"), harness.Holds("replaced_fingerprint", old)},
-	})
+	old := c.Mint(dir, wirecerttest.Options{})
+	s := converged(t, c.In(p, dir, "publish_rotations = true"))
+	c.Mint(dir, padded(2_000))
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities")
+	s = converged(t, c.In(p, dir, fmt.Sprintf("allow_replacing_published = %q", old)))
+	wantState(s, "outcome", "published")
+	wantState(s, "replaced_fingerprint", old)
 	if len(requests.All()) != 2 {
 		t.Fatalf("%d requests", len(requests.All()))
 	}
@@ -81,11 +69,11 @@ func TestAccWireAuthority_PlanRefusesOversizedDocument(t *testing.T) {
 			}
 			c.Mint(dir, padded(test.bytes))
 			summary := append([]string{"Authority exceeds the store's size limit"}, test.says...)
-			c.RefusesIn(p, dir, "", summary...)
+			refusesIn(t, c, p, dir, "", summary...)
 			old := c.Mint(other, wirecerttest.Options{})
 			c.PublishTo(p, other)
 			before := c.PublishedDocument(p)
-			c.RefusesIn(p, dir, fmt.Sprintf("allow_replacing_published = %q", old), summary...)
+			refusesIn(t, c, p, dir, fmt.Sprintf("allow_replacing_published = %q", old), summary...)
 			if c.PublishedDocument(p) != before {
 				t.Error("another document is published")
 			}
@@ -108,23 +96,23 @@ func TestAccWireAuthority_FirstPublishNeverOverwritesParameter(t *testing.T) {
 				}[value]
 				var requests harness.RequestLog
 				c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter"))
-				hook := harness.PlanHook(func(plancheck.CheckPlanRequest) error { c.PutParameter(theirs); return nil })
+				s := harness.NewSession(t, c.In(p, dir, ""))
+				harness.Wants(t, s.Plan(harness.Changes), createsOnly)
 				if late {
-					hook = func(plancheck.CheckPlanRequest) error { return nil }
 					c.Proxy.Inject(moto.Before("PutParameter", func() { c.PutParameter(theirs) }))
-				}
-				step := resource.TestStep{
-					Config: c.In(p, dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionCreate, hook),
+				} else {
+					c.PutParameter(theirs)
 				}
 				switch value {
 				case "the same":
-					step.ConfigStateChecks = []statecheck.StateCheck{harness.Holds("published_fingerprint", x)}
+					s.ApplySaved(0)
+					wantState(s, "published_fingerprint", x)
+					s.Plan(harness.Empty)
 				case "another":
-					step.ExpectError = harness.Says(x, y)
+					harness.Wants(t, s.ApplySaved(harness.Refused), x, y)
 				default:
-					step.ExpectError = harness.Says("The published authority cannot be read")
+					harness.Wants(t, s.ApplySaved(harness.Refused), "The published authority cannot be read")
 				}
-				harness.Run(t, step)
 				if got := c.History(); len(got) != 1 || got[0] != theirs {
 					t.Errorf("%d versions", len(got))
 				}
@@ -146,21 +134,16 @@ func TestAccWireAuthority_LaterPublishComparesParameterVersion(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
 	p, dir, other := c.Parameter(), c.Host(), c.Host()
-	config := c.In(p, dir, "publish_rotations = true")
-	var requests harness.RequestLog
-	c.Mint(dir, wirecerttest.Options{})
 	y := c.Mint(other, wirecerttest.Options{})
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() { c.Rotate(dir) }, Config: config,
-		ConfigPlanChecks: expects(plancheck.ResourceActionUpdate, harness.PlanHook(func(plancheck.CheckPlanRequest) error {
-			// The other host publishes between the read under the lock and the read just before the
-			// write.
-			c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter"), moto.Fault{Operation: "GetParameter", Skip: 1,
-				Times: 1, Act: func(x *moto.Exchange) moto.Response { c.PublishTo(p, other); return x.Forward() }})
-			return nil
-		})),
-		ExpectError: harness.Says("Refusing to choose between two authorities", y),
-	})
+	s := harness.NewSession(t, c.In(p, dir, "publish_rotations = true"))
+	s.Apply(0)
+	c.Rotate(dir)
+	harness.Wants(t, s.Plan(harness.Changes), updatesInPlace)
+	// The other host publishes between the read under the lock and the read just before the write.
+	var requests harness.RequestLog
+	c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter"), moto.Fault{Operation: "GetParameter", Skip: 1,
+		Times: 1, Act: func(x *moto.Exchange) moto.Response { c.PublishTo(p, other); return x.Forward() }})
+	harness.Wants(t, s.ApplySaved(harness.Refused), "Refusing to choose between two authorities", y)
 	if len(requests.All()) != 0 {
 		t.Errorf("%d requests", len(requests.All()))
 	}
@@ -209,7 +192,7 @@ func TestAccWireAuthority_DestroyDeletesPublishedParameter(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
 	p, dir := c.Parameter(), c.Host()
-	harness.Run(t, resource.TestStep{Config: c.In(p, dir, `deletion_policy = "delete_published"`)})
+	converged(t, c.In(p, dir, deletesPublished)).Apply(0, "-destroy")
 	if c.PublishedDocument(p) != "" || c.Proxy.Count("DeleteParameter") != 1 || c.Local(dir) == "" {
 		t.Errorf("asked %v", c.Proxy.Calls())
 	}
@@ -224,9 +207,9 @@ func TestAccWireAuthority_SendsKMSKeyWithEveryParameterPublish(t *testing.T) {
 	var requests harness.RequestLog
 	c.Proxy.Inject(harness.RecordBodies(&requests, "PutParameter"))
 	config := c.In(p, dir, "publish_rotations = true")
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() { c.Rotate(dir) }, Config: config,
-	})
+	s := converged(t, config)
+	c.Rotate(dir)
+	converge(s, config)
 	if len(requests.All()) != 2 {
 		t.Fatalf("%d requests", len(requests.All()))
 	}

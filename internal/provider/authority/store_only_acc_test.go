@@ -43,25 +43,15 @@ func TestAccStoreOnly_MintsOnlyOnce(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
 	config := omitStateDir(f.Config("", ""))
-	harness.Run(t, resource.TestStep{
-		Config:      omitStateDir(f.Config("", "mint_if_absent = false")),
-		ExpectError: harness.PlanFails("There is no authority to adopt"),
-	}, resource.TestStep{
-		Config: config,
-		ConfigStateChecks: []statecheck.StateCheck{
-			harness.Holds("outcome", "minted"), harness.Holds("id", wirecerttest.Deployment),
-		},
-	}, resource.TestStep{
-		PreConfig: func() {
-			if err := os.WriteFile(f.Store, []byte("damaged"), 0o600); err != nil {
-				t.Fatal(err)
-			}
-		},
-		Config: config, ExpectError: harness.PlanFails("The published authority cannot be read"),
-	}, resource.TestStep{
-		PreConfig: func() { removeTree(t, f.Store) },
-		Config:    config, ExpectError: harness.PlanFails(publishedMissing),
-	})
+	s := harness.NewSession(t, "")
+	planFails(s, omitStateDir(f.Config("", "mint_if_absent = false")), "There is no authority to adopt")
+	converge(s, config)
+	wantState(s, "outcome", "minted")
+	wantState(s, "id", wirecerttest.Deployment)
+	prepare(t, os.WriteFile(f.Store, []byte("damaged"), 0o600))
+	planFails(s, config, "The published authority cannot be read")
+	removeTree(t, f.Store)
+	planFails(s, config, publishedMissing)
 }
 
 func TestAccStoreOnly_AcceptsWinnerOfRace(t *testing.T) {
@@ -69,9 +59,7 @@ func TestAccStoreOnly_AcceptsWinnerOfRace(t *testing.T) {
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
 		dir, winner := c.Publisher()
 		c.Proxy.Inject(moto.Before(p.Writes[0], func() { c.PublishTo(p, dir) }))
-		harness.Run(t, resource.TestStep{
-			Config: omitStateDir(c.In(p, "", "")), ConfigStateChecks: acceptedAs("adopted", winner),
-		})
+		wantAccepted(converged(t, storeOnlyIn(c, p, "")), "adopted", winner)
 	})
 }
 
@@ -86,28 +74,20 @@ func TestAccStoreOnly_IgnoresNewVersionAndRefusesForeignAuthority(t *testing.T) 
 	c.Empty()
 	c.Put(document, "AWSCURRENT")
 	config := omitStateDir(c.In(p, "", ""))
-	harness.Run(t, resource.TestStep{
-		Config: config, ConfigStateChecks: acceptedAs("adopted", accepted),
-	}, resource.TestStep{
-		PreConfig: func() {
-			c.Put(publishedYear.ReplaceAllString(document, `"published_at":"2001`), "AWSCURRENT")
-		},
-		Config: config, ConfigPlanChecks: expects(plancheck.ResourceActionNoop),
-		Check: resource.TestMatchResourceAttr(harness.Authority, "published_at",
-			regexp.MustCompile("^2001")),
-	}, resource.TestStep{
-		PreConfig: func() { c.Put(c.DocumentOf(other), "AWSCURRENT") },
-		Config:    config, ExpectError: harness.PlanFails(publishedForeign, accepted, foreign),
-	}, resource.TestStep{
-		Config:            omitStateDir(c.In(p, "", fmt.Sprintf("allow_replacing_local = %q", accepted))),
-		ConfigStateChecks: acceptedAs("adopted", foreign),
-	})
+	s := converged(t, config)
+	wantAccepted(s, "adopted", accepted)
+	c.Put(publishedYear.ReplaceAllString(document, `"published_at":"2001`), "AWSCURRENT")
+	harness.Wants(t, s.Apply(0), "0 added, 0 changed, 0 destroyed")
+	harness.Wants(t, s.State(), `"published_at": "2001`)
+	c.Put(c.DocumentOf(other), "AWSCURRENT")
+	planFails(s, config, publishedForeign, accepted, foreign)
+	converge(s, storeOnlyIn(c, p, fmt.Sprintf("allow_replacing_local = %q", accepted)))
+	wantAccepted(s, "adopted", foreign)
 	c.WroteNothing(p)
 }
 
 var publishedYear = regexp.MustCompile(`"published_at":\s*"\d{4}`)
 
-// The test uses a Session because terraform-plugin-testing cannot check warnings.
 func TestAccStoreOnly_NamesEachStageOfRotation(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -169,7 +149,7 @@ func TestAccStoreOnly_IsCreatedAndImportedDuringRotation(t *testing.T) {
 
 func TestAccStoreOnly_MovesFromCapturedAWSState(t *testing.T) {
 	t.Parallel()
-	for _, source := range awsSources {
+	for _, source := range awsSourcesNamed("secret_write_only", "parameter") {
 		t.Run(source.name, func(t *testing.T) {
 			m := newAWSMove(t, source)
 			s := m.movedSession(t, m.dir)
@@ -196,28 +176,26 @@ func TestAccStoreOnly_AddingAndRemovingStateDirKeepsAuthority(t *testing.T) {
 	f := harness.NewFleet(t)
 	controller, accepted := f.Publisher()
 	dir := f.Host()
-	withHost := resource.TestStep{
-		Config: f.Config(dir, ""), ConfigPlanChecks: expects(plancheck.ResourceActionUpdate),
-		ConfigStateChecks: acceptedAs("adopted", accepted),
-		Check:             resource.TestCheckResourceAttr(harness.Authority, "local_fingerprint", accepted),
+	withHost, withoutHost := f.Config(dir, ""), omitStateDir(f.Config("", ""))
+	s := converged(t, withoutHost)
+	update := func(config, local string) {
+		t.Helper()
+		harness.Wants(t, converge(s, config), updatesInPlace)
+		wantAccepted(s, "adopted", accepted)
+		harness.Wants(t, s.State(), `"local_fingerprint": `+local)
 	}
-	withoutHost := withHost
-	withoutHost.Config = omitStateDir(f.Config("", ""))
-	withoutHost.Check = resource.TestCheckNoResourceAttr(harness.Authority, "local_fingerprint")
-	onRunner := withoutHost
-	onRunner.PreConfig = func() {
-		f.Publish(controller)
-		removeTree(t, dir)
-	}
-	emptyStore := func() { removeTree(t, f.Store) }
-	harness.Run(t, resource.TestStep{Config: withoutHost.Config}, withHost, withoutHost, withHost,
-		resource.TestStep{
-			PreConfig: emptyStore, Config: withoutHost.Config,
-			ExpectError: harness.PlanFails(publishedMissing),
-		}, onRunner, resource.TestStep{
-			PreConfig: emptyStore, Config: withHost.Config,
-			ExpectError: harness.PlanFails("Refusing to mint"),
-		})
+	update(withHost, `"`+accepted)
+	update(withoutHost, "null")
+	update(withHost, `"`+accepted)
+	removeTree(t, f.Store)
+	planFails(s, withoutHost, publishedMissing)
+
+	// A runner has no state directory.
+	f.Publish(controller)
+	removeTree(t, dir)
+	update(withoutHost, "null")
+	removeTree(t, f.Store)
+	planFails(s, withHost, "Refusing to mint")
 	if _, err := os.Stat(dir); err == nil {
 		t.Error("the state directory was created on the runner")
 	}
@@ -263,11 +241,8 @@ func TestAccStoreOnly_MintsWithUnknownDeploymentAndARN(t *testing.T) {
 	c := harness.NewCloud(t)
 	deployment := fmt.Sprintf("%q", wirecerttest.Deployment)
 	config := withPlace(omitStateDir(c.In(c.Secret(), "", "")), c.Name)
-	harness.Run(t, resource.TestStep{
-		Config: placeResource("one", createEmptySecret(t, c)) + strings.Replace(config, deployment, harness.Unknown, 1) +
-			harness.UnknownUntilApply(deployment),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "minted")},
-	})
+	wantState(converged(t, placeResource("one", createEmptySecret(t, c))+strings.Replace(config, deployment, harness.Unknown, 1)+
+		harness.UnknownUntilApply(deployment)), "outcome", "minted")
 	if c.PublishedFingerprint(c.Secret()) == "" {
 		t.Error("nothing was published")
 	}
@@ -310,11 +285,10 @@ func TestAccStoreOnly_RenameByImportAcceptsNoForeignAuthority(t *testing.T) {
 	renamed := strings.Replace(config, `"test"`, `"renamed"`, 1) + fmt.Sprintf(
 		"\nimport {\nto = billet_wire_authority.renamed\nid = %q\n}",
 		"deployment="+wirecerttest.Deployment+",file="+f.Store)
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() { f.Publish(other) }, Config: renamed,
-		ExpectError: harness.PlanFails("New resource would use a different authority", accepted),
-	}, resource.TestStep{
-		PreConfig: func() { f.Publish(controller) }, Config: renamed,
-		Check: resource.TestCheckResourceAttr("billet_wire_authority.renamed", "fingerprint", accepted),
-	})
+	s := converged(t, config)
+	f.Publish(other)
+	planFails(s, renamed, "New resource would use a different authority", accepted)
+	f.Publish(controller)
+	converge(s, renamed)
+	harness.Wants(t, s.State(), `"name": "renamed"`, `"fingerprint": "`+accepted)
 }

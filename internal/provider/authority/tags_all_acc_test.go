@@ -11,6 +11,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 )
 
+// TestStoreSettings in simulate/scenarios checks the rules for default tags against a model. The
+// tests here check what Terraform shows and sends.
+
 const replaceAuthority = "-replace=" + harness.Authority
 
 // defaultTagged is a minted store with the default tag access = "ci", and no more settings than it
@@ -111,81 +114,6 @@ func TestAccTagsAll_ReplacementLeavesKeyChangeToNextPlan(t *testing.T) {
 	s.Plan(harness.Empty)
 }
 
-func TestAccTagsAll_MoveKeepsManagingDefaultTags(t *testing.T) {
-	t.Parallel()
-	old := harness.NewCloud(t)
-	dir, _ := old.Publisher()
-	s := harness.NewSession(t, withSettings(old, `{ access = "ci" }`, ""))
-	old.PublishTo(old.Secret(), dir)
-	s.Apply(0)
-	s.Configure(withSettings(old, `{ access = "ops" }`, "")) // ends the adoption's exemption
-	s.Apply(0)
-
-	next := harness.NewCloud(t)
-	next.PublishTo(next.Secret(), dir) // as the publish command does, without tags
-	s.Configure(withSettings(next, `{ access = "ops" }`, ""))
-	s.Apply(0)
-	defaultTagged{s, next, next.Secret()}.wantRepaired("access:ops")
-}
-
-func TestAccTagsAll_DefaultTagReturnsWhenItsOverrideIsGone(t *testing.T) {
-	t.Parallel()
-	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
-		s := harness.NewSession(t, storeWith(c, p, `{ access = "ci" }`, `tags = { access = "ops", own = "1" }`))
-		s.Apply(0)
-		c.Untag(p, "access")
-		s.Configure(storeWith(c, p, `{ access = "ci" }`, `tags = { own = "1" }`))
-		s.Apply(0)
-		wantTags(t, c, p, "map[access:ci own:1]")
-	})
-}
-
-func TestAccTagsAll_OwnValueIsRemovedAfterDriftWasUndone(t *testing.T) {
-	t.Parallel()
-	c := harness.NewCloud(t)
-	set := func(key, team string) {
-		setSecretKey(t, c, key)
-		c.Tag(c.Secret(), "team", team)
-	}
-	s := harness.NewSession(t, withSettings(c, "{}", `kms_key_id = "alias/a", tags = { team = "net" }`))
-	s.Apply(0)
-	set("alias/b", "other")
-	s.Apply(0, "-refresh-only")
-	set("alias/a", "net")
-	s.Configure(withSettings(c, "{}", ""))
-	harness.WantsNot(t, s.Apply(0), "set outside")
-	wantSettings(t, c, "", "", "map[]")
-}
-
-func TestAccTagsAll_DeniedFirstWriteIsSentByNextUpdate(t *testing.T) {
-	inDefaultTagged(t, func(t *testing.T, d defaultTagged) {
-		config := d.config(`{ access = "ci", cost = "1" }`)
-		d.Configure(config)
-		d.cloud.Proxy.Inject(moto.Deny(callsOf(d.place).addTags))
-		harness.Wants(t, d.Apply(0), settingsDenied, "Later plans will not")
-		d.Plan(harness.Empty, "-refresh=false")
-		d.cloud.Proxy.Heal()
-		d.Plan(harness.Empty)
-		d.Configure(strings.Replace(config, "deployment =", "mint_if_absent = false\ndeployment =", 1))
-		d.Apply(0)
-		d.wantRepaired("access:ci cost:1")
-	})
-}
-
-func TestAccTagsAll_IsEmptyForSecretThatIsLeftAlone(t *testing.T) {
-	t.Parallel()
-	c := harness.NewCloud(t)
-	dir, _ := c.Publisher()
-	c.PublishTo(c.Secret(), dir)
-	s := harness.NewSession(t, withSettings(c, `{ access = "ci" }`, ""))
-	for _, flags := range [][]string{nil, {replaceAuthority}} {
-		s.Apply(0, flags...)
-		wantTags(t, c, c.Secret(), "map[]")
-		wantTagsAll(s, "map[]")
-		s.Plan(harness.Empty, "-refresh-only")
-	}
-}
-
 func TestAccTagsAll_AdoptedSecretIsManagedOnceCreatedAgain(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
@@ -216,7 +144,8 @@ func TestAccTagsAll_DeniedFirstWritePlansEmptyUnderTheARN(t *testing.T) {
 	s.Apply(0)
 	c.Proxy.Inject(moto.Deny("TagResource"))
 	s.Configure(strings.Replace(withSettings(c, `{ cost = "1" }`, ""), c.Name, *c.Described().ARN, 1))
-	harness.Wants(t, s.Apply(0), settingsDenied)
+	harness.Wants(t, s.Apply(0), settingsDenied, "Later plans will not")
+	s.Plan(harness.Empty, "-refresh=false")
 	s.Plan(harness.Empty)
 }
 

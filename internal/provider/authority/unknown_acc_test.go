@@ -6,8 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -83,28 +81,19 @@ func TestAccWireAuthority_UnknownMintIfAbsentIsDecidedAtApply(t *testing.T) {
 func TestAccWireAuthority_PlanFailsIfEveryValueOfUnknownArgumentIsRefused(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
-	dir, other := f.Host(), f.Host()
-	f.Mint(dir, wirecerttest.Options{})
-	f.Mint(other, wirecerttest.Options{})
-	f.Publish(other)
-	harness.Run(t, resource.TestStep{
-		Config: f.Config(dir, "mint_if_absent = "+harness.Unknown) +
-			harness.UnknownUntilApply("true"),
-		ExpectError: harness.PlanFails("Refusing to choose between two authorities"),
-	})
+	dir, _ := f.Publisher()
+	f.Publisher()
+	s := harness.NewSession(t, f.Config(dir, "mint_if_absent = "+harness.Unknown)+harness.UnknownUntilApply("true"))
+	harness.Wants(t, s.Plan(harness.Refused), "Refusing to choose between two authorities")
 }
 
 // The refresh read only the old store, so the plan must read the new store.
 func TestAccWireAuthority_PlanReadsNewStore(t *testing.T) {
 	t.Parallel()
-	f, elsewhere := harness.NewFleet(t), harness.NewFleet(t)
-	dir, other := f.Host(), f.Host()
-	theirs := elsewhere.Mint(other, wirecerttest.Options{})
-	elsewhere.Publish(other)
-	harness.Run(t, resource.TestStep{Config: f.Config(dir, "")}, resource.TestStep{
-		Config:      elsewhere.Config(dir, ""),
-		ExpectError: harness.PlanFails("Refusing to choose between two authorities", theirs),
-	})
+	s, _, dir := harness.Published(t, "")
+	elsewhere := harness.NewFleet(t)
+	_, theirs := elsewhere.Publisher()
+	planFails(s, elsewhere.Config(dir, ""), "Refusing to choose between two authorities", theirs)
 }
 
 // A plan without a refresh uses the observation of the last apply, so it misses the deleted store
@@ -141,13 +130,11 @@ func TestAccWireAuthority_ImportFailsIfStoreIsUnreadable(t *testing.T) {
 // mint a second authority, so the plan refuses.
 func TestAccWireAuthority_UnknownDeploymentCannotMintAtNewLocation(t *testing.T) {
 	t.Parallel()
-	f, other := harness.NewFleet(t), harness.NewFleet(t)
 	const lifecycle = "lifecycle { create_before_destroy = true }"
-	harness.Run(t, resource.TestStep{Config: f.Config(f.Host(), lifecycle)}, resource.TestStep{
-		Config: placeResource("one", wirecerttest.Deployment) +
-			withPlace(other.Config(other.Host(), lifecycle), wirecerttest.Deployment),
-		ExpectError: harness.PlanFails("Key in state would be regenerated"),
-	})
+	s, _, _ := harness.Published(t, lifecycle)
+	other := harness.NewFleet(t)
+	planFails(s, placeResource("one", wirecerttest.Deployment)+withPlace(other.Config(other.Host(), lifecycle), wirecerttest.Deployment),
+		"Key in state would be regenerated")
 }
 
 // A store that is known only at apply may be the same store or a new store.
@@ -184,9 +171,8 @@ resource "terraform_data" "store" {
 // Terraform plans independent resources in any order; depends_on forces each order in turn.
 func TestAccWireAuthority_SecondHostPlansIdenticallyInEitherOrder(t *testing.T) {
 	t.Parallel()
-	f := harness.NewFleet(t)
-	oldDir, lateDir := f.Host(), f.Host()
-	steps := []resource.TestStep{{Config: f.Config(oldDir, "")}}
+	s, f, oldDir := harness.Published(t, "")
+	lateDir := f.Host()
 	for _, order := range []struct{ old, late string }{
 		{late: "depends_on = [billet_wire_authority.test]"},
 		{old: "depends_on = [billet_wire_authority.late]"},
@@ -196,15 +182,10 @@ func TestAccWireAuthority_SecondHostPlansIdenticallyInEitherOrder(t *testing.T) 
 			return placeResource("one", f.Store) + f.Config(oldDir, order.old) +
 				strings.Replace(late, `"test"`, `"late"`, 1)
 		}
-		steps = append(steps, resource.TestStep{
-			Config: both("mint_if_absent = true"),
-			ExpectError: harness.PlanFails(
-				"Plan may create two authorities for one deployment", "mint_if_absent = false"),
-		}, resource.TestStep{
-			Config: both("mint_if_absent = false"), PlanOnly: true, ExpectNonEmptyPlan: true,
-		})
+		planFails(s, both("mint_if_absent = true"), "Plan may create two authorities for one deployment", "mint_if_absent = false")
+		s.Configure(both("mint_if_absent = false"))
+		s.Plan(harness.Changes)
 	}
-	harness.Run(t, steps...)
 }
 
 func TestAccUnknownStore_OfAModuleWithDependsOnThreatensNoDeletion(t *testing.T) {

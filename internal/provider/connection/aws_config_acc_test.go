@@ -10,9 +10,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -135,10 +132,11 @@ provider "billet" {
 func TestAccProvider_RejectsInvalidEndpointURL(t *testing.T) {
 	t.Parallel()
 	c := harness.NewCloud(t)
-	for _, bad := range []string{"127.0.0.1:4566", "ftp://127.0.0.1", "http://user:pass@127.0.0.1",
-		"http://127.0.0.1/?x=1"} {
-		config := strings.ReplaceAll(c.In(c.Secret(), c.Host(), ""), c.Proxy.URL, bad)
-		harness.Run(t, resource.TestStep{Config: config, ExpectError: harness.Says("Invalid connection setting", "endpoints.")})
+	s := harness.NewSession(t, "")
+	host := strings.TrimPrefix(c.Proxy.URL, "http://")
+	for _, bad := range []string{host, "ftp://" + host, "http://user:pass@" + host, "http://" + host + "/?x=1"} {
+		s.Configure(strings.ReplaceAll(c.In(c.Secret(), c.Host(), ""), c.Proxy.URL, bad))
+		harness.Wants(t, s.Plan(harness.Refused), "Invalid connection setting", "endpoints.")
 	}
 	c.Asked()
 }
@@ -214,20 +212,21 @@ func TestAccProvider_CredentialAndRegionPrecedence(t *testing.T) {
 func TestAccProvider_RefusesDisallowedAccount(t *testing.T) {
 	t.Parallel()
 	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
+		s := harness.NewSession(t, "")
 		for _, guard := range []string{
 			`allowed_account_ids = ["210987654321"]`, `forbidden_account_ids = ["123456789012"]`,
 		} {
 			dir := c.Host()
 			c.Mint(dir, wirecerttest.Options{})
 			untouched := harness.Untouched(t, dir)
-			harness.Run(t, resource.TestStep{Config: c.Provider(guard) + c.Authority(p, dir, ""),
-				ExpectError: harness.Says("Refusing this AWS account", "123456789012")})
+			s.Configure(c.Provider(guard) + c.Authority(p, dir, ""))
+			harness.Wants(t, s.Apply(harness.Refused), "Refusing this AWS account", "123456789012")
 			c.Asked("GetCallerIdentity")
 			untouched()
 		}
-		harness.Run(t, resource.TestStep{
-			Config: c.Provider(`allowed_account_ids = ["123456789012"]`) + c.Authority(p, c.Host(), ""),
-		})
+		s.Configure(c.Provider(`allowed_account_ids = ["123456789012"]`) + c.Authority(p, c.Host(), ""))
+		s.Apply(0)
+		s.Plan(harness.Empty)
 	})
 }
 
@@ -238,9 +237,11 @@ func TestAccProvider_AssumesRoleAndUsesStoreRegion(t *testing.T) {
 	var signers harness.RequestLog
 	c.Proxy.Inject(recordSigners(&signers))
 	p := c.Secret(`region = "us-west-2"`)
-	harness.Run(t, resource.TestStep{Config: c.Provider(`skip_credentials_validation = true
-    assume_role = [{ role_arn = "arn:aws:iam::123456789012:role/writer" }]`) + c.Authority(p, c.Host(), ""),
-		ConfigStateChecks: []statecheck.StateCheck{harness.Holds("outcome", "minted")}})
+	s := harness.NewSession(t, c.Provider(`skip_credentials_validation = true
+    assume_role = [{ role_arn = "arn:aws:iam::123456789012:role/writer" }]`)+c.Authority(p, c.Host(), ""))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"outcome": "minted"`)
+	s.Plan(harness.Empty)
 	got := signers.Distinct()
 	if c.Proxy.Count("AssumeRole") == 0 || slices.Contains(got, "AKIDPROVIDER us-west-2") {
 		t.Errorf("signed by %v", got)
@@ -264,7 +265,9 @@ func TestAccProvider_UsesRegionOfARN(t *testing.T) {
 	var signers harness.RequestLog
 	c.Proxy.Inject(recordSigners(&signers))
 	config := strings.Replace(c.In(c.Secret(), c.Host(), ""), fmt.Sprintf("%q", harness.TestRegion), `"us-east-1"`, 1)
-	harness.Run(t, resource.TestStep{Config: strings.Replace(config, fmt.Sprintf("%q", c.Name), fmt.Sprintf("%q", arn), 1)})
+	s := harness.NewSession(t, strings.Replace(config, fmt.Sprintf("%q", c.Name), fmt.Sprintf("%q", arn), 1))
+	s.Apply(0)
+	s.Plan(harness.Empty)
 	if got := signers.Distinct(); !slices.Equal(got, []string{"AKIDPROVIDER " + harness.TestRegion}) ||
 		secretsmanagerstore.RegionOf(arn) != harness.TestRegion {
 		t.Errorf("signed by %v", got)

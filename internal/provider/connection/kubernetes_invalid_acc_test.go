@@ -15,7 +15,8 @@ import (
 )
 
 // Each error must name the invalid attribute. The provider must not fall back to localhost, the
-// simulated pod's service account or ~/.kube/config.
+// simulated pod's service account or ~/.kube/config. TestValidate_NamesInvalidAttribute in package
+// kubeconfig has the other conflicts and malformed values.
 func TestAccKubernetes_InvalidConfigurationDialsNothing(t *testing.T) {
 	t.Parallel()
 	trap := newTrap(t)
@@ -37,7 +38,6 @@ func TestAccKubernetes_InvalidConfigurationDialsNothing(t *testing.T) {
 	base := []string{"HOME=" + home, "KUBERNETES_SERVICE_HOST=" + host, "KUBERNETES_SERVICE_PORT=" + port,
 		"KUBERNETES_MASTER=https://" + trap.address}
 	w := harness.NewEnvironment(t)
-	const exec = `exec = { api_version = %q, command = "login" }`
 	for name, test := range map[string]struct {
 		arguments, variable, on, says string
 	}{
@@ -80,35 +80,10 @@ func TestAccKubernetes_InvalidConfigurationDialsNothing(t *testing.T) {
 			fmt.Sprintf("config_path = %q", kubeconfig("[")),
 			"", "config_path", "is not a kubeconfig",
 		},
-		"both paths": {
-			fmt.Sprintf("config_path = %q, config_paths = [%q]", good, good),
-			"", "config_paths", "together with config_path",
-		},
-		"host and path": {
-			fmt.Sprintf("host = \"https://h\", config_path = %q", good),
-			"", "config_path", "together with host",
-		},
-		"token and username": {
-			`host = "https://h", token = "t", username = "u"`, "", "username", "together with token",
-		},
-		"username only": {`host = "https://h", username = "u"`, "", "username", "without password"},
 		"exec v1alpha1": {
-			`host = "https://h", ` + fmt.Sprintf(exec, "client.authentication.k8s.io/v1alpha1"),
+			`host = "https://h", exec = { api_version = "client.authentication.k8s.io/v1alpha1", command = "login" }`,
 			"", "exec.api_version", "Use client.authentication.k8s.io/v1",
 		},
-		"exec of a bare v1": {
-			`host = "https://h", ` + fmt.Sprintf(exec, "v1"),
-			"", "exec.api_version", "Use client.authentication.k8s.io/v1",
-		},
-		"a CA in base64": {
-			fmt.Sprintf("host = \"https://h\", cluster_ca_certificate = %q", "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCk1JSUIK"),
-			"", "cluster_ca_certificate", "base64decode",
-		},
-		"a key without its pair": {
-			fmt.Sprintf("host = \"https://h\", client_certificate = %q", w.Cluster.RecordingProxy(t).CA),
-			"", "client_certificate", "without client_key",
-		},
-		"in_cluster and a host": {`in_cluster = true, host = "https://h"`, "", "host", "together with in_cluster"},
 		"in_cluster outside a pod": {
 			`in_cluster = true`,
 			"", "in_cluster", "/var/run/secrets/kubernetes.io/serviceaccount/token",
@@ -121,7 +96,6 @@ func TestAccKubernetes_InvalidConfigurationDialsNothing(t *testing.T) {
 			`host = "https://h", request_timeout = "10"`,
 			"", "request_timeout", "not a positive duration",
 		},
-		"an unknown scheme": {`host = "tcp://h"`, "", "host", "neither https nor http"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := harness.NewSession(t, "", append(slices.Clone(base), test.variable)...)

@@ -10,77 +10,53 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-const (
-	secretType = "billet_memberlist_secret"
-	dataSecret = "data.billet_memberlist_secret.test"
-)
+const secretType = "billet_memberlist_secret"
 
 func TestAccMemberlistSecretData_ReportsAbsentEmptyInvalidAndValid(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	config := w.Kube() + w.Object("data", secretType, "")
-	nothing := map[string]any{
-		"valid": false, "fingerprints": []string{}, "primary_key_fingerprint": nil, "key_count": 0, "primary_key_bits": nil,
+	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, ""))
+	wantNoKeys := func(exists, problem, uid string) {
+		t.Helper()
+		s.Apply(0)
+		harness.Wants(t, s.State(), `"exists": `+exists, `"fingerprints": []`, `"id": "`+w.Namespace+"/"+keys.DefaultName+`"`,
+			`"key_count": 0`, `"name": "`+keys.DefaultName+`"`, `"primary_key_bits": null`, `"primary_key_fingerprint": null`,
+			`"problem":`, problem, `"uid": `+uid, `"valid": false`)
 	}
-	with := func(more map[string]any) map[string]any {
-		for name, value := range nothing {
-			if _, ok := more[name]; !ok {
-				more[name] = value
-			}
-		}
-		return more
-	}
-	harness.Run(t,
-		resource.TestStep{Config: config, ConfigStateChecks: harness.Has(dataSecret, with(map[string]any{
-			"exists": false, "uid": nil, "problem": "the Secret does not exist",
-			"id": w.Namespace + "/" + keys.DefaultName, "name": keys.DefaultName,
-		}))},
-		resource.TestStep{PreConfig: func() { w.Put("") }, Config: config, ConfigStateChecks: harness.Has(dataSecret, with(map[string]any{
-			"exists": true, "uid": knownvalue.NotNull(), "problem": "the Secret holds no key",
-		}))},
-		resource.TestStep{PreConfig: func() { w.Put(harness.KeyLine("a") + "AAAA") }, Config: config, ConfigStateChecks: harness.Has(dataSecret, with(map[string]any{
-			"exists": true, "uid": knownvalue.NotNull(), "problem": knownvalue.StringRegexp(harness.Says("index 1", "3 bytes")),
-		}))},
-		// Fingerprints keep file order and duplicates.
-		resource.TestStep{PreConfig: func() { w.Put(" " + harness.KeyLine("b") + "\r\n" + harness.KeyLine("a") + harness.KeyLine("b")) }, Config: config,
-			ConfigStateChecks: harness.Has(dataSecret, map[string]any{
-				"exists": true, "valid": true, "problem": nil, "key_count": 3, "primary_key_bits": 256,
-				"fingerprints": []string{harness.Fingerprint("b"), harness.Fingerprint("a"), harness.Fingerprint("b")}, "primary_key_fingerprint": harness.Fingerprint("b"),
-			})},
-	)
+	wantNoKeys("false", `"the Secret does not exist"`, "null")
+	uid := `"` + string(w.Put("").UID)
+	wantNoKeys("true", `"the Secret holds no key"`, uid)
+	w.Put(harness.KeyLine("a") + "AAAA")
+	wantNoKeys("true", "index 1 (counting from 0) decodes to 3 bytes", uid)
+
+	// Fingerprints keep file order and duplicates.
+	w.Put(" " + harness.KeyLine("b") + "\r\n" + harness.KeyLine("a") + harness.KeyLine("b"))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"exists": true`, `"fingerprints": [ "`+strings.Join(fingerprints("bab"), `", "`)+`" ]`, `"key_count": 3`,
+		`"primary_key_bits": 256`, `"primary_key_fingerprint": "`+harness.Fingerprint("b"), `"problem": null`, `"valid": true`)
 }
 
 func TestAccMemberlistSecretData_TerminatingSecretIsInvalid(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	secrets := w.Cluster.Admin.Secrets(w.Namespace)
 	held := w.Put(harness.KeyLine("a"))
 	held.Finalizers = []string{"example.com/wait"}
-	if _, err := secrets.Update(t.Context(), held, metav1.UpdateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	w.Update(held)
 	w.Remove()
-	harness.Run(t, resource.TestStep{Config: w.Kube() + w.Object("data", secretType, ""),
-		ConfigStateChecks: harness.Has(dataSecret, map[string]any{
-			"exists": true, "valid": false, "problem": knownvalue.StringRegexp(harness.Says("being deleted", "example.com/wait")),
-		})})
-	s := harness.NewSession(t, w.Kube()+w.Object("ephemeral", "billet_memberlist_keys", ""))
+	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, ""))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"exists": true`, `"problem":`, "being deleted", "example.com/wait", `"valid": false`)
+	s.Configure(w.Kube() + w.Object("ephemeral", keysType, ""))
 	harness.Wants(t, s.Plan(harness.Empty), "Secret is being deleted", "example.com/wait")
 	held = w.Secret()
 	held.Finalizers = nil
-	if _, err := secrets.Update(context.Background(), held, metav1.UpdateOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	w.Update(held)
 }
 
 // Checked with the real API server's RBAC and audit log.
@@ -99,20 +75,22 @@ func TestAccMemberlistSecretData_SendsOnlyOneGet(t *testing.T) {
 
 func TestAccMemberlistSecretData_ReadFailureIsNotAbsence(t *testing.T) {
 	t.Parallel()
+	config, cases := "", map[string]string{}
 	for name, response := range readFailures() {
-		t.Run(name, func(t *testing.T) {
-			api := newFakeAPI(t)
-			api.respondWith(response)
-			var steps []resource.TestStep
-			for _, wait := range []string{"", `wait_for = "1m"`} {
-				steps = append(steps, resource.TestStep{
-					Config:      api.provider() + fmt.Sprintf(`data %q "test" { %s }`, secretType, wait),
-					PlanOnly:    true,
-					ExpectError: harness.Says("Secret kube-system/antrea-memberlist-keys"),
-				})
-			}
-			harness.Run(t, steps...)
-		})
+		api := newFakeAPI(t)
+		api.respondWith(response)
+		for _, wait := range []string{"", `wait_for = "1m"`} {
+			block := fmt.Sprintf(`data %q "case%d"`, secretType, len(cases))
+			config += fmt.Sprintf("%s {\nkubernetes = { host = %q, token = \"t\" }\n%s\n}\n", block, api.URL, wait)
+			cases[block] = name + " " + wait
+		}
+	}
+	said := map[string]string{}
+	for _, problem := range harness.NewSession(t, config).Errors("plan", "-parallelism=30") {
+		said[problem.Snippet.Context] += problem.Detail
+	}
+	for block, name := range cases {
+		harness.Wants(t, name+": "+said[block], "Secret kube-system/antrea-memberlist-keys")
 	}
 }
 
@@ -165,18 +143,14 @@ func TestAccMemberlistSecretData_DeniedWaitFailsImmediately(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	w.Reader("get")
+	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, `wait_for = "5m"`))
 	began := time.Now()
-	harness.Run(t, resource.TestStep{
-		Config:      w.Kube() + w.Object("data", secretType, `wait_for = "5m"`),
-		ExpectError: harness.Says("Kubernetes access denied", "may not list Secret "+w.Namespace, "verbs: [get, list, watch]"),
-	})
+	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes access denied", "may not list Secret "+w.Namespace, "verbs: [get, list, watch]")
 	if took := time.Since(began); took > time.Minute {
 		t.Errorf("it took %s", took)
 	}
-	harness.Run(t, resource.TestStep{
-		Config:      w.Kube() + w.Object("data", secretType, `wait_for = "soon"`),
-		ExpectError: harness.Says("Invalid value", "a duration"),
-	})
+	s.Configure(w.Kube() + w.Object("data", secretType, `wait_for = "soon"`))
+	harness.Wants(t, s.Plan(harness.Refused), "Invalid value", "a duration")
 }
 
 // Terraform does not accept unknown results from a data source, so the read fails unless depends_on
@@ -193,19 +167,15 @@ provider "billet" {
 data "billet_memberlist_secret" "test" { %s }
 `, api.URL, more)
 	}
-	harness.Run(t, resource.TestStep{
-		Config:      config(""),
-		ExpectError: harness.PlanFails("Connection is unknown until apply", "kubernetes.host", "depends_on"),
-	}, resource.TestStep{
-		PreConfig: func() {
-			if asked := api.received(); len(asked) > 0 {
-				t.Errorf("asked %v", asked)
-			}
-		},
-		Config: config("depends_on = [terraform_data.cluster]"),
-		ConfigStateChecks: []statecheck.StateCheck{statecheck.ExpectKnownValue(dataSecret,
-			tfjsonpath.New("primary_key_fingerprint"), knownvalue.StringExact(harness.Fingerprint("a")))},
-	})
+	s := harness.NewSession(t, config(""))
+	harness.Wants(t, s.Plan(harness.Refused), "Connection is unknown until apply", "kubernetes.host", "depends_on")
+	if asked := api.received(); len(asked) > 0 {
+		t.Errorf("asked %v", asked)
+	}
+	s.Configure(config("depends_on = [terraform_data.cluster]"))
+	s.Apply(0)
+	harness.Wants(t, s.State(), `"primary_key_fingerprint": "`+harness.Fingerprint("a"))
+	s.Plan(harness.Empty)
 }
 
 func TestAccMemberlistSecretData_KeepsKeysAndCredentialsOutOfState(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -157,15 +156,14 @@ func TestAccMemberlistSecret_FailedDestroyDoesNotHideLaterLoss(t *testing.T) {
 		harness.Body(http.StatusBadGateway, "text/html", "<html>try again</html>")(rw, r)
 		return true
 	}
-	harness.Run(t, resource.TestStep{Config: config}, resource.TestStep{
-		PreConfig: func() { e.RecordingProxy.Intercept(failDeletes) },
-		Config:    config, Destroy: true, ExpectError: harness.Says("is not known"),
-	}, resource.TestStep{
-		PreConfig: func() { e.RecordingProxy.Intercept(nil) }, Config: config,
-	}, resource.TestStep{
-		PreConfig: e.Remove, Config: config,
-		ExpectError: harness.PlanFails("Memberlist Secret is missing", "allow_replacing_key"),
-	})
+	s := harness.NewSession(t, config)
+	s.Apply(0)
+	e.RecordingProxy.Intercept(failDeletes)
+	harness.Wants(t, s.Apply(harness.Refused, "-destroy"), "is not known")
+	e.RecordingProxy.Intercept(nil)
+	s.Apply(0)
+	e.Remove()
+	harness.Wants(t, s.Plan(harness.Refused), "Memberlist Secret is missing", "allow_replacing_key")
 }
 
 // Terraform destroys with the deletion_policy in state, not the policy in the configuration.

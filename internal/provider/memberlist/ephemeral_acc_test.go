@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
@@ -37,17 +35,15 @@ func TestMemberlistKeys_ReturnsKeysInFileOrder(t *testing.T) {
 func TestAccMemberlistKeys_FailsWithoutValidKeysAndWritesNothing(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
-	config := w.Kube() + w.Object("ephemeral", keysType, "")
+	s := harness.NewSession(t, w.Kube()+w.Object("ephemeral", keysType, ""))
+	harness.Wants(t, s.Plan(harness.Refused), "No memberlist keys to read", w.Namespace, "does not exist")
+	w.Put("")
+	harness.Wants(t, s.Plan(harness.Refused), "No memberlist keys to read", "holds no key")
 	secret := base64.StdEncoding.EncodeToString([]byte("no key, and yet a secret"))
-	harness.Run(t,
-		resource.TestStep{Config: config, ExpectError: harness.Says("No memberlist keys to read", w.Namespace, "does not exist")},
-		resource.TestStep{PreConfig: func() { w.Put("") }, Config: config, ExpectError: harness.Says("No memberlist keys to read", "holds no key")},
-		resource.TestStep{PreConfig: func() { w.Put(secret + "\nAAAA") }, Config: config, ExpectError: harness.Says("Secret has invalid keys", "index 1")},
-	)
-	harness.Run(t, resource.TestStep{
-		Config:      w.Kube() + w.Object("ephemeral", keysType, `wait_for = "1s"`),
-		ExpectError: harness.Says("Secret has invalid keys"),
-	})
+	w.Put(secret + "\nAAAA")
+	harness.Wants(t, s.Plan(harness.Refused), "Secret has invalid keys", "index 1")
+	s.Configure(w.Kube() + w.Object("ephemeral", keysType, `wait_for = "1s"`))
+	harness.Wants(t, s.Plan(harness.Refused), "Secret has invalid keys")
 	if data := string(w.Secret().Data["keys"]); data != secret+"\nAAAA" {
 		t.Error("the Secret was written")
 	}

@@ -7,23 +7,31 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// incident is a resource that has adopted the key a.
+// incident is a session that manages the Secret of its own namespace.
 type incident struct {
 	*harness.Session
 	env *harness.Environment
 }
 
-func newIncident(t *testing.T, arguments string) incident {
+// notApplied has neither a Secret nor a state.
+func notApplied(t *testing.T) incident {
 	t.Helper()
 	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	i := incident{harness.NewSession(t, w.Config(arguments)), w}
-	i.Apply(0)
+	return incident{harness.NewSession(t, w.Config("")), w}
+}
+
+// newIncident has adopted the key a.
+func newIncident(t *testing.T, arguments string) incident {
+	t.Helper()
+	i := notApplied(t)
+	i.env.Put(harness.KeyLine("a"))
+	i.apply(arguments)
 	return i
 }
 
@@ -31,6 +39,69 @@ func (i incident) apply(arguments string) string {
 	i.T.Helper()
 	i.Configure(i.env.Config(arguments))
 	return i.Apply(0)
+}
+
+func (i incident) refusal(arguments string) string {
+	i.T.Helper()
+	i.Configure(i.env.Config(arguments))
+	return i.Plan(harness.Refused)
+}
+
+// values holds planned attributes by name, as fmt prints them, or unknownValue or knownValue.
+type values map[string]string
+
+const unknownValue, knownValue = "(unknown)", "(known)"
+
+// plans saves a plan, and checks its action and values.
+func (i incident) plans(action string, want values) {
+	i.T.Helper()
+	i.Plan(harness.Changes)
+	changes, err := acctest.PlannedChanges(i.Shown())
+	must(i.T, err)
+	change := changes[harness.SecretAddress]
+	if got := strings.Join(change.Actions, ","); got != action {
+		i.T.Errorf("planned %s, want %s", got, action)
+	}
+	for name, value := range want {
+		got := fmt.Sprint(change.After[name])
+		if change.AfterUnknown[name] == true {
+			got = unknownValue
+		} else if value == knownValue && change.After[name] != nil {
+			got = knownValue
+		}
+		if got != value {
+			i.T.Errorf("the planned %s is %s, want %s", name, got, value)
+		}
+	}
+}
+
+// applyPlanned is apply with a check of the plan.
+func (i incident) applyPlanned(arguments, action string, want values) {
+	i.T.Helper()
+	i.Configure(i.env.Config(arguments))
+	i.plans(action, want)
+	i.ApplySaved(0)
+}
+
+// wantState checks a string attribute in the state file, which takes no Terraform command.
+func (i incident) wantState(attribute, value string) {
+	i.T.Helper()
+	harness.Wants(i.T, i.State(), fmt.Sprintf("%q: %q", attribute, value))
+}
+
+// wantAccepted checks the origin and the keys in the state.
+func (i incident) wantAccepted(origin, letters string) {
+	i.T.Helper()
+	i.wantState("origin", origin)
+	i.wantState("primary_key_fingerprint", harness.Fingerprint(letters[:1]))
+	harness.Wants(i.T, i.State(), `"live_key_fingerprints": [ "`+strings.Join(fingerprints(letters), `", "`)+`" ]`)
+}
+
+func fingerprints(letters string) (all []string) {
+	for _, letter := range letters {
+		all = append(all, harness.Fingerprint(string(letter)))
+	}
+	return all
 }
 
 // loseSecret deletes the Secret, writes a backup of the keys, and returns the error's first line.

@@ -3,13 +3,9 @@ package memberlist_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/terraform"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -96,18 +92,10 @@ func TestAccMemberlistSecret_InterruptedHoldKeepsSecretAndState(t *testing.T) {
 
 func TestAccMemberlistSecret_HoldIsOffByDefault(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	before := w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{
-		Config: w.Config(""), ConfigStateChecks: []statecheck.StateCheck{live(harness.Fingerprint("a"))},
-		Check: func(*terraform.State) error {
-			if got := w.Secret(); got.ResourceVersion != before.ResourceVersion {
-				return fmt.Errorf("the Secret was written")
-			}
-			return nil
-		},
-	})
-	harness.Run(t, resource.TestStep{
-		Config: w.Config(`hold_for = "soon"`), ExpectError: harness.Says("Invalid value", "a duration"),
-	})
+	i := notApplied(t)
+	before := i.env.Put(harness.KeyLine("a"))
+	i.Apply(0)
+	i.wantAccepted("adopted", "a")
+	i.env.Unchanged(before)
+	harness.Wants(t, i.refusal(`hold_for = "soon"`), "Invalid value", "a duration")
 }

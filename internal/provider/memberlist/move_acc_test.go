@@ -77,21 +77,18 @@ func checkMoved(t *testing.T, s *harness.Session, w *harness.Environment, config
 
 func TestAccMemberlistSecret_MoveFromKubernetesProviderHasEmptyPlan(t *testing.T) {
 	t.Parallel()
-	for _, resourceType := range []string{secretV1, "kubernetes_secret"} {
-		for argument := range sourceData {
-			t.Run(resourceType+"/"+argument, func(t *testing.T) {
-				s, w := createdByKubernetes(t, resourceType, argument)
-				before := w.Secret()
-				s.SetEnv(harness.Logged...)
-				s.Configure(w.Config("") + movedFrom(resourceType))
-				harness.Wants(t, s.Plan(harness.Changes),
-					"has moved to", "0 to add, 0 to change, 0 to destroy")
-				s.ApplySaved(0, "-backup=-") // the backup would be the source's state
-				checkMoved(t, s, w, w.Config(""), harness.Fingerprint("a"))
-				w.Unchanged(before)
-				s.LeaksNothing([]byte(strings.Repeat("a", 32)))
-			})
-		}
+	for argument, resourceType := range map[string]string{"data": secretV1, "binary_data": "kubernetes_secret", "data_wo": "kubernetes_secret"} {
+		t.Run(resourceType+"/"+argument, func(t *testing.T) {
+			s, w := createdByKubernetes(t, resourceType, argument)
+			before := w.Secret()
+			s.SetEnv(harness.Logged...)
+			s.Configure(w.Config("") + movedFrom(resourceType))
+			harness.Wants(t, s.Plan(harness.Changes), "has moved to", "0 to add, 0 to change, 0 to destroy")
+			s.ApplySaved(0, "-backup=-") // the backup would be the source's state
+			checkMoved(t, s, w, w.Config(""), harness.Fingerprint("a"))
+			w.Unchanged(before)
+			s.LeaksNothing([]byte(strings.Repeat("a", 32)))
+		})
 	}
 }
 

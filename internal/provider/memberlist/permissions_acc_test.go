@@ -3,7 +3,6 @@ package memberlist_test
 import (
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -24,7 +23,7 @@ func TestAccMemberlistSecret_AdoptionNeedsOnlyGetOnOneSecret(t *testing.T) {
 	s.Apply(0)
 	s.Apply(0, "-refresh-only")
 	s.Plan(harness.Empty)
-	harness.Run(t, resource.TestStep{Config: w.Config("") + importOf(w.Namespace)})
+	harness.NewSession(t, w.Config("")+importOf(w.Namespace)).Apply(0)
 	w.Unchanged(before)
 	requests := w.Cluster.Requests(t, user)
 	for _, request := range requests {
@@ -44,18 +43,15 @@ func TestAccMemberlistSecret_NamesMissingPermission(t *testing.T) {
 	w.Kubeconfig = w.Cluster.Limited(t, "reader-"+w.Namespace, w.Namespace, rbacv1.PolicyRule{
 		APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get"},
 	})
-	harness.Run(t, resource.TestStep{
-		Config: w.Config(""),
-		ExpectError: harness.Says("Kubernetes access denied", "may not create Secret "+w.Namespace, "cannot create resource",
-			"kind: Role", `resourceNames: ["antrea-memberlist-keys"]`),
-	})
+	harness.Wants(t, harness.NewSession(t, w.Config("")).Apply(harness.Refused), "Kubernetes access denied",
+		"may not create Secret "+w.Namespace, "cannot create resource", "kind: Role", `resourceNames: ["antrea-memberlist-keys"]`)
 }
 
 func TestAccMemberlistSecret_NamesMissingNamespace(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	w.Namespace = "missing-" + w.Namespace
-	harness.Run(t, resource.TestStep{Config: w.Config(""), ExpectError: harness.Says("Namespace does not exist", w.Namespace, "does not exist")})
+	harness.Wants(t, harness.NewSession(t, w.Config("")).Apply(harness.Refused), "Namespace does not exist", w.Namespace, "does not exist")
 }
 
 func TestAccMemberlistSecret_ReportsOperationTimeout(t *testing.T) {

@@ -15,12 +15,6 @@ const (
 	keepsOld   = "keep_previous_key = true\n"
 )
 
-func (i incident) refusal(arguments string) string {
-	i.T.Helper()
-	i.Configure(i.env.Config(arguments))
-	return i.Plan(harness.Refused)
-}
-
 func TestAccPinRemedy_RenewsSpentPromotion(t *testing.T) {
 	t.Parallel()
 	i := newIncident(t, "")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -11,12 +12,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -91,22 +86,16 @@ func readFailures() map[string]http.HandlerFunc {
 func TestAccMemberlistSecret_ReadFailureIsNotAbsence(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t)
-	config := api.provider() + defaultSecret
-	holdsKey := []statecheck.StateCheck{is("primary_key_fingerprint", harness.Fingerprint("a"))}
-	steps := []resource.TestStep{{Config: config, ConfigStateChecks: holdsKey}}
+	s := harness.NewSession(t, api.provider()+defaultSecret)
+	s.Apply(0)
 	for name, response := range readFailures() {
-		steps = append(steps, resource.TestStep{
-			PreConfig:   func() { t.Log(name); api.respondWith(response) },
-			Config:      config,
-			ExpectError: harness.PlanFails("Secret kube-system/antrea-memberlist-keys"),
-		})
+		t.Log(name)
+		api.respondWith(response)
+		harness.Wants(t, s.Plan(harness.Refused), "Secret kube-system/antrea-memberlist-keys")
 	}
-	harness.Run(t, append(steps, resource.TestStep{
-		PreConfig:         func() { api.respondWith(healthy) },
-		Config:            config,
-		ConfigPlanChecks:  planned(plancheck.ResourceActionNoop),
-		ConfigStateChecks: holdsKey,
-	})...)
+	api.respondWith(healthy)
+	s.Plan(harness.Empty)
+	harness.Wants(t, s.State(), `"primary_key_fingerprint": "`+harness.Fingerprint("a"))
 	for _, request := range api.received() {
 		if !strings.HasPrefix(request, "GET ") {
 			t.Errorf("sent %s", request)
@@ -117,106 +106,65 @@ func TestAccMemberlistSecret_ReadFailureIsNotAbsence(t *testing.T) {
 func TestAccMemberlistSecret_DialsNothingWhileClusterIsUnknown(t *testing.T) {
 	t.Parallel()
 	api := newFakeAPI(t)
-	var asked int
-	noRequests := harness.PlanHook(func(plancheck.CheckPlanRequest) error {
+	i := incident{Session: harness.NewSession(t, "")}
+	apply := func(host, action string, want values) {
+		t.Helper()
+		asked := len(api.received())
+		i.Configure(providerAt(harness.Unknown) + defaultSecret + harness.UnknownUntilApply(fmt.Sprintf("%q", host)))
+		i.plans(action, want)
 		if got := len(api.received()); got != asked {
-			return fmt.Errorf("%d requests while the host is unknown", got-asked)
+			t.Errorf("%d requests while the host is unknown", got-asked)
 		}
-		return nil
-	})
-	config := func(host string) string {
-		return providerAt(harness.Unknown) + defaultSecret +
-			harness.UnknownUntilApply(fmt.Sprintf("%q", host))
+		i.ApplySaved(0)
+		i.wantAccepted("adopted", "a")
+		i.Plan(harness.Empty)
 	}
-	primary := tfjsonpath.New("primary_key_fingerprint")
-	holdsKey := []statecheck.StateCheck{is("primary_key_fingerprint", harness.Fingerprint("a"))}
-	harness.Run(t, resource.TestStep{
-		Config: config(api.URL),
-		ConfigPlanChecks: planned(plancheck.ResourceActionCreate, noRequests,
-			plancheck.ExpectUnknownValue(harness.SecretAddress, primary)),
-		ConfigStateChecks: holdsKey,
-	}, resource.TestStep{
-		PreConfig: func() { asked = len(api.received()) },
-		Config:    config(api.URL + "/"),
-		// The plan must be an update, or apply would skip the checks.
-		ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, noRequests,
-			plancheck.ExpectUnknownValue(harness.SecretAddress,
-				tfjsonpath.New("live_key_fingerprints")),
-			plancheck.ExpectKnownValue(harness.SecretAddress, primary,
-				knownvalue.StringExact(harness.Fingerprint("a")))),
-		ConfigStateChecks: holdsKey,
-	})
+	apply(api.URL, "create", values{"primary_key_fingerprint": unknownValue})
+	// The plan must be an update, or apply would skip the checks.
+	apply(api.URL+"/", "update", values{"live_key_fingerprints": unknownValue, "primary_key_fingerprint": harness.Fingerprint("a")})
 }
 
 // Without settings, the error lists the ways to select a cluster. The provider never guesses.
 func TestAccMemberlistSecret_ExplainsMissingOrInvalidConnection(t *testing.T) {
-	t.Setenv("KUBERNETES_SERVICE_HOST", "127.0.0.1")
-	t.Setenv("KUBERNETES_SERVICE_PORT", "1")
-	harness.Run(t, resource.TestStep{
-		Config: `resource "billet_memberlist_secret" "test" {}`, ExpectError: harness.Says("No cluster is configured", "config_path"),
-	})
-	harness.Run(t, resource.TestStep{
-		Config: `
-provider "billet" {
-  kubernetes = { config_path = "/nonexistent/kubeconfig" }
-}
-resource "billet_memberlist_secret" "test" {}`, ExpectError: harness.Says("config_path", "/nonexistent/kubeconfig"),
-	})
-	harness.Run(t, resource.TestStep{
-		Config: `
-provider "billet" {
-  kubernetes = { host = "https://127.0.0.1:1", token = "t", exec = { api_version = "v1", command = "c" } }
-}
-resource "billet_memberlist_secret" "test" {}`, ExpectError: harness.Says("Invalid connection setting"),
-	})
+	t.Parallel()
+	api := newFakeAPI(t)
+	host, port, _ := net.SplitHostPort(api.Listener.Addr().String())
+	s := harness.NewSession(t, defaultSecret, "KUBERNETES_SERVICE_HOST="+host, "KUBERNETES_SERVICE_PORT="+port)
+	harness.Wants(t, s.Plan(harness.Refused), "No cluster is configured", "config_path")
+	s.Write("provider.tf", `provider "billet" { kubernetes = { config_path = "/nonexistent/kubeconfig" } }`)
+	harness.Wants(t, s.Plan(harness.Refused), "config_path", "/nonexistent/kubeconfig")
+	s.Write("provider.tf", strings.Replace(api.provider(), "token", `exec = { api_version = "v1", command = "c" }, token`, 1))
+	harness.Wants(t, s.Plan(harness.Refused), "Invalid connection setting")
+	if asked := api.received(); len(asked) > 0 {
+		t.Errorf("asked %v", asked)
+	}
 }
 
 func TestAccMemberlistSecret_ApplyFailsIfKeyChangedSincePlan(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]struct {
-		between func(*harness.Environment) *corev1.Secret
-		want    []string
-	}{
-		"rotated": {func(w *harness.Environment) *corev1.Secret { return w.Put(harness.KeyLine("b")) }, []string{harness.Fingerprint("a"), harness.Fingerprint("b")}},
-		"emptied": {func(w *harness.Environment) *corev1.Secret { return w.Put("") }, []string{"holds no key", harness.Fingerprint("a")}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w := harness.NewEnvironment(t)
-			w.Put(harness.KeyLine("a"))
-			var after *corev1.Secret
-			hook := harness.PlanHook(func(plancheck.CheckPlanRequest) error { after = test.between(w); return nil })
-			harness.Run(t, resource.TestStep{Config: w.Config("")}, resource.TestStep{
-				Config:           w.Config(`labels = { mine = "1" }`),
-				ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, hook),
-				ExpectError:      harness.Says(test.want...),
-			})
-			w.Unchanged(after)
-		})
+	i := notApplied(t)
+	changedTo := func(text string, parts ...string) {
+		t.Helper()
+		i.env.Put(harness.KeyLine("a"))
+		i.Plan(harness.Changes)
+		after := i.env.Put(text)
+		harness.Wants(t, i.ApplySaved(harness.Refused), parts...)
+		i.env.Unchanged(after)
 	}
-	t.Run("adopted, then rotated", func(t *testing.T) {
-		w := harness.NewEnvironment(t)
-		w.Put(harness.KeyLine("a"))
-		var after *corev1.Secret
-		hook := harness.PlanHook(func(plancheck.CheckPlanRequest) error { after = w.Put(harness.KeyLine("b")); return nil })
-		harness.Run(t, resource.TestStep{
-			Config:           w.Config(""),
-			ConfigPlanChecks: planned(plancheck.ResourceActionCreate, hook),
-			ExpectError:      harness.Says(harness.Fingerprint("a"), harness.Fingerprint("b")),
-		})
-		w.Unchanged(after)
-	})
+	changedTo(harness.KeyLine("b"), fingerprints("ab")...) // in an adoption
+
 	// Another client creates the Secret between plan and apply, so apply adopts that Secret.
-	t.Run("absent, then made", func(t *testing.T) {
-		w := harness.NewEnvironment(t)
-		var after *corev1.Secret
-		hook := harness.PlanHook(func(plancheck.CheckPlanRequest) error { after = w.Put(harness.KeyLine("b")); return nil })
-		harness.Run(t, resource.TestStep{
-			Config:            w.Config(""),
-			ConfigPlanChecks:  planned(plancheck.ResourceActionCreate, hook),
-			ConfigStateChecks: []statecheck.StateCheck{is("primary_key_fingerprint", harness.Fingerprint("b")), is("origin", "adopted")},
-		})
-		w.Unchanged(after)
-	})
+	i.env.Remove()
+	i.Plan(harness.Changes)
+	theirs := i.env.Put(harness.KeyLine("a"))
+	i.ApplySaved(0)
+	i.wantAccepted("adopted", "a")
+	i.Plan(harness.Empty)
+	i.env.Unchanged(theirs)
+
+	i.Configure(i.env.Config(`labels = { mine = "1" }`))
+	changedTo("", "holds no key", harness.Fingerprint("a"))
+	changedTo(harness.KeyLine("b"), fingerprints("ab")...)
 }
 
 // allowed_cluster_uids is checked during plan, before any write.
@@ -230,10 +178,10 @@ func TestAccMemberlistSecret_RefusesDisallowedCluster(t *testing.T) {
 	allow := func(uid string) string {
 		return strings.Replace(w.Config(""), "config_path", fmt.Sprintf("allowed_cluster_uids = [%q]\n config_path", uid), 1)
 	}
-	harness.Run(t, resource.TestStep{
-		Config: allow("00000000-0000-0000-0000-000000000000"),
-		ExpectError: harness.Says("Cluster is not in allowed_cluster_uids", string(system.UID),
-			"00000000-0000-0000-0000-000000000000"),
-	})
-	harness.Run(t, resource.TestStep{Config: allow(string(system.UID))})
+	const wrong = "00000000-0000-0000-0000-000000000000"
+	s := harness.NewSession(t, allow(wrong))
+	harness.Wants(t, s.Plan(harness.Refused), "Cluster is not in allowed_cluster_uids", string(system.UID), wrong)
+	s.Configure(allow(string(system.UID)))
+	s.Apply(0)
+	s.Plan(harness.Empty)
 }

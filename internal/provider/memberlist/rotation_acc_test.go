@@ -5,13 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/terraform"
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
@@ -21,105 +14,56 @@ func rotateAt(when string) string { return fmt.Sprintf("rotate_when_changed = { 
 // Only the attributes that the write can change are unknown in the plan.
 func TestAccMemberlistSecret_RotatesToOneNewKey(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	before := w.Put(harness.KeyLine("a") + harness.KeyLine("b"))
-	harness.Run(t,
-		// Setting the trigger for the first time does not rotate.
-		resource.TestStep{Config: w.Config("")},
-		resource.TestStep{Config: w.Config(rotateAt("2026")), Check: w.HoldsKeys("ab")},
-		resource.TestStep{
-			Config: w.Config(rotateAt("2027")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansUnknown("primary_key_fingerprint"),
-				plansUnknown("live_key_fingerprints"), plansUnknown("primary_key_bits"),
-				plansKnown("uid", knownvalue.StringExact(string(before.UID))),
-				plansKnown("origin", knownvalue.StringExact("adopted"))),
-			Check: func(*terraform.State) error {
-				secret := w.Secret()
-				found, err := keys.ParseKeys(secret.Data["keys"])
-				if err != nil || len(found) != 1 || secret.UID != before.UID ||
-					slices.Contains([]string{harness.Fingerprint("a"), harness.Fingerprint("b")}, keys.Fingerprint(found[0])) {
-					return fmt.Errorf("%d keys, %v", len(found), err)
-				}
-				return nil
-			},
-		},
-		resource.TestStep{Config: w.Config(""), ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-			plansKnown("primary_key_fingerprint", knownvalue.NotNull()))}, // removing the trigger does not rotate
-	)
+	i := notApplied(t)
+	before := i.env.Put(harness.KeyLine("a") + harness.KeyLine("b"))
+	i.Apply(0)
+	i.apply(rotateAt("2026")) // setting the trigger for the first time does not rotate
+	i.endsWith("ab")
+	i.applyPlanned(rotateAt("2027"), "update", values{"primary_key_fingerprint": unknownValue,
+		"live_key_fingerprints": unknownValue, "primary_key_bits": unknownValue, "uid": string(before.UID), "origin": "adopted"})
+	secret := i.env.Secret()
+	found, err := keys.ParseKeys(secret.Data["keys"])
+	if err != nil || len(found) != 1 || secret.UID != before.UID || slices.Contains(fingerprints("ab"), keys.Fingerprint(found[0])) {
+		t.Fatalf("%d keys, %v", len(found), err)
+	}
+	i.Plan(harness.Empty)
+	// Removing the trigger does not rotate.
+	i.applyPlanned("", "update", values{"primary_key_fingerprint": keys.Fingerprint(found[0])})
 }
 
 func TestAccMemberlistSecret_RotatesToSuppliedKeys(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{Config: w.Config(rotateAt("1"))},
-		resource.TestStep{ // add the key as secondary, then make it primary
-			Config: w.Config(keysWO("ab") + rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-				plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("a")))),
-			Check: w.HoldsKeys("ab"),
-		},
-		resource.TestStep{
-			Config: w.Config(keysWO("ba") + rotateAt("3")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-				plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("b")))),
-			ConfigStateChecks: []statecheck.StateCheck{live(harness.Fingerprint("b"), harness.Fingerprint("a")), is("origin", "adopted")},
-			Check:             w.HoldsKeys("ba"),
-		},
-		resource.TestStep{
-			Config:      w.Config(keysWO("ba") + rotateAt("4")),
-			ExpectError: harness.Says("Rotation has no new key", "Nothing was written", harness.Fingerprint("b")),
-		},
-		resource.TestStep{
-			Config: w.Config(fmt.Sprintf("primary_key_fingerprint = %q\n", harness.Fingerprint("b")) + rotateAt("4")),
-			ExpectError: harness.Says("Primary key does not match primary_key_fingerprint", harness.Fingerprint("b"),
-				`rotate_when_changed changed ("at" has a new value)`),
-		})
-	if err := w.HoldsKeys("ba")(nil); err != nil {
-		t.Error(err)
+	i := newIncident(t, rotateAt("1"))
+	for _, letters := range []string{"ab", "ba"} { // add the key as secondary, then make it primary
+		i.applyPlanned(keysWO(letters)+rotateAt(letters), "update", values{"primary_key_fingerprint": fingerprints(letters)[0]})
+		i.wantAccepted("adopted", letters)
+		i.endsWith(letters)
 	}
+	harness.Wants(t, i.refusal(keysWO("ba")+rotateAt("4")), "Rotation has no new key", "Nothing was written", harness.Fingerprint("b"))
+	harness.Wants(t, i.refusal(pin("b")+rotateAt("4")), "Primary key does not match primary_key_fingerprint",
+		harness.Fingerprint("b"), `rotate_when_changed changed ("at" has a new value)`)
 }
 
 // A rotation replaces only the accepted key. If another client or an interrupted apply has already
 // rotated, the provider accepts the new key instead of rotating again.
+// The warning must not blame another client: the user's interrupted apply may have rotated the key.
 func TestAccMemberlistSecret_DoesNotRotateTwice(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	var rotated *corev1.Secret
-	harness.Run(t, resource.TestStep{Config: w.Config(rotateAt("1"))}, resource.TestStep{
-		PreConfig: func() { rotated = w.Put(harness.KeyLine("b")) }, Config: w.Config(rotateAt("2")),
-		ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-			plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("b")))),
-	})
-	w.Unchanged(rotated)
-}
-
-// The warning must not blame another client: the user's interrupted apply may have rotated the key.
-func TestAccMemberlistSecret_WarnsThatKeyWasAlreadyRotated(t *testing.T) {
-	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	s := harness.NewSession(t, w.Config(rotateAt("1")))
-	s.Apply(0)
-	rotated := w.Put(harness.KeyLine("b"))
-	s.Configure(w.Config(rotateAt("2")))
-	output := s.Plan(harness.Changes)
-	harness.Wants(t, output, "Key was already rotated", harness.Fingerprint("b"), harness.Fingerprint("a"), "not rotated again")
+	i := newIncident(t, rotateAt("1"))
+	rotated := i.env.Put(harness.KeyLine("b"))
+	output := i.apply(rotateAt("2"))
+	harness.Wants(t, output, fmt.Sprintf("~ primary_key_fingerprint = %q -> %q", harness.Fingerprint("a"), harness.Fingerprint("b")),
+		"Key was already rotated", harness.Fingerprint("b"), harness.Fingerprint("a"), "not rotated again")
 	harness.WantsNot(t, output, "Key will be rotated")
-	s.ApplySaved(0)
-	s.Plan(harness.Empty)
-	w.Unchanged(rotated)
+	i.Plan(harness.Empty)
+	i.env.Unchanged(rotated)
 }
 
 func TestAccMemberlistSecret_RotationDoesNotReplaceLostKey(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{Config: w.Config(rotateAt("1"))}, resource.TestStep{
-		PreConfig: w.Remove, Config: w.Config(rotateAt("2")),
-		ExpectError: harness.Says("Memberlist Secret is missing", harness.Fingerprint("a")),
-	})
+	i := newIncident(t, rotateAt("1"))
+	i.env.Remove()
+	harness.Wants(t, i.refusal(rotateAt("2")), "Memberlist Secret is missing", harness.Fingerprint("a"))
 }
 
 // A saved plan may rotate only the key that was primary during the plan.
@@ -226,16 +170,12 @@ func TestAccMemberlistSecret_WarnsOfUnspentConsent(t *testing.T) {
 // An empty map, a common variable default, is equivalent to null.
 func TestAccMemberlistSecret_EmptyTriggerDoesNotRotate(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	var before *corev1.Secret
-	harness.Run(t,
-		resource.TestStep{
-			Config:        w.Config("rotate_when_changed = {}"),
-			PostApplyFunc: func() { before = w.Secret() },
-		},
-		resource.TestStep{Config: w.Config(rotateAt("1"))},
-		resource.TestStep{Config: w.Config("rotate_when_changed = {}")},
-		resource.TestStep{Config: w.Config("")},
-	)
-	w.Unchanged(before)
+	i := notApplied(t)
+	i.apply("rotate_when_changed = {}")
+	before := i.env.Secret()
+	for _, arguments := range []string{rotateAt("1"), "rotate_when_changed = {}", ""} {
+		i.apply(arguments)
+		i.Plan(harness.Empty)
+	}
+	i.env.Unchanged(before)
 }

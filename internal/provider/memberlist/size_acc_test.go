@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
@@ -14,8 +12,5 @@ import (
 func TestAccMemberlistSecret_RefusesKeysOverSizeLimit(t *testing.T) {
 	t.Parallel()
 	path := connecttest.WriteFile(t, t.TempDir(), "keys", strings.Repeat(harness.KeyLine("a"), 30_000))
-	harness.Run(t, resource.TestStep{
-		Config:   harness.NewEnvironment(t).Config(fmt.Sprintf("keys_wo = [file(%q)]", path)),
-		PlanOnly: true, ExpectError: harness.Says("Invalid keys_wo", "1 MiB"),
-	})
+	harness.Wants(t, notApplied(t).refusal(fmt.Sprintf("keys_wo = [file(%q)]", path)), "Invalid keys_wo", "1 MiB")
 }

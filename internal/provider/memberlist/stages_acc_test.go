@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
@@ -55,14 +53,11 @@ func TestAccMemberlistSecret_SecondStagedRotationNeedsNewPromoteKey(t *testing.T
 // Another client has rotated, and the promote_key that undoes the rotation is unknown until apply.
 func TestAccMemberlistSecret_UnknownPromoteKeyUndoesExternalRotation(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{Config: w.Config("")}, resource.TestStep{
-		PreConfig: func() { w.Put(harness.KeyLine("b") + harness.KeyLine("a")) },
-		Config: w.Config("promote_key = "+harness.Unknown) +
-			harness.UnknownUntilApply(fmt.Sprintf("%q", harness.Fingerprint("a"))),
-		Check: w.HoldsKeys("ab"),
-	})
+	i := newIncident(t, "")
+	i.env.Put(harness.KeyLine("b") + harness.KeyLine("a"))
+	i.Write("unknown.tf", harness.UnknownUntilApply(fmt.Sprintf("%q", harness.Fingerprint("a"))))
+	i.apply("promote_key = " + harness.Unknown)
+	i.endsWith("ab")
 }
 
 func TestAccMemberlistSecret_UnknownKeepPreviousKeyWarnsOfRemoval(t *testing.T) {

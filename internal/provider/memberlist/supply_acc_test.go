@@ -7,13 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
-	"github.com/hashicorp/terraform-plugin-testing/tfversion"
-
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
@@ -28,64 +21,42 @@ func keysWO(letters string) string {
 	return fmt.Sprintf("keys_wo = [\"%s\"]\n", strings.Join(keys, `", "`))
 }
 
-func plansKnown(attribute string, value knownvalue.Check) plancheck.PlanCheck {
-	return plancheck.ExpectKnownValue(harness.SecretAddress, tfjsonpath.New(attribute), value)
-}
-
-func plansUnknown(attribute string) plancheck.PlanCheck {
-	return plancheck.ExpectUnknownValue(harness.SecretAddress, tfjsonpath.New(attribute))
-}
-
 func TestAccMemberlistSecret_CreatesWithSuppliedKeysAndPlansFingerprint(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	harness.Run(t, resource.TestStep{
-		Config: w.Config(keysWO("ab")),
-		ConfigPlanChecks: planned(plancheck.ResourceActionCreate,
-			plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("a"))),
-			// Attributes that another writer may harmlessly change stay unknown.
-			plansUnknown("live_key_fingerprints"), plansUnknown("primary_key_bits"), plansUnknown("uid"), plansUnknown("origin")),
-		ConfigStateChecks: []statecheck.StateCheck{is("origin", "created"), live(harness.Fingerprint("a"), harness.Fingerprint("b"))},
-		Check:             w.HoldsKeys("ab"),
-	},
-		// Terraform cannot see a change to a write-only value, so the key is not replaced.
-		resource.TestStep{Config: w.Config(keysWO("c")), PlanOnly: true})
-	if err := w.HoldsKeys("ab")(nil); err != nil {
-		t.Error(err)
-	}
+	i := notApplied(t)
+	i.applyPlanned(keysWO("ab"), "create", values{
+		"primary_key_fingerprint": harness.Fingerprint("a"),
+		// Attributes that another writer may harmlessly change stay unknown.
+		"live_key_fingerprints": unknownValue, "primary_key_bits": unknownValue, "uid": unknownValue, "origin": unknownValue,
+	})
+	i.wantAccepted("created", "ab")
+	// Terraform cannot see a change to a write-only value, so the key is not replaced.
+	i.Configure(i.env.Config(keysWO("c")))
+	i.endsWith("ab")
 }
 
 func TestAccMemberlistSecret_SuppliedKeysFillEmptySecret(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	before := w.Put("")
-	harness.Run(t, resource.TestStep{
-		Config:            w.Config(keysWO("a")),
-		ConfigStateChecks: []statecheck.StateCheck{is("origin", "filled"), is("uid", string(before.UID))},
-		Check:             w.HoldsKeys("a"),
-	})
+	i := notApplied(t)
+	before := i.env.Put("")
+	i.apply(keysWO("a"))
+	i.wantAccepted("filled", "a")
+	i.wantState("uid", string(before.UID))
+	i.endsWith("a")
 }
 
 // Existing keys are kept both on create and when keys_wo_version changes.
 func TestAccMemberlistSecret_SuppliedKeysNeverReplaceExistingKeys(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	before := w.Put(harness.KeyLine("a"))
-	version := func(number string) string { return w.Config(keysWO("b") + "keys_wo_version = " + number) }
+	i := notApplied(t)
+	before := i.env.Put(harness.KeyLine("a"))
+	i.applyPlanned(keysWO("b")+"keys_wo_version = 1", "create", values{"primary_key_fingerprint": harness.Fingerprint("a")})
+	i.wantAccepted("adopted", "a")
 	const exact = "9634892491081551"
-	harness.Run(t, resource.TestStep{
-		Config:            version("1"),
-		ConfigPlanChecks:  planned(plancheck.ResourceActionCreate, plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("a")))),
-		ConfigStateChecks: []statecheck.StateCheck{is("origin", "adopted"), live(harness.Fingerprint("a"))},
-	}, resource.TestStep{
-		Config: version(exact),
-		ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-			plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("a"))), plansKnown("uid", knownvalue.NotNull())),
-		ConfigStateChecks: []statecheck.StateCheck{
-			statecheck.ExpectKnownValue(harness.SecretAddress, tfjsonpath.New("keys_wo_version"), knownvalue.Int64Exact(9634892491081551)),
-		},
-	})
-	w.Unchanged(before)
+	i.applyPlanned(keysWO("b")+"keys_wo_version = "+exact, "update", values{"primary_key_fingerprint": harness.Fingerprint("a"), "uid": knownValue})
+	harness.Wants(t, i.State(), `"keys_wo_version": `+exact)
+	i.Plan(harness.Empty)
+	i.env.Unchanged(before)
 }
 
 func TestAccMemberlistSecret_WarnsOfUnusedSuppliedKeys(t *testing.T) {
@@ -112,19 +83,13 @@ func TestAccMemberlistSecret_WarnsOfUnusedSuppliedKeys(t *testing.T) {
 
 func TestAccMemberlistSecret_RestoresAcceptedKeyFromSuppliedKeys(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	harness.Run(t, resource.TestStep{Config: w.Config(keysWO("ab"))},
-		resource.TestStep{
-			PreConfig: w.Remove, Config: w.Config(keysWO("b")), // not the accepted key
-			ExpectError: harness.Says("Memberlist Secret is missing", harness.Fingerprint("a")),
-		},
-		resource.TestStep{
-			Config: w.Config(keysWO("ac")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate,
-				plansKnown("primary_key_fingerprint", knownvalue.StringExact(harness.Fingerprint("a"))), plansUnknown("uid")),
-			ConfigStateChecks: []statecheck.StateCheck{is("origin", "created"), live(harness.Fingerprint("a"), harness.Fingerprint("c"))},
-			Check:             w.HoldsKeys("ac"),
-		})
+	i := notApplied(t)
+	i.apply(keysWO("ab"))
+	i.env.Remove()
+	harness.Wants(t, i.refusal(keysWO("b")), "Memberlist Secret is missing", harness.Fingerprint("a")) // not the accepted key
+	i.applyPlanned(keysWO("ac"), "update", values{"primary_key_fingerprint": harness.Fingerprint("a"), "uid": unknownValue})
+	i.wantAccepted("created", "ac")
+	i.endsWith("ac")
 }
 
 // The error gives the index and length, but never the content or the source line.
@@ -223,25 +188,11 @@ resource "terraform_data" "key" {
 // The error must name the key that agents use, not the key that the plan would have written.
 func TestAccMemberlistSecret_InvalidKeysErrorNamesAcceptedKey(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	config := func(at string) string {
-		return w.Config(fmt.Sprintf("rotate_when_changed = { at = %q }\nkeys_wo = [%q]",
-			at, strings.TrimSpace(harness.KeyLine("b"))))
-	}
-	breakSecret := harness.PlanHook(func(plancheck.CheckPlanRequest) error {
-		w.Put("no key")
-		return nil
-	})
-	harness.RunCase(t, resource.TestCase{
-		TerraformVersionChecks: harness.SkipBelow(t, tfversion.Version1_11_0, "write-only arguments"),
-		Steps: []resource.TestStep{{Config: config("1")}, {
-			Config:           config("2"),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, breakSecret),
-			ExpectError: harness.ApplyFails("Secret has invalid keys",
-				restoreScript, harness.Fingerprint("a")),
-		}},
-	})
+	i := newIncident(t, rotateAt("1")+keysWO("b"))
+	i.Configure(i.env.Config(rotateAt("2") + keysWO("b")))
+	i.Plan(harness.Changes)
+	i.env.Put("no key")
+	harness.Wants(t, i.ApplySaved(harness.Refused), "Secret has invalid keys", restoreScript, harness.Fingerprint("a"))
 }
 
 // The provider's plan during apply receives nothing from the first plan, so only Terraform can

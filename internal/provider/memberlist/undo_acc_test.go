@@ -2,12 +2,8 @@ package memberlist_test
 
 import (
 	"fmt"
+	"maps"
 	"testing"
-
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
-	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 )
@@ -18,42 +14,25 @@ func promoteKey(letter string) string {
 	return fmt.Sprintf("promote_key = %q\n", harness.Fingerprint(letter))
 }
 
-// plansKeys checks the planned live_key_fingerprints.
-func plansKeys(letters string) plancheck.PlanCheck {
-	var prints []knownvalue.Check
-	for _, letter := range letters {
-		prints = append(prints, knownvalue.StringExact(harness.Fingerprint(string(letter))))
-	}
-	return plansKnown("live_key_fingerprints", knownvalue.ListExact(prints))
+// stage applies an update whose plan already shows the keys that the Secret then holds.
+func (i incident) stage(arguments, letters string, more values) {
+	i.T.Helper()
+	want := values{"live_key_fingerprints": fmt.Sprint(fingerprints(letters))}
+	maps.Copy(want, more)
+	i.applyPlanned(arguments, "update", want)
+	i.wantAccepted("adopted", letters)
+	i.endsWith(letters)
 }
 
 // A rotation that kept the previous key can be undone without supplying that key.
 func TestAccMemberlistSecret_PromoteKeyUndoesRotation(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{Config: w.Config(keepPrevious + rotateAt("1"))},
-		resource.TestStep{
-			Config:           w.Config(keepPrevious + keysWO("b") + rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("ba")),
-			Check:            w.HoldsKeys("ba"),
-		},
-		resource.TestStep{
-			Config:           w.Config(keepPrevious + promoteKey("a") + rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("ab"), plansUnknown("primary_key_bits")),
-			ConfigStateChecks: []statecheck.StateCheck{
-				is("primary_key_fingerprint", harness.Fingerprint("a")), live(harness.Fingerprint("a"), harness.Fingerprint("b"))},
-			Check: w.HoldsKeys("ab"),
-		},
-		resource.TestStep{
-			Config:           w.Config(rotateAt("2")), // the kept key is dropped, and the primary key stays
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("a")),
-			Check:            w.HoldsKeys("a"),
-		},
-		resource.TestStep{
-			Config:      w.Config(promoteKey("b") + rotateAt("2")),
-			ExpectError: harness.Says("Key to promote is not in the Secret", "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b")),
-		})
+	i := newIncident(t, keepPrevious+rotateAt("1"))
+	i.stage(keepPrevious+keysWO("b")+rotateAt("2"), "ba", nil)
+	i.stage(keepPrevious+promoteKey("a")+rotateAt("2"), "ab", values{"primary_key_bits": unknownValue})
+	i.stage(rotateAt("2"), "a", nil) // the kept key is dropped, and the primary key stays
+	harness.Wants(t, i.refusal(promoteKey("b")+rotateAt("2")),
+		"Key to promote is not in the Secret", "Nothing was written", harness.Fingerprint("a"), harness.Fingerprint("b"))
 }
 
 // A promote_key left in the configuration must not undo another client's rotation.
@@ -84,32 +63,19 @@ func TestAccMemberlistSecret_PromoteKeyIsSingleUse(t *testing.T) {
 // The stages are append, promote and drop.
 func TestAccMemberlistSecret_RotatesInStages(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a"))
-	harness.Run(t, resource.TestStep{Config: w.Config(keepPrevious + rotateAt("1"))},
-		resource.TestStep{
-			Config:           w.Config(keepPrevious + promoteKey("a") + keysWO("b") + rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("ab")),
-			Check:            w.HoldsKeys("ab"),
-		},
-		resource.TestStep{
-			Config:           w.Config(keepPrevious + promoteKey("b") + rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("ba")),
-			Check:            w.HoldsKeys("ba"),
-		},
-		resource.TestStep{
-			Config:           w.Config(rotateAt("2")),
-			ConfigPlanChecks: planned(plancheck.ResourceActionUpdate, plansKeys("b")),
-			Check:            w.HoldsKeys("b"),
-		})
+	i := newIncident(t, keepPrevious+rotateAt("1"))
+	i.stage(keepPrevious+promoteKey("a")+keysWO("b")+rotateAt("2"), "ab", nil)
+	i.stage(keepPrevious+promoteKey("b")+rotateAt("2"), "ba", nil)
+	i.stage(rotateAt("2"), "b", nil)
 }
 
 func TestAccMemberlistSecret_KeepsSecondaryKeysAddedByOthers(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put(harness.KeyLine("a") + harness.KeyLine("x"))
-	harness.Run(t, resource.TestStep{Config: w.Config(keepPrevious)},
-		resource.TestStep{Config: w.Config(""), Check: w.HoldsKeys("ax")})
+	i := notApplied(t)
+	i.env.Put(harness.KeyLine("a") + harness.KeyLine("x"))
+	i.apply(keepPrevious)
+	i.apply("")
+	i.endsWith("ax")
 }
 
 // The plan already fails, and names immutability as the cause.
