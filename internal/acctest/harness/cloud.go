@@ -14,7 +14,6 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
-	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
@@ -183,19 +182,6 @@ func (c *Cloud) WroteNothing(p Place) {
 		if slices.Contains(p.Writes, call) {
 			c.t.Errorf("asked %s", call)
 		}
-	}
-}
-
-// RefusesIn expects the configuration to be refused, and checks that neither the store nor the host
-// changed.
-func (c *Cloud) RefusesIn(p Place, dir, arguments string, parts ...string) {
-	c.t.Helper()
-	before := Tree(c.t, dir)
-	c.Proxy.Forget()
-	Run(c.t, resource.TestStep{Config: c.In(p, dir, arguments), ExpectError: Says(parts...)})
-	c.WroteNothing(p)
-	if Tree(c.t, dir) != before {
-		c.t.Error("the refusal touched the host")
 	}
 }
 

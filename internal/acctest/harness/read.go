@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
-	"github.com/hashicorp/terraform-plugin-testing/statecheck"
-	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
@@ -47,34 +45,6 @@ func (w *Environment) Asked(user string) []string {
 		asked = append(asked, request.Verb+" "+strings.TrimPrefix(request.RequestURI, "/api/v1/namespaces/"+w.Namespace))
 	}
 	return asked
-}
-
-// Has returns checks for a resource's attributes in the state. A nil value means null.
-func Has(address string, attributes map[string]any) []statecheck.StateCheck {
-	var checks []statecheck.StateCheck
-	for name, value := range attributes {
-		var check knownvalue.Check
-		switch value := value.(type) {
-		case nil:
-			check = knownvalue.Null()
-		case bool:
-			check = knownvalue.Bool(value)
-		case int:
-			check = knownvalue.Int64Exact(int64(value))
-		case string:
-			check = knownvalue.StringExact(value)
-		case []string:
-			check = Exactly(value...)
-		case knownvalue.Check:
-			check = value
-		}
-		at := tfjsonpath.New(name)
-		if outer, inner, nested := strings.Cut(name, "."); nested {
-			at = tfjsonpath.New(outer).AtMapKey(inner)
-		}
-		checks = append(checks, statecheck.ExpectKnownValue(address, at, check))
-	}
-	return checks
 }
 
 func (f *Fleet) Object() string { return fmt.Sprintf("{ file = { path = %q } }", f.Store) }

@@ -1,13 +1,11 @@
 package harness
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
 
-	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
 )
 
@@ -34,12 +32,6 @@ func PlanFails(parts ...string) *regexp.Regexp {
 	return Says(append([]string{"Error running pre-apply plan"}, parts...)...)
 }
 
-// ApplyFails returns a pattern like that of Says, for the ExpectError of a step whose plan must
-// succeed and whose apply must fail.
-func ApplyFails(parts ...string) *regexp.Regexp {
-	return Says(append([]string{"Error running apply"}, parts...)...)
-}
-
 func Body(code int, kind, text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", kind)
@@ -64,13 +56,6 @@ resource "terraform_data" "unknown" {
   input = { value = %s }
 }
 `, expression)
-}
-
-// PlanHook runs between plan and apply.
-type PlanHook func(plancheck.CheckPlanRequest) error
-
-func (h PlanHook) CheckPlan(_ context.Context, req plancheck.CheckPlanRequest, resp *plancheck.CheckPlanResponse) {
-	resp.Error = h(req)
 }
 
 // HoldsKeys returns a check that the Secret holds exactly one KeyLine for each letter, in order.

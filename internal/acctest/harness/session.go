@@ -21,9 +21,7 @@ var BuiltProvider = sync.OnceValues(func() (string, error) {
 })
 
 // Session runs the real CLI directly, in one directory, with the provider as a separate process.
-// Prefer Run. Session is for what terraform-plugin-testing cannot express: signals, saved plans,
-// the text of warnings, exit codes, CLI flags, the requests of a single command, and environment
-// variables in a parallel test.
+// Prefer Session to Run, which costs about ten commands for each step, and is for lifecycles and imports.
 type Session struct {
 	// T is the test or subtest that currently uses the session. creator is the test that created
 	// the session, and its cleanup stops the session's processes.
