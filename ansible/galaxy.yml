@@ -5,7 +5,7 @@ version: 0.1.0
 readme: README.md
 authors:
   - The terraform-provider-billet maintainers
-description: Adopt, rotate and retire the certificate authority of billet controllers.
+description: Adopt, rotate, retire and inspect the certificate authority of billet controllers.
 license:
   - Apache-2.0
 tags:

@@ -26,31 +26,11 @@
     - name: Inspect the controllers
       ansible.builtin.import_tasks: tasks/inspect_controllers.yml
 
-    - name: Find the hosts that may be nodes # noqa: run-once[task]
-      billetdev.authority.find_nodes:
-        groups: "{{ _node_groups + _controller_groups }}"
-      register: _candidates
-      run_once: true
-
-    # The check of the nodes prints commands for any controller, and hostvars lacks a play's variables.
-    - name: Record how to run billet
-      ansible.builtin.set_fact:
-        _installation:
-          user: "{{ _user }}"
-          binary: "{{ _billet_binary }}"
-          config: "{{ _billet_config_file }}"
-
-    # Unless the server runs, billet would create or migrate its ledger, also under --check.
-    - name: List the admitted nodes
-      billetdev.authority.admission_info:
-        binary: "{{ _billet_binary }}"
-        config: "{{ _billet_config_file }}"
-        user: "{{ _user }}"
-        group: "{{ _group }}"
-      register: _admissions
-      when: _plan.restarts | length > 0 and (_controller.unit_state == 'running' or _controller.presented is truthy)
-      # The check of the nodes reports a failure, as a warning.
-      failed_when: false
+    - name: Find the nodes
+      ansible.builtin.import_tasks: tasks/find_nodes.yml
+      vars:
+        _server_runs: >-
+          {{ _plan.restarts | length > 0 and (_controller.unit_state == 'running' or _controller.presented is truthy) }}
 
 - name: Inspect the nodes
   # The default serves --list-hosts and --syntax-check, which run no task.

@@ -25,7 +25,34 @@ def host_names(hosts: Iterable[str]) -> set[str]:
     return {name for host in hosts for name in (host, host.partition(".")[0])}
 
 
-class ActionModule(Check):
+class FleetCheck(Check):
+    """Reads what earlier tasks have recorded about the controllers and the nodes."""
+
+    def installation(self, controller: str) -> admissions.Installation:
+        settings = self.host_variable(controller, "_installation")
+        return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
+
+    def may_have_node(self, unloadable_host: str) -> bool:
+        """Returns whether the host's readable variables suggest a node.
+
+        A billet_config that cannot be computed suggests a node, because its node section may come from the
+        unreadable file. The group all is the exception, because unrelated hosts inherit its variables too.
+        """
+        sources = self.source_reader.read(unloadable_host)
+        shared, own = self.readable_configs(sources, sources.shared), self.readable_configs(sources, sources.own)
+        return any(has_node(config) for config in shared) or any(has_node(config) is not False for config in own)
+
+    def read_progress(self, result: Result | None) -> Progress:
+        if result is None:
+            return Progress(State.NOT_CHECKED if self.variables.get("ansible_limit") else State.LEFT_EARLIER)
+        if result.get("unreachable"):
+            return Progress(State.UNREACHABLE, describe_failure(result))
+        if result.get("failed") or "state" not in result:
+            return Progress(State.FAILED, describe_failure(result))
+        return Progress.from_result(result)
+
+
+class ActionModule(FleetCheck):
     def perform(
         self, plan: CheckedPlan, hosts: list[str], doubtful: list[str], unloadable: list[str], abandoned: list[str]
     ) -> Result:
@@ -99,20 +126,6 @@ class ActionModule(Check):
         explained = self.node_names(hosts) - self.node_names(uninspected.unloadable + uninspected.unasked)
         return replace(comparison, unseen=[name for name in comparison.unseen if name not in explained])
 
-    def installation(self, controller: str) -> admissions.Installation:
-        settings = self.host_variable(controller, "_installation")
-        return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
-
-    def may_have_node(self, unloadable_host: str) -> bool:
-        """Returns whether the host's readable variables suggest a node.
-
-        A billet_config that cannot be computed suggests a node, because its node section may come from the
-        unreadable file. The group all is the exception, because unrelated hosts inherit its variables too.
-        """
-        sources = self.source_reader.read(unloadable_host)
-        shared, own = self.readable_configs(sources, sources.shared), self.readable_configs(sources, sources.own)
-        return any(has_node(config) for config in shared) or any(has_node(config) is not False for config in own)
-
     def node_names(self, hosts: list[str]) -> set[str]:
         """Returns the hosts' own names, and the node names that the inventory gives to the hosts."""
         names = host_names(hosts)
@@ -131,12 +144,3 @@ class ActionModule(Check):
         # hostvars lacks the variables of import_playbook.
         value = self.host_variable(plan["active"], name)
         return bool(boolean(self.host.lookup(name) if value is None else value, strict=False))
-
-    def read_progress(self, result: Result | None) -> Progress:
-        if result is None:
-            return Progress(State.NOT_CHECKED if self.variables.get("ansible_limit") else State.LEFT_EARLIER)
-        if result.get("unreachable"):
-            return Progress(State.UNREACHABLE, describe_failure(result))
-        if result.get("failed") or "state" not in result:
-            return Progress(State.FAILED, describe_failure(result))
-        return Progress.from_result(result)

@@ -24,6 +24,13 @@ READ_FOR_RESTARTS = (
 )
 OPTIONAL = {
     "adopt": (*ALWAYS_READ, "authority_binary_dir", "billet_ledger_volume_id", "billet_service_home"),
+    "status": (
+        *ALWAYS_READ,
+        "authority_abandoned_nodes",
+        "authority_billet_binary",
+        "authority_billet_config",
+        "authority_service_unit",
+    ),
     "rotate": (*ALWAYS_READ, *READ_FOR_RESTARTS),
     "retire": (*ALWAYS_READ, *READ_FOR_RESTARTS, "authority_abandoned_nodes"),
 }
@@ -35,7 +42,8 @@ class ActionModule(Check):
     def perform(self, playbook: str) -> Result:
         # The playbooks would use the default in place of a value that refers to an undefined variable.
         values = {name: self.host.resolve(self.variables.get(name), name) for name in REQUIRED + OPTIONAL[playbook]}
-        for name in REQUIRED:
+        # status must work after the state and authority.json are lost.
+        for name in REQUIRED[:2] if playbook == "status" else REQUIRED:
             if values[name] is None or not str(values[name]).strip():
                 raise Refusal(
                     f'{name} is not set. Run "terraform output -json ansible_vars >authority.json" and pass '

@@ -14,29 +14,48 @@ LINUX_DIRECTORY = "/etc/billet"
 MACOS_DIRECTORY = "/usr/local/etc/billet"
 
 
-class ActionModule(Action):
+class NodeAction(Action):
+    """Finds the certificates that a host's nodes use."""
+
     refusal_advice = ""
 
+    @property
+    def directory(self) -> str:
+        return MACOS_DIRECTORY if "macos" in self.variables["group_names"] else LINUX_DIRECTORY
+
+    def is_in(self, node_groups: list[str]) -> bool:
+        return bool(set(node_groups) & set(self.variables["group_names"]))
+
+    def read_host(self, config: str, binary: str) -> nodes.Host:
+        found = self.run_module("node_info", named=config, packaged=f"{self.directory}/billet.yaml", binary=binary)
+        return nodes.Host.from_result(found)
+
+    def read_files(self, tls: NodeTLS) -> renewal.NodeFiles:
+        found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key, root=tls.root)
+        return renewal.NodeFiles.from_result(found)
+
+    def inspect(self, host: nodes.Host, node_groups: list[str], judge: nodes.Judge) -> Progress:
+        expected = inventory.expectation(self.host, self.directory, in_node_group=self.is_in(node_groups))
+        progress = nodes.inspect(host, expected, cache(judge))
+        # One inventory may hold several deployments, each in its own groups.
+        if progress.state is State.OTHER_DEPLOYMENT and not expected.in_node_group:
+            return Progress(State.NOT_A_NODE, progress.state.value, progress.read)
+        return progress
+
+
+class ActionModule(NodeAction):
     def perform(self, authority: str, config: str, binary: str, node_groups: list[str], abandoned: list[str]) -> Result:
         """authority is the new authority's PEM certificate, or empty if there is nothing to retire."""
-        groups = self.variables["group_names"]
-        in_node_group = bool(set(node_groups) & set(groups))
         progress = Progress(State.NOT_NEEDED)
         if authority and self.variables["inventory_hostname"] not in abandoned:
-            directory = MACOS_DIRECTORY if "macos" in groups else LINUX_DIRECTORY
-            found = self.run_module("node_info", named=config, packaged=f"{directory}/billet.yaml", binary=binary)
-            expected = inventory.expectation(self.host, directory, in_node_group=in_node_group)
-            judge = cache(partial(self.judge, authority=authority))
-            progress = nodes.inspect(nodes.Host.from_result(found), expected, judge)
-        # One inventory may hold several deployments, each in its own groups.
-        if progress.state is State.OTHER_DEPLOYMENT and not in_node_group:
-            progress = Progress(State.NOT_A_NODE, progress.state.value, progress.read)
+            progress = self.inspect(
+                self.read_host(config, binary), node_groups, partial(self.judge, authority=authority)
+            )
         return {
             **progress.as_result(),
-            "listed": in_node_group or inventory.is_set(self.host, "node", "tls"),
+            "listed": self.is_in(node_groups) or inventory.is_set(self.host, "node", "tls"),
             "has_pool": inventory.is_set(self.host, "server", "pool"),
         }
 
     def judge(self, tls: NodeTLS, authority: str) -> Progress:
-        found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key, root=tls.root)
-        return renewal.judge(renewal.NodeFiles.from_result(found), authority, datetime.now(timezone.utc))
+        return renewal.judge(self.read_files(tls), authority, datetime.now(timezone.utc))

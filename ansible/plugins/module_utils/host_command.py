@@ -2,7 +2,7 @@
 
 import json
 import time
-from typing import Iterator, Optional, Sequence
+from typing import Iterator, Optional, Sequence, Tuple
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -52,27 +52,36 @@ class CommandFailed(Refusal):
         self.report = report
 
 
-def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] = ()) -> Result:
-    """Returns the command's JSON report. Refuses a failure, and files that billet cannot read."""
+def execute(module: AnsibleModule, command: str, flags: Sequence[str]) -> Tuple[int, str, str]:
+    """Returns the command's exit status, standard output and standard error."""
     target = module.params["target"]
     words = [
         target["binary"],
         command,
-        "--json",
         "--deployment=" + target["deployment"],
         "--state-dir=" + target["state_dir"],
         "--store=" + target["store"],
         "--region=" + target["region"],
         *flags,
     ]
-    failed = f"{target['binary']} {command} failed on {target['host']}."
     try:
         status, stdout, stderr = module.run_command(words, expand_user_and_vars=False, handle_exceptions=False)
     except OSError as error:
         raise Refusal(
-            f"{failed} {error.strerror}. If the binary is missing or damaged, run billetdev.authority.adopt with "
-            "authority_binary_dir."
+            f"{describe_failed(target, command)} {error.strerror}. If the binary is missing or damaged, run "
+            "billetdev.authority.adopt with authority_binary_dir."
         ) from error
+    return status, stdout, stderr
+
+
+def describe_failed(target: Result, command: str) -> str:
+    return f"{target['binary']} {command} failed on {target['host']}."
+
+
+def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] = ()) -> Result:
+    """Returns the command's JSON report. Refuses a failure, and files that billet cannot read."""
+    target = module.params["target"]
+    status, stdout, stderr = execute(module, command, ["--json", *flags])
     try:
         report: Optional[Result] = json.loads(stdout)
     except ValueError:
@@ -80,7 +89,7 @@ def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] =
     # The status command reports a difference with exit status 2.
     if report is None or status not in ((0, 2) if command == "status" else (0,)):
         reason = name_variables(stderr.strip()) or f"The exit status was {status}."
-        raise CommandFailed(f"{failed} {reason}", report or {})
+        raise CommandFailed(f"{describe_failed(target, command)} {reason}", report or {})
     if "inaccessible" in report:
         raise Refusal(f"{target['host']} was not restarted. {report['inaccessible']['remedy']}")
     if status != 0 and "message" in report:

@@ -43,7 +43,7 @@ class Installation:
         pending = self.command("nodes", "pending", "--all")
         return (
             f'Run "{pending}" on {self.host}, and compare the list with the inventory. With PostgreSQL, that command '
-            "needs the DSN in /etc/billet/server.env, which retire does not load: "
+            "needs the DSN in /etc/billet/server.env, which the playbook does not load: "
             f"{GUIDES}controllers.md#load-the-postgresql-dsn"
         )
 

@@ -1,10 +1,13 @@
 """Verifies certificates on the control node, where ansible-core has installed cryptography."""
 
+from base64 import b64encode
 from datetime import datetime, timezone
+from hashlib import sha256
 
 from cryptography import x509
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from ..module_utils.certificates import CERTIFICATE
 
@@ -29,6 +32,17 @@ def is_issued_by(certificate: x509.Certificate, authority: x509.Certificate) -> 
     except InvalidSignature:
         return False
     return True
+
+
+def find_signer(certificate: x509.Certificate, bundle: list[x509.Certificate]) -> str:
+    """Returns the fingerprint of the certificate's signer, or "". Like Go, this compares the names' bytes."""
+    for authority in bundle:
+        if authority.subject.public_bytes() == certificate.issuer.public_bytes() and is_issued_by(
+            certificate, authority
+        ):
+            key = authority.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+            return "SHA256:" + b64encode(sha256(key).digest()).decode().rstrip("=")
+    return ""
 
 
 def validity(certificate: x509.Certificate) -> tuple[datetime, datetime]:

@@ -28,6 +28,8 @@ class State(Enum):
     DISTRUSTS = "does not trust the new authority"
     WRONG_KEY = "has a key that cannot be read or does not match its certificate"
     OTHER_DEPLOYMENT = "has a certificate of a different deployment"
+    # Only status has this state.
+    NO_SIGNER = "has a certificate that no authority in its bundle has signed"
     NO_CERTIFICATE = "has no certificate"
     UNREADABLE = "has a certificate file that cannot be read"
     NO_CONFIG = "has a billet.yaml that cannot be read"
@@ -134,8 +136,10 @@ class NodeFiles:
         return cls(result["cert_path"], **{field: result[field] for field in fields if field in result})
 
 
-def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
-    """authority is the new authority's PEM certificate."""
+def parse_files(
+    files: NodeFiles, deployment: tuple[str, ...]
+) -> tuple[x509.Certificate, list[x509.Certificate]] | Progress:
+    """Returns the node's certificate and bundle, or why the files show no node of the deployment."""
     read = (files.path,)
     if files.error:
         return (
@@ -145,10 +149,19 @@ def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
         leaf, bundle = parse_all(files.cert)[0], parse_all(files.ca)
     except (IndexError, ValueError):
         return Progress(State.UNREADABLE, "node.tls.cert or node.tls.ca holds no valid certificate", read)
-    new = parse(authority)
     # billet puts the deployment ID in the organization.
-    if subject_values(leaf, NameOID.ORGANIZATION_NAME) not in ((), subject_values(new, NameOID.ORGANIZATION_NAME)):
+    if subject_values(leaf, NameOID.ORGANIZATION_NAME) not in ((), deployment):
         return Progress(State.OTHER_DEPLOYMENT, read=read)
+    return leaf, bundle
+
+
+def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
+    """authority is the new authority's PEM certificate."""
+    new, read = parse(authority), (files.path,)
+    certificates = parse_files(files, subject_values(new, NameOID.ORGANIZATION_NAME))
+    if isinstance(certificates, Progress):
+        return certificates
+    leaf, bundle = certificates
     verdict = judge_certificate(leaf, bundle, new, now)
     if verdict.state is State.READY and files.key_error:
         verdict = Progress(State.WRONG_KEY, files.key_error)
