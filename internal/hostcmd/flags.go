@@ -20,6 +20,7 @@ import (
 const (
 	adopt   = "adopt"
 	publish = "publish"
+	restore = "restore"
 	status  = "status"
 )
 
@@ -29,11 +30,13 @@ type options struct {
 	// deployment is empty if --deployment is absent, until run reads the ID from the host.
 	deployment string
 	// store has a Kind only if --store is valid.
-	store                stores.Config
-	fingerprint, consent string
-	timeout              time.Duration
-	json, wait           bool
-	warnings             []string
+	store stores.Config
+	// previous is empty for --previous none.
+	fingerprint, previous, from string
+	allowLocal, allowPublished  string
+	timeout                     time.Duration
+	json, wait                  bool
+	warnings                    []string
 }
 
 // parse reads a command and its flags. The json option is set even if parse fails.
@@ -54,14 +57,14 @@ func parse(args []string) (options, error) {
 		}
 	}
 	switch o.command {
-	case adopt, publish, status:
+	case adopt, publish, restore, status:
 	case "help":
 		if len(args) > 1 {
 			o.command = args[1]
 		}
 		return o, flag.ErrHelp
 	default:
-		return o, errors.New("unknown command: expected adopt, publish, status or version")
+		return o, errors.New("unknown command: expected adopt, publish, restore, status or version")
 	}
 	parseErr := flags.Parse(args[1:])
 	var errs []error
@@ -105,12 +108,9 @@ func checkAccepted(command, name string) error {
 	if commands[command].accepts(name) {
 		return nil
 	}
-	owner := publish
-	if commands[adopt].accepts(name) {
-		owner = adopt
-	}
-	return fmt.Errorf("only %s takes this flag. Remove the flag, or run %s instead of %s",
-		owner, owner, command)
+	owners := slices.DeleteFunc([]string{adopt, publish, restore}, func(c string) bool { return !commands[c].accepts(name) })
+	return fmt.Errorf("this flag belongs to %s. Remove the flag, or run %s instead of %s",
+		strings.Join(owners, " and "), owners[0], command)
 }
 
 // set checks the value of a flag that was given, and stores its canonical form.
@@ -126,9 +126,9 @@ func (o *options) set(name, raw string) error {
 	// own deployment ID.
 	if value == "" {
 		switch name {
-		case "deployment", "state-dir", "store":
+		case "deployment", "state-dir", "store", "from":
 			return errors.New("a value is required. Check for an empty shell variable")
-		case "fingerprint", "timeout": // their parsers refuse an empty value
+		case "fingerprint", "previous", "timeout": // their parsers refuse an empty value
 		default:
 			return nil
 		}
@@ -140,8 +140,19 @@ func (o *options) set(name, raw string) error {
 		}
 	case "fingerprint":
 		o.fingerprint, err = wirecert.ParseFingerprint(value)
-	case "allow-replacing-local", "allow-replacing-published":
-		o.consent, err = wirecert.ParseFingerprint(value)
+	case "previous":
+		if strings.EqualFold(value, noPrevious) {
+			return nil
+		}
+		if o.previous, err = wirecert.ParseFingerprint(value); err != nil {
+			err = fmt.Errorf("%w. Outside an overlap, give %s", err, noPrevious)
+		}
+	case "from":
+		o.from = value
+	case "allow-replacing-local":
+		o.allowLocal, err = wirecert.ParseFingerprint(value)
+	case "allow-replacing-published":
+		o.allowPublished, err = wirecert.ParseFingerprint(value)
 	case "kms-key-id":
 		o.store.KMSKeyID = value
 	case "region":
@@ -178,7 +189,9 @@ func (o *options) setStore(value string) (err error) {
 	case store.Kind != stores.File:
 	case store.Place == stdinPlace && o.command == publish:
 		return errors.New("file=- is standard input, which only adopt and status can use. To " +
-			"publish a backup, adopt it first, and then publish to the real store")
+			"publish a backup, run restore with --from -")
+	case store.Place == stdinPlace && o.command == restore:
+		return errors.New("restore needs the real store. To read a backup from standard input, add --from -")
 	case store.Place == stdinPlace:
 	default:
 		if store.Place, err = o.storePath(store.Place); err != nil {

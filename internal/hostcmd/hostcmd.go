@@ -1,4 +1,4 @@
-// Package hostcmd implements adopt, publish and status, the commands that keep a controller in step
+// Package hostcmd implements adopt, publish, restore and status, the commands that keep a controller in step
 // with the published authority without Terraform.
 package hostcmd
 
@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -176,33 +177,48 @@ func (c *invocation) openStore(ctx context.Context) (wireshare.Store, error) {
 	return c.store.Open(account, c.process.Redactor), nil
 }
 
-// transfer runs adopt or publish.
-func (o options) transfer(ctx context.Context, store wireshare.Store) (report, error) {
-	transfer := wireshare.Publish
-	if o.command == adopt {
-		transfer = wireshare.Adopt
+// write runs adopt, publish or restore.
+func (c *invocation) write(ctx context.Context, store wireshare.Store) (wireshare.Result, error) {
+	switch c.command {
+	case adopt:
+		return wireshare.Adopt(ctx, store, c.stateDir, c.deployment,
+			wireshare.Command{Expected: c.fingerprint, Consent: c.allowLocal})
+	case publish:
+		return wireshare.Publish(ctx, store, c.stateDir, c.deployment,
+			wireshare.Command{Expected: c.fingerprint, Consent: c.allowPublished})
+	default:
+		return c.restore(ctx, store)
 	}
-	result, err := transfer(ctx, store, o.stateDir, o.deployment,
-		wireshare.Command{Expected: o.fingerprint, Consent: o.consent})
+}
+
+// transfer runs a command that writes, and reports the result.
+func (c *invocation) transfer(ctx context.Context, store wireshare.Store) (report, error) {
+	result, err := c.write(ctx, store)
 	if result.Outcome == wireshare.OutcomeNothingPublished {
 		// billet must not start without the authority, so the command fails, or waits with --wait.
 		err = result.Observation.Refuse(wireshare.ErrNoAuthority)
 	}
-	r := o.newReport(result.Observation, result.Decision.Warnings)
+	r := c.newReport(result.Observation, result.Decision.Warnings)
 	r.Outcome, r.MovedAside = result.Outcome, result.MovedAside
-	r.keptReport = newKeptReport(result.Kept)
+	r.keptReport, r.Sources = newKeptReport(result.Kept), result.Origins
+	if c.command == restore {
+		r.Kept = keptPlace{result.Kept.Copy, result.Kept.Version}
+	}
 	r.Changed = result.Writes.MayHaveWritten()
 	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
 	switch {
-	case r.StoreCreated && o.inAWS():
+	case r.StoreCreated && c.inAWS():
 		r.Message = messageStoreCreated + messageCreatedInAWS
 	case r.StoreCreated:
 		r.Message = messageStoreCreated
-	case err == nil && r.Changed && o.command == adopt:
+	case err == nil && r.Changed && c.command == adopt:
 		r.Message = "Restart billet-server on this host if it is running."
 	case err == nil && r.Outcome == wireshare.OutcomePublished:
 		r.Message = messagePublished
+	}
+	if r.Outcome == wireshare.OutcomeRestored {
+		r.Message = strings.TrimSpace(r.Message + "\n\n" + messageRestored)
 	}
 	if r.Inaccessible != nil {
 		r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)

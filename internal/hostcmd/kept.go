@@ -14,7 +14,14 @@ type keptReport struct {
 	// a retirement.
 	Replaced        keptAuthority `json:"replaced,omitzero"`
 	DroppedPrevious keptAuthority `json:"dropped_previous,omitzero"`
-	place           string
+	// Kept is set only by restore, which keeps a value that held no authority too.
+	Kept  keptPlace `json:"kept,omitzero"`
+	place string
+}
+
+type keptPlace struct {
+	Copy    string `json:"copy,omitempty"`
+	Version string `json:"version,omitempty"`
 }
 
 // keptAuthority is a dropped authority, with the copy or the version that still holds its key.
@@ -48,8 +55,10 @@ func (k keptReport) keptLines(outcome wireshare.Outcome) string {
 	if !k.DroppedPrevious.IsZero() {
 		fmt.Fprintln(&b, dropped, k.DroppedPrevious.Fingerprint, "(previous authority)")
 	}
-	if b.Len() > 0 {
-		fmt.Fprintf(&b, "Kept as:   %s\nTo undo:   %s\n", k.place, wireshare.GetReplacedBack)
+	if k.Kept != (keptPlace{}) {
+		fmt.Fprintf(&b, "Kept as:   %s\n", k.place)
+	} else if b.Len() > 0 {
+		fmt.Fprintf(&b, "Kept as:   %s\nTo undo:   %s\n", k.place, wireshare.Repair)
 	}
 	if k.Replaced.Copy != "" {
 		fmt.Fprintln(&b, "\nThe copy holds private keys.", wireshare.WhenToDeleteCopy)

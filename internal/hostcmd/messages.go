@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -25,6 +26,8 @@ const (
 	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
 		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
 		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
+	messageRestored = "Run restore on every other controller. Then restart billet-server wherever the " +
+		"authority's files have changed, the standby first, and update Terraform: " + string(advice.Guides+situation.Repair)
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. Runner hosts may then be able to read the private key. " +
 		"To keep a parameter's key, pass --kms-key-id. The " +
@@ -78,6 +81,10 @@ func (c *invocation) explain(r *report, err error) {
 		return
 	}
 	r.Error = errorText(err)
+	if refusal, ok := errors.AsType[*wireshare.RestoreRefusal](err); ok {
+		r.Error += "\n\n" + situation.ExplainRestore(refusal, c.describeRun(err, r)).String()
+		r.refused = true
+	}
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
 	case !refused, timedOut(err), errors.Is(err, context.Canceled):
@@ -104,6 +111,10 @@ func (o options) statusSummary(difference error) string {
 // refusalText returns the message of a *wireshare.Refusal. The summary defaults to the refusal's reason.
 func (c *invocation) refusalText(summary string, err error, r *report) string {
 	refusal, _ := errors.AsType[*wireshare.Refusal](err)
+	return cmp.Or(summary, refusal.Err.Error()) + "\n\n" + situation.Explain(refusal, c.describeRun(err, r)).String()
+}
+
+func (c *invocation) describeRun(err error, r *report) situation.Run {
 	store := c.store.Kind + "=" + c.store.Place
 	run := situation.Run{
 		Spelling: situation.Commands, Deployment: c.deployment, IDFromHost: c.defaultDeployment,
@@ -115,7 +126,7 @@ func (c *invocation) refusalText(summary string, err error, r *report) string {
 	} else if c.readsStdin() {
 		run.Medium = situation.Pipe
 	}
-	return cmp.Or(summary, refusal.Err.Error()) + "\n\n" + situation.Explain(refusal, run).String()
+	return run
 }
 
 func (o options) inAWS() bool { return o.store.Kind != "" && o.store.Kind != stores.File }
@@ -133,6 +144,8 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return fmt.Sprintf("%s is not valid until %s. Check this host's clock.", w.Fingerprint, date)
 	case wireshare.WarnLeftovers:
 		return "Leftover files may hold private keys. Check each before removing it: " + names
+	case wireshare.WarnCopySkipped:
+		return "A copy was not searched: " + w.Other
 	case wireshare.WarnStateDirOfRoot:
 		return names + " belongs to root. If billet runs as the user billet, run:" +
 			w.Command(stateDir)

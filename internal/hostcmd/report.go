@@ -41,6 +41,8 @@ type report struct {
 	StoreCreated bool          `json:"store_created,omitempty"`
 	Inaccessible *inaccessible `json:"inaccessible,omitempty"`
 	keptReport
+	// Sources says where restore found each key pair.
+	Sources []wireshare.Origin `json:"sources,omitempty"`
 
 	// refused means that Error already names the store, and says whether anything was written.
 	refused bool
@@ -152,6 +154,9 @@ func (r *report) printText(w io.Writer) error {
 	if r.Error == "" {
 		fmt.Fprintf(&b, "Outcome:   %s\nThis host: %s\nPublished: %s\n", r.Outcome, r.Local, r.Published)
 		b.WriteString(r.storeLine())
+		for _, source := range r.Sources {
+			fmt.Fprintf(&b, "Key pair:  %s from %s\n", source.Fingerprint, source.Place)
+		}
 	}
 	for _, path := range r.MovedAside {
 		fmt.Fprintln(&b, "Moved aside:", path)

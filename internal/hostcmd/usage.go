@@ -13,6 +13,7 @@ Commands, to run on a billet controller. No command mints an authority.
   adopt     Install deployment-id and the published authority. Never writes the store.
   publish   Publish this host's rotation or retirement, or fill an empty store.
             Never changes the host's authority.
+  restore   Make the store and this host hold the authority that you name.
   status    Compare this host with the store. Writes nothing.
   version   Print the version.
 
@@ -63,6 +64,11 @@ var (
 		help: storeKinds + "\nfile=- reads the document from standard input."}
 	regionFlag = flagSpec{name: "region", value: "REGION",
 		help: "The store's AWS region. Default: from the ARN, the AWS configuration\nor the instance."}
+	kmsKeyFlag = flagSpec{name: "kms-key-id", value: "KEY",
+		help: "The KMS key of the parameter or the secret. An existing secret with a\n" +
+			"different key is refused. Default for a parameter: its current key if\n" +
+			"the role has ssm:DescribeParameters, otherwise it may be alias/aws/ssm.\n" +
+			"Under that key, runner hosts may be able to read the private key."}
 	timeoutFlag = flagSpec{name: "timeout", value: "DURATION",
 		help: "Time limit, such as 30s or 5m. A bare number is seconds. Default: 2m."}
 	jsonFlag = flagSpec{name: "json",
@@ -113,11 +119,7 @@ version that keeps the old document.`,
 			{name: "allow-replacing-published", value: "FINGERPRINT",
 				help: "Consent to overwrite this authority in the store. A direct rotation\n" +
 					"needs no consent."},
-			{name: "kms-key-id", value: "KEY",
-				help: "The KMS key of the parameter or the secret. An existing secret with a\n" +
-					"different key is refused. Default for a parameter: its current key if\n" +
-					"the role has ssm:DescribeParameters, otherwise it may be alias/aws/ssm.\n" +
-					"Under that key, runner hosts may be able to read the private key."},
+			kmsKeyFlag,
 			timeoutFlag, jsonFlag,
 		},
 		exitStatuses: `  0  The store holds this host's authority, whether or not anything changed.
@@ -125,6 +127,36 @@ version that keeps the old document.`,
 		example: `  # After billet ca rotate:
   terraform-provider-billet publish --state-dir /var/lib/billet/server \
     --store secrets_manager=billet/authority --region eu-west-1`,
+	},
+	restore: {
+		description: `Make the store, and then this host, hold the target: the current and the previous
+authority that you name. restore writes only a side that differs, keeps whatever
+it replaces, and never restarts billet. It finds each key pair on this host, in
+the store, in the copies beside them, or in a backup. Without a consent, it says
+what would change, and writes nothing.`,
+		flags: []flagSpec{
+			{name: "deployment", value: "ID", required: true,
+				help: "The deployment ID, from the Terraform configuration."},
+			stateDirFlag,
+			{name: "store", value: "KIND=PLACE", required: true, help: storeKinds},
+			{name: "fingerprint", value: "FINGERPRINT", required: true, help: "The target's current authority."},
+			{name: "previous", value: "FINGERPRINT|none", required: true,
+				help: "The target's previous authority, or none outside an overlap."},
+			{name: "from", value: "PATH|-",
+				help: "A decrypted backup or an earlier version of the store, to search for\n" +
+					"a key pair. - reads the document from standard input."},
+			{name: "allow-replacing-local", value: "FINGERPRINT",
+				help: "Consent to change the host, as the refusal prints it."},
+			{name: "allow-replacing-published", value: "FINGERPRINT",
+				help: "Consent to change the store, as the refusal prints it."},
+			regionFlag, kmsKeyFlag, timeoutFlag, jsonFlag,
+		},
+		exitStatuses: `  0  The store and the host hold the target, whether or not anything changed.
+  1  An error or a refusal.`,
+		example: `  terraform-provider-billet restore --deployment 0123456789abcdef0123456789abcdef \
+    --state-dir /var/lib/billet/server \
+    --store secrets_manager=billet/authority --region eu-west-1 \
+    --fingerprint FINGERPRINT --previous none`,
 	},
 	status: {
 		description: `Compare this host's files with the store, and write nothing. For each side,

@@ -116,7 +116,7 @@ func checkPair(
 		return nil, err
 	}
 	if !priv.PublicKey.Equal(cert.PublicKey) {
-		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch, Repair: RestorePair}
+		return nil, &FileError{Place: place(key), Err: ErrKeyMismatch}
 	}
 	if err := checkAuthority(place(crt), cert, deployment); err != nil {
 		return nil, err
@@ -143,8 +143,7 @@ func addPrevious(info *Info, cert *x509.Certificate, place func(string) string) 
 	info.PreviousFingerprint = fingerprint(cert)
 	if info.PreviousFingerprint == info.Fingerprint {
 		return &FileError{Place: place(PreviousCertificateName), Err: ErrNotAuthority,
-			Detail: "the previous and current authorities have the same key, as after an interrupted rotation",
-			Repair: RestartRotation}
+			Detail: "the previous and current authorities have the same key, as after an interrupted rotation"}
 	}
 	info.PreviousCertificateSHA256 = derSum(cert)
 	info.PreviousNotAfter = cert.NotAfter.UTC()

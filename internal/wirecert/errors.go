@@ -60,7 +60,7 @@ type FileError struct {
 	Place string
 	// Detail says what was found and what to do. It may be empty.
 	Detail string
-	// Repair is the step that mends the file in place, or NoStep if that depends on the other files.
+	// Repair is the step that mends the file in place, or NoStep.
 	Repair Step
 	// Err is the reason: a sentinel error of this package, or the operating system's error.
 	Err error

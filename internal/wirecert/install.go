@@ -33,13 +33,18 @@ func (w *Writer) Install(a *Authority) error {
 			return err
 		}
 	}
+	return w.stageIntoEmpty(a, state.Marker)
+}
+
+// stageIntoEmpty installs a on a host whose ca/ holds no file of an authority.
+func (w *Writer) stageIntoEmpty(a *Authority, keptMarker bool) error {
 	if err := w.stage(a); err != nil {
 		return err
 	}
 	if err := w.clearCADir(); err != nil {
 		return err
 	}
-	return w.finish(a, state.Marker)
+	return w.finish(a, keptMarker)
 }
 
 // Replace moves the host's authority aside and installs a. It returns ErrChanging unless the host's
@@ -63,6 +68,11 @@ func (w *Writer) Replace(a *Authority, replaced string) error {
 	if err := w.Identify(); err != nil {
 		return err
 	}
+	return w.stageAndSwap(a)
+}
+
+// stageAndSwap puts a in the place of ca/, which it keeps under a superseded name.
+func (w *Writer) stageAndSwap(a *Authority) error {
 	if err := w.stage(a); err != nil {
 		return err
 	}
@@ -115,6 +125,10 @@ func (w *Writer) Identify() error {
 	case !state.IDMissing:
 		return nil
 	}
+	return w.writeID()
+}
+
+func (w *Writer) writeID() error {
 	return w.writeNamed(idName, idTemp, []byte(w.deployment+"\n"), keyMode)
 }
 

@@ -50,7 +50,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 			return State{}, s.otherDeployment(markerID(s.id), err)
 		}
 	}
-	state, onDisk := s.State, s.files
+	state := s.State
 	state.IDMissing, state.Misowned = !s.hasID, misowned(stateDir)
 	if marker, ok := s.files[MarkerName]; ok {
 		state.Marker = true
@@ -73,7 +73,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 	}
 	authority, err := CheckFiles(s.files, deployment, place)
 	if cause, ok := errors.AsType[*FileError](err); ok && !errors.Is(err, ErrDeployment) {
-		return State{}, newDamageError(cause, onDisk, deployment)
+		return State{}, newDamageError(cause, s.files)
 	}
 	if err != nil {
 		return State{}, err

@@ -64,10 +64,13 @@ func refuseExpired(o Observation, d Decision, now time.Time) error {
 	if d.Action == ActionHold || side.State != Whole || !expired(side, now) {
 		return nil
 	}
-	_, err := refuse(o, &Refusal{Err: ErrExpired, Detail: fmt.Sprintf(
-		"%s expired on %s, and this host's clock reads %s", side.Info.Fingerprint,
-		side.Info.NotAfter.Format(time.RFC3339), now.UTC().Format(time.RFC3339))})
+	_, err := refuse(o, &Refusal{Err: ErrExpired, Detail: describeExpiry(side.Info, now)})
 	return err
+}
+
+func describeExpiry(info wirecert.Info, now time.Time) string {
+	return fmt.Sprintf("%s expired on %s, and this host's clock reads %s", info.Fingerprint,
+		info.NotAfter.Format(time.RFC3339), now.UTC().Format(time.RFC3339))
 }
 
 // choose is the decision table. It checks the local side before the published side.
@@ -175,12 +178,7 @@ func chooseSame(o Observation, prior string, s Settings, given consents) (Decisi
 	case lp != "" && pp != "" && lp != pp:
 		return refuse(o, &Refusal{Err: ErrPreviousDiffer})
 	case reissued(local, published):
-		// Both certificates have the same fingerprint, so the message tells them apart by date.
-		reissue := o.Reissue()
-		return given.decide(o, &Refusal{Err: ErrReissued, Detail: fmt.Sprintf(
-			"this host's certificate is valid from %s, the published certificate from %s",
-			reissue.Local.Format(time.RFC3339), reissue.Published.Format(time.RFC3339))},
-			eitherCertificate(o, prior, s)...)
+		return chooseCertificate(o, prior, s, given)
 	case lp == pp:
 		return Decision{Action: ActionHold, Fingerprint: local.Fingerprint}, nil
 	case lp == "":
@@ -197,6 +195,16 @@ func chooseSame(o Observation, prior string, s Settings, given consents) (Decisi
 	// This host has a previous authority, and the published copy has none.
 	return given.decide(o, &Refusal{Err: ErrRetiredElsewhere},
 		step{AllowReplacingLocal, lp, adoption(o)})
+}
+
+// chooseCertificate decides between two certificates of one key. Both have the same fingerprint, so the
+// refusal tells them apart by date.
+func chooseCertificate(o Observation, prior string, s Settings, given consents) (Decision, error) {
+	reissue := o.Reissue()
+	return given.decide(o, &Refusal{Err: ErrReissued, Detail: fmt.Sprintf(
+		"this host's certificate is valid from %s, the published certificate from %s",
+		reissue.Local.Format(time.RFC3339), reissue.Published.Format(time.RFC3339))},
+		eitherCertificate(o, prior, s)...)
 }
 
 // chooseDifferent decides when the sides have different keys. Every replacement needs consent,

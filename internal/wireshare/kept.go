@@ -8,8 +8,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
-// GetReplacedBack has the steps that undo a replacement.
-const GetReplacedBack advice.Section = "ca-repair.md#get-a-replaced-authority-back"
+// Repair is the one repair of the authority, which also undoes a replacement.
+const Repair advice.Section = "ca-repair.md#repair-the-authority"
 
 // WhenToDeleteCopy follows the path of a file store's copy, because nothing else deletes the copy.
 const WhenToDeleteCopy = "Delete the copy once every node connects and you need no undo."

@@ -79,6 +79,15 @@ func (s Side) Err() error {
 	return errors.New(s.Reason)
 }
 
+// Fingerprints lists the side's authorities, the current authority first. For a damaged host, it lists
+// the fingerprints that are still legible.
+func (s Side) Fingerprints() []string {
+	if s.Damage != nil {
+		return slices.Compact(slices.Concat(s.Damage.Current, s.Damage.Previous))
+	}
+	return Target{s.Info.Fingerprint, s.Info.PreviousFingerprint}.Fingerprints()
+}
+
 // Observation is the state of the host and the store at one read. It holds no secrets and can be
 // stored as JSON, so that apply can repeat the plan's decision from the same input.
 type Observation struct {
@@ -181,7 +190,7 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 		return storeContent{side: Side{State: Absent}, version: version}
 	}
 	if errors.Is(err, ErrNotText) || errors.Is(err, ErrDocument) {
-		return storeContent{side: invalidSide(ctx, store, nil, err)}
+		return storeContent{side: invalidSide(ctx, store, nil, err), version: version}
 	}
 	if err != nil {
 		return storeContent{side: UnreadableSide(err)}

@@ -33,7 +33,7 @@ type Version string
 // a state that its caller has not read.
 type Store interface {
 	// ReadAuthority returns the published document and its version, or ErrNoAuthority and the zero
-	// Version.
+	// Version. ErrNotText and ErrDocument come with the version, so that the value can be replaced.
 	ReadAuthority(ctx context.Context) ([]byte, Version, error)
 	// SwapAuthority publishes body only if the store is still at the version read; the zero Version
 	// requires an empty store. Otherwise the error wraps ErrChanged. SwapAuthority returns nil only

@@ -14,9 +14,9 @@ import (
 // maxRounds bounds how often a transfer decides again after losing a race for the store.
 const maxRounds = 3
 
-// transfer is one call of Publish or Adopt.
+// transfer is one call of Publish, Adopt or Restore.
 type transfer struct {
-	// direction is ActionPublish or ActionAdopt.
+	// direction is ActionPublish or ActionAdopt. Restore has neither a direction nor a request.
 	direction            Action
 	store                Store
 	stateDir, deployment string
@@ -58,7 +58,12 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 			return write(ctx, snapshot{Observation: observed}, d)
 		}
 	}
-	result, err := t.withLock(ctx, func() (Result, error) { return t.converge(ctx, write) })
+	return t.locked(ctx, func() (Result, error) { return t.converge(ctx, write) })
+}
+
+// locked calls do under the host's lock, and adds every write to the result and the error.
+func (t *transfer) locked(ctx context.Context, do func() (Result, error)) (Result, error) {
+	result, err := t.withLock(ctx, do)
 	if t.stateDir != "" && (result.Outcome == OutcomeMinted || result.Outcome == OutcomeAdopted) {
 		result.Installed = result.Fingerprint
 	}

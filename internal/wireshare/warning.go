@@ -59,6 +59,8 @@ const (
 	// WarnStateDirOfRoot: an authority was installed in the state directory Names[0], which root
 	// owns. A service that runs as a different user cannot read it.
 	WarnStateDirOfRoot WarningKind = "state_dir_of_root"
+	// WarnCopySkipped: Restore could not search a copy. Other is the reason, which names the copy.
+	WarnCopySkipped WarningKind = "copy_skipped"
 	// WarnStoreExposed: users other than its owner can access the store's file, Names[0].
 	WarnStoreExposed WarningKind = "store_exposed"
 )
@@ -224,7 +226,7 @@ func ownerWarnings(stateDir string, created bool, outcome Outcome) []Warning {
 	if created {
 		return []Warning{{Kind: WarnStateDirCreated, Names: []string{stateDir}}}
 	}
-	installed := outcome == OutcomeMinted || outcome == OutcomeAdopted
+	installed := outcome == OutcomeMinted || outcome == OutcomeAdopted || outcome == OutcomeRestored
 	if uid, _, err := safefile.Owner(stateDir); !installed || err != nil || uid != 0 ||
 		os.Geteuid() != 0 {
 		return nil

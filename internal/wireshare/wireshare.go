@@ -4,6 +4,7 @@
 // Publish and Adopt each take the host's lock, observe both sides, decide and write. Decide is their
 // decision table: no authority in use is replaced without a consent that names its fingerprint.
 // Adopt never writes to the store, so a caller that may have to write there calls Publish.
+// Restore, in restore.go, is the repair: the operator names the authority, and both sides follow.
 //
 // An empty state directory path selects store-only mode, in which no host is locked, read or written.
 package wireshare
@@ -83,6 +84,8 @@ const (
 	OutcomeAdopted Outcome = "adopted"
 	// OutcomeAlreadyHeld means that both sides held the authority. At most deployment-id was written.
 	OutcomeAlreadyHeld Outcome = "already_held"
+	// OutcomeRestored means that Restore wrote the store, the host or both.
+	OutcomeRestored Outcome = "restored"
 	// OutcomeNothingPublished means that the store was read and holds nothing to adopt.
 	OutcomeNothingPublished Outcome = "nothing_published"
 )
@@ -108,6 +111,8 @@ type Result struct {
 	MovedAside []string
 	// Kept is set if the call took an authority out of the store, or may have.
 	Kept Kept
+	// Origins says where Restore found each key pair of its target.
+	Origins []Origin
 }
 
 // HalfMinted is a failure after which the store holds, or may hold, a new authority that is not on

@@ -11,7 +11,7 @@ import (
 )
 
 func (t *transfer) publishLocal(ctx context.Context, found snapshot) (Result, error) {
-	if err := t.writeStore(ctx, &found, found.local); err != nil {
+	if err := t.writeStore(ctx, &found, found.local, keepIfDropped); err != nil {
 		return Result{}, err
 	}
 	return t.resultAfterWrite(found, OutcomePublished)
@@ -46,7 +46,7 @@ func (t *transfer) mint(ctx context.Context, found snapshot) (Result, error) {
 	if err := t.writeHost(ctx, (*wirecert.Writer).Identify); err != nil {
 		return Result{}, err
 	}
-	if err := t.writeStore(ctx, &found, authority); err != nil {
+	if err := t.writeStore(ctx, &found, authority, keepIfDropped); err != nil {
 		if t.stateDir != "" && mayBePublished(err) {
 			err = &HalfMinted{err}
 		}
@@ -63,9 +63,17 @@ func (t *transfer) mint(ctx context.Context, found snapshot) (Result, error) {
 	return result, nil
 }
 
+// keeping says when a write keeps the document that it replaces.
+type keeping int
+
+const (
+	keepIfDropped keeping = iota
+	keepAlways
+)
+
 // writeStore replaces what was read from the store, and updates found. SwapAuthority confirms the
 // write itself, so nothing is read back here.
-func (t *transfer) writeStore(ctx context.Context, found *snapshot, a *wirecert.Authority) error {
+func (t *transfer) writeStore(ctx context.Context, found *snapshot, a *wirecert.Authority, keep keeping) error {
 	publishedAt := t.now().UTC().Truncate(time.Second) // as precise as the document
 	body, err := EncodeDocument(a, t.deployment, publishedAt)
 	if err != nil {
@@ -74,7 +82,8 @@ func (t *transfer) writeStore(ctx context.Context, found *snapshot, a *wirecert.
 	if err := safefile.StepOf(ctx).Before("put"); err != nil {
 		return err
 	}
-	if dropped := droppedBy(a.Info(), found.stored.side.Info); dropped != (Dropped{}) {
+	dropped := droppedBy(a.Info(), found.stored.side.Info)
+	if dropped != (Dropped{}) || keep == keepAlways && found.stored.version != "" {
 		t.kept, err = swapKeeping(ctx, t.store, body, found.stored.version, dropped, publishedAt)
 	} else {
 		err = swap(ctx, t.store, body, found.stored.version)

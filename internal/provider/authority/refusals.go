@@ -3,6 +3,7 @@ package authority
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
@@ -36,7 +37,7 @@ func describeRun(planned, state model) situation.Run {
 	// The import of an unpublished rotation accepts the host's previous authority.
 	previous := state.appliedPrevious
 	if previous != nil && run.Expected != "" && *previous != run.Expected {
-		run.ExpectedPrevious = *previous
+		run.ExpectedPrevious = cmp.Or(*previous, state.previousInBundle())
 	}
 	if store.kind != inFile && store.locationKnown {
 		run.Medium, run.StoreName = situation.AWS, now.String()
@@ -55,6 +56,17 @@ func describeRun(planned, state model) situation.Run {
 		run.History = situation.Confirmed
 	}
 	return run
+}
+
+// previousInBundle returns the fingerprint of the trust bundle's previous authority, or "". An earlier
+// release recorded a restored overlap only in the bundle.
+func (m *model) previousInBundle() string {
+	previous := strings.TrimPrefix(m.TrustBundlePEM.ValueString(), m.CertificatePEM.ValueString())
+	fingerprint, _ := wirecert.CertificateFingerprint([]byte(previous)) // "" without a certificate
+	if fingerprint == attrs.Fingerprint(m.Fingerprint) {                // the refresh has seen a rotation
+		return ""
+	}
+	return fingerprint
 }
 
 var planWithRefresh = advice.Option{Text: "Plan without -refresh=false or -minimal-refresh."}

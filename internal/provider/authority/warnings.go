@@ -108,13 +108,13 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
 			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still "+
-			"uses the predecessor: %s", w.Fingerprint, w.Other, situation.RetiredEarly)
+			"uses the predecessor: %s", w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnPreviousBack:
 		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
 			"predecessor %s again. Applying puts the predecessor back in trust_bundle_pem, and a "+
 			"controller that adopts trusts the predecessor again. If its key has leaked, neither is "+
 			"safe. Unless you brought the predecessor back on purpose, repair the store: %s",
-			w.Fingerprint, w.Other, situation.FollowRotation)
+			w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnMint:
 		if !m.storeOnly() {
 			detail = "in " + dir + " or "
@@ -155,7 +155,7 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
 			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin +
-				" Otherwise: " + situation.Resolve.String()
+				" Otherwise: " + situation.Repair.String()
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
@@ -405,7 +405,7 @@ func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
 			{Label: "Dropped", Value: kept.Dropped.Previous},
 			{Label: "Kept as", Value: kept.Place()},
 		},
-		More: "To undo the replacement", Section: wireshare.GetReplacedBack,
+		More: "To undo the replacement", Section: wireshare.Repair,
 	}
 	if kept.Dropped.Current == "" {
 		summary = "Previous authority was kept"

@@ -102,7 +102,7 @@ func Diagnostic(err error) diag.Diagnostic {
 			Second: advice.Option{Text: "Otherwise apply again to remove the old resource from state."},
 			Section: map[claims.Kind]advice.Section{
 				claims.GossipKey: "key-repair.md#if-someone-overwrote-the-key",
-				claims.Authority: "ca-repair.md#resolve-a-refusal",
+				claims.Authority: "ca-repair.md#repair-the-authority",
 			}[e.Old.Kind],
 		})
 	}

@@ -90,6 +90,23 @@ func (s *Store) Copies(ctx context.Context) ([]string, error) {
 	return await(ctx, s.path, func() ([]string, error) { return s.siblings(s.isCopy) })
 }
 
+// ReadCopy implements wireshare.CopyReader, with the same checks as a read of the store.
+func (s *Store) ReadCopy(ctx context.Context, path string) ([]byte, error) {
+	body, _, err := New(path).WithRedactor(s.redactor).ReadAuthority(ctx)
+	return body, err
+}
+
+// Modified implements wireshare.CopyReader.
+func (s *Store) Modified(ctx context.Context) (time.Time, error) {
+	return await(ctx, s.path, func() (time.Time, error) {
+		info, err := os.Lstat(s.path)
+		if err != nil {
+			return time.Time{}, err
+		}
+		return info.ModTime(), nil
+	})
+}
+
 func (s *Store) isCopy(name string) bool {
 	stamp, prefixed := strings.CutPrefix(name, filepath.Base(s.path)+copyInfix)
 	_, err := time.Parse(copyTime, stamp)

@@ -44,7 +44,7 @@ type Store struct {
 }
 
 var (
-	_ wireshare.CopyKeeper       = (*Store)(nil)
+	_ wireshare.CopyReader       = (*Store)(nil)
 	_ wireshare.Deleter          = (*Store)(nil)
 	_ wireshare.LeftoverReporter = (*Store)(nil)
 )

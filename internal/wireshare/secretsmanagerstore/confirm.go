@@ -34,7 +34,7 @@ func (p *publication) confirm(ctx context.Context) error {
 		switch {
 		case isNotFound(err):
 			return errors.New("reads do not return the secret yet"), nil
-		case err != nil:
+		case err != nil && version == "": // a binary value has a version, and may be the replaced value
 			return nil, awscall.Unconfirmed(written, err)
 		case version == p.version:
 			return nil, nil

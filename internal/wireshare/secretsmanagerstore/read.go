@@ -29,7 +29,7 @@ func (s *Store) ReadAuthority(ctx context.Context) ([]byte, wireshare.Version, e
 			return body, wireshare.Version(version), nil
 		}
 		if !explainable(err) {
-			return nil, "", err
+			return nil, wireshare.Version(version), err
 		}
 		found, describeErr := s.describe(ctx)
 		switch {
@@ -77,7 +77,7 @@ func (s *Store) value(ctx context.Context) (body []byte, version string, err err
 	s.owner.Store(AccountOf(aws.ToString(output.ARN)))
 	switch {
 	case output.SecretString == nil:
-		return nil, "", &BinaryError{Subject: s.site.Subject}
+		return nil, aws.ToString(output.VersionId), &BinaryError{Subject: s.site.Subject}
 	case aws.ToString(output.VersionId) == "":
 		return nil, "", fmt.Errorf("GetSecretValue on %s: the response has no version id",
 			s.site.Subject)

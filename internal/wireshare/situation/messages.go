@@ -3,7 +3,6 @@ package situation
 import (
 	"cmp"
 	"errors"
-	"path/filepath"
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
@@ -23,6 +22,7 @@ func Explain(refusal *wireshare.Refusal, run Run) advice.Message {
 const (
 	checkNode       = "To check the nodes, and for other cases"
 	checkNodeOrUndo = "To check the nodes, or to undo the rotation"
+	runRestore      = "run the command restore on each controller, which keeps whatever it replaces."
 )
 
 func (i incident) message(situation Situation) advice.Message {
@@ -36,7 +36,7 @@ func (i incident) message(situation Situation) advice.Message {
 		useHosts       = i.nodesUse(known.host, hostsAuthority)
 		usePublished   = i.nodesUse(known.store, publishedAuthority)
 		useExpected    = i.nodesUse(known.expected, i.run.expectedAuthority)
-		onHolder       = "run on a controller that holds " + known.expected.pick(i.run.toPublish) + ":"
+		onHolder       = "run on " + known.expected.pick(i.run.publisher) + ":"
 	)
 	//exhaustive:enforce
 	switch situation {
@@ -46,7 +46,7 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   say("If this is the wrong host or " + dir + ", correct it."),
 			Second: step("Otherwise this host missed a rotation, was restored, or minted its own authority. "+
 				"Check the nodes that connect to this host. If "+usePublished+", "+use, keepStore),
-			More: "The replaced files are kept. " + checkNode, Section: Resolve,
+			More: "The replaced files are kept. " + checkNode, Section: Repair,
 		}
 	case StoreDiffers:
 		return advice.Message{
@@ -54,28 +54,28 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   say("Check " + store + "."),
 			Second: say("If the store is right, either someone overwrote the store, or this host and " +
 				"--fingerprint missed a rotation. A node's certificate shows which authority to keep."),
-			Section: Resolve,
+			Section: Repair,
 		}
 	case StoreOverwritten:
 		return advice.Message{
 			Finding: "Someone overwrote the store, or one side missed a rotation. " + written + checkStore,
 			First:   step("If "+useHosts+", "+use, keepHost),
 			Second:  step("If "+usePublished+", "+use, keepStore),
-			More:    checkNode, Section: Resolve,
+			More:    checkNode, Section: Repair,
 		}
 	case AcceptedReplaced:
 		return advice.Message{
 			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + checkStore,
 			First:   step("If "+useExpected+", "+onHolder, i.publishExpected()),
 			Second:  step("If "+usePublished+", "+use, keepStore),
-			More:    checkNode, Section: Resolve,
+			More:    checkNode, Section: Repair,
 		}
 	case OtherStore:
 		return advice.Message{
 			Finding: "This run names a different store than the last apply, and that store holds a different " +
 				"authority. " + written,
 			First: say("Check the workspace, the variables, and " + store + "."),
-			More:  "If you are moving to this store", Section: Resolve,
+			More:  "If you are moving to this store", Section: Repair,
 		}
 	case Undecided:
 		return advice.Message{
@@ -83,7 +83,7 @@ func (i incident) message(situation Situation) advice.Message {
 			First:   say("Check the host and " + dir + ", then " + store + "."),
 			Second: say("If they are right, this host missed a rotation, was restored or minted its own " +
 				"authority, or someone overwrote the store."),
-			Section: Resolve,
+			Section: Repair,
 		}
 	case FingerprintDiffers:
 		return advice.Message{
@@ -92,14 +92,14 @@ func (i incident) message(situation Situation) advice.Message {
 				"or an undo. Then check " + store + "."),
 			Second: say("If any node has a certificate from the expected authority, that authority was " +
 				"overwritten or rolled back."),
-			More: checkNode, Section: Resolve,
+			More: checkNode, Section: Repair,
 		}
 	case Contradiction:
 		return advice.Message{
 			Finding: "The consents allow replacing both this host's authority and the published authority. " + written,
 			First: say("Remove allow_replacing_local, allow_replacing_published and publish_rotations, and plan " +
 				"again. That plan says when each setting is right."),
-			Section: Resolve,
+			Section: Repair,
 		}
 
 	case StoreRolledBack:
@@ -107,69 +107,66 @@ func (i incident) message(situation Situation) advice.Message {
 			Finding: "The store is back at the authority from before the accepted rotation. " + written + checkStore,
 			First:   step("Unless you are undoing the rotation, "+onHolder, i.publishOverlap()),
 			Second:  step("If you are undoing the rotation, and "+usePublished+", "+use, keepStore),
-			More:    checkNode, Section: rolledBack,
+			More:    checkNode, Section: Repair,
 		}
 	case HostAhead:
 		return advice.Message{
 			Finding: "This host's rotation is not in the store. " + i.blocker() + written + i.lag(),
 			First:   step("Unless you are undoing the rotation, "+use, keepHost),
 			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
-			Section: FollowRotation,
+			Section: Repair,
 		}
 	case HostAheadAndRetired:
 		return advice.Message{
 			Finding: "This host has rotated, and has retired an authority that the store still holds. " + written +
 				i.lag(),
 			First: step("Only if no node still uses the retired authority, "+use, keepHost),
-			More:  checkNodeOrUndo, Section: FollowRotation,
+			More:  checkNodeOrUndo, Section: Repair,
 		}
 	case StoreAhead:
 		return advice.Message{
 			Finding: "The store holds a rotation that was missed here. " + written,
 			First:   step("Unless you are undoing the rotation, "+use, keepStore),
-			Section: FollowRotation,
+			Section: Repair,
 		}
 	case StoreAheadAndRetired:
 		return advice.Message{
 			Finding: "The store holds a rotation and a retirement that were missed here. " + written,
 			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
-			More:    checkNodeOrUndo, Section: FollowRotation,
+			More:    checkNodeOrUndo, Section: Repair,
 		}
 	case FingerprintBehind:
 		return advice.Message{
 			Finding: "The published authority is the successor of the expected authority. " + written,
 			First: step("Unless you are undoing the rotation, repeat the command with this value instead:",
 				"--fingerprint "+i.Published),
-			Section: FollowRotation,
+			Section: Repair,
 		}
 	case FingerprintRetired:
 		return advice.Message{
 			Finding: "The expected authority is retired, and the store holds only its successor. " + written,
 			First: step("Only if no node still uses the retired authority, repeat the command with this value "+
 				"instead:", "--fingerprint "+i.Published),
-			More: checkNodeOrUndo, Section: FollowRotation,
+			More: checkNodeOrUndo, Section: Repair,
 		}
 	case PipeBehind:
 		return advice.Message{
 			Finding: "The piped document may be older than this host's files. " + written,
 			First: say("If the document is out of date, leave this host as it is. To check the store too, " +
 				"run status with the store itself in --store."),
-			Section: FollowRotation,
+			Section: Repair,
 		}
 	case RetirementUnpublished:
 		return advice.Message{
 			Finding: written + i.lag(),
 			First:   step("Only if no node still uses the retired authority, "+use, keepHost),
-			Second: say("If that authority was retired too early, and has not leaked, stop billet, move ca/ aside, " +
-				i.run.adopt + ", and start billet. Then reissue each node certificate that was issued after " +
-				"the retirement."),
-			More: checkNode, Section: RetiredEarly,
+			More:    "If that authority was retired too early, or to check the nodes", Section: Repair,
 		}
 	case RetirementMissed:
 		return advice.Message{
 			Finding: "This host missed the retirement of its previous authority. " + written,
 			First:   step("Only if no node still uses the retired authority, "+use, keepStore),
-			More:    checkNode, Section: RetiredEarly,
+			More:    checkNode, Section: Repair,
 		}
 	case RetiredIsBack:
 		return advice.Message{
@@ -178,14 +175,13 @@ func (i incident) message(situation Situation) advice.Message {
 			First: say("If a different host has retired that authority, and no node still uses it, publish from " +
 				"that host."),
 			Second: step("Otherwise, if the retired authority has not leaked, "+use, keepStore),
-			More:   checkNode, Section: RetiredEarly,
+			More:   checkNode, Section: Repair,
 		}
 	case PreviousDiffer:
 		return advice.Message{
 			Finding: "No consent chooses between two previous authorities. " + written,
-			First: say("Finish the rotation on the host whose previous authority the nodes trust. On the other " +
-				"host, then stop billet, move ca/ aside, and " + i.run.adopt + "."),
-			Section: FollowRotation,
+			First:   say("Find out which previous authority the nodes use. Then " + runRestore),
+			Section: Repair,
 		}
 	case Reissued:
 		first := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
@@ -270,29 +266,19 @@ func (i incident) message(situation Situation) advice.Message {
 			Second:  say("If the last store and every controller have lost the authority, restore a backup."),
 			Section: restoreBackup,
 		}
-	case InstallationUnfinished:
-		staging := cmp.Or(i.host.Staging, wirecert.StagingName)
-		return advice.Message{
-			Finding: "An unfinished installation may hold the only copy. " + written + " Do not delete " + staging + ".",
-			// With -T, mv does not move the staging directory into an existing ca/.
-			First: step("If ca.key and ca.crt in that directory are complete (during a rotation, also "+
-				"ca-previous.key and ca-previous.crt), run:",
-				paste.Command("mv", "-T", staging, filepath.Join(filepath.Dir(staging), "ca"))),
-			Section: damagedHost,
-		}
 	case HostEmpty:
 		return advice.Message{
 			Finding: written,
 			First:   say("Check --state-dir, and that this is the right host with its disk mounted."),
 			Second:  say("If this controller is new, or has lost its files, run adopt."),
-			Section: damagedHost,
+			Section: Repair,
 		}
 	case HostEmptyInOverlap:
 		return advice.Message{
 			Finding: written + " Check --state-dir, and that this is the right host with its disk mounted.",
 			First: say("If this controller is new, or has lost its files, run adopt, unless a different " +
 				"controller has retired the store's previous authority."),
-			More: "If that authority was retired, above all after a leak", Section: retiredIsBack,
+			More: "If that authority was retired, above all after a leak", Section: Repair,
 		}
 
 	case WrongID:
@@ -350,43 +336,22 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: reclaimStore,
 		}
 
-	case DamagedWithCopy:
+	case HostDamaged:
 		return advice.Message{
-			Finding: i.cause() + "The store holds a whole copy of this host's authority. " + written,
-			First:   say("To repair the host, " + i.adoptAgain()),
-			Section: damagedHost,
+			Finding: i.damage() + "Delete nothing, because these files may hold the only copy of a key. " + written,
+			First:   say("Find out which authorities the nodes use. Then " + runRestore),
+			Section: Repair,
 		}
-	case DamagedAfterRetirement:
+	case KeyNeedsConversion:
 		return advice.Message{
-			Finding: i.cause() + "This host lacks the store's previous authority. " + written,
-			First: say("If that authority has not leaked, " + i.adoptAgain() + " If that authority was " +
-				"retired, retire it again."),
-			Section: damagedHost,
-		}
-	case DamagedBeforeRetirement:
-		return advice.Message{
-			Finding: i.cause() + "The store holds this host's current authority, but not its previous authority. " +
-				written,
-			First: say("If no node still uses that authority, " + i.adoptAgain()),
-			More:  checkNode, Section: damagedHost,
-		}
-	case DamagedBeforeRotation:
-		return advice.Message{
-			Finding: i.cause() + "This host also missed a rotation that is in the store. " + written,
-			First:   say("Unless you are undoing the rotation, " + i.adoptAgain()),
-			Section: damagedHost,
-		}
-	case DamagedWithoutCopy:
-		return advice.Message{
-			Finding: i.cause() + "This host may hold a key that the store lacks. " + written,
-			First:   i.repairInPlace(),
-			More:    "Without a backup, and for other cases", Section: damagedHost,
+			Finding: i.cause() + written, First: say("Save a copy of ca/ before you convert the key."),
+			Section: damagedFile,
 		}
 	case OwnCA:
 		return advice.Message{
 			Finding: i.cause() + "billet works only with an authority that billet or this provider has minted. " + written,
 			First:   say("Check " + dir + ". If the directory is right, move ca/ out of the directory, and try again."),
-			Section: "ca-repair.md#if-a-read-or-write-fails",
+			Section: failedAccess,
 		}
 	case StoreDamaged:
 		return advice.Message{
@@ -482,29 +447,10 @@ func (i incident) blocker() string {
 	return "Publishing needs a consent: " + i.Detail + ". "
 }
 
-// adoptAgain writes a missing marker, because billet mints on a host that has neither ca/ nor the marker.
-// The move comes first, because a marker beside half of an adoption looks like a retirement.
-func (i incident) adoptAgain() string {
-	if i.host.Damage.NoMarker {
-		return "stop billet, move ca/ aside, write the deployment ID into authority-created, " + i.run.adopt +
-			", and start billet."
+// damage describes a damaged host, or an installation that did not finish.
+func (i incident) damage() string {
+	if i.host.Damage != nil {
+		return i.cause()
 	}
-	return "stop billet, move ca/ aside, " + i.run.adopt + ", and start billet."
-}
-
-// repairInPlace begins with a copy, because the damaged directory may hold the only copy of a key.
-func (i incident) repairInPlace() advice.Option {
-	switch i.host.Damage.Repair {
-	case wirecert.RestoreMarker:
-		return say("If the authority belongs here, write the deployment ID into authority-created.")
-	case wirecert.ConvertKey:
-		return say("Save a copy of ca/ before you convert the key.")
-	case wirecert.RestartRotation:
-		return say("Save a copy of ca/. Then move ca-previous.key and ca-previous.crt aside, and rotate again.")
-	case wirecert.RestorePair, wirecert.RemoveOwnCA:
-		return say("Save a copy of ca/. Then restore the key and its certificate from the same backup or controller.")
-	default:
-		return say("Save a copy of ca/. Then restore only the damaged file, from a backup or controller with the " +
-			"same authority.")
-	}
+	return "The store is empty, and an installation did not finish in " + cmp.Or(i.host.Staging, wirecert.StagingName) + ". "
 }

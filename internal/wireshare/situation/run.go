@@ -62,31 +62,35 @@ func (r Run) isStateStore() bool { return r.History == SameName || r.History == 
 // Spelling holds the words in which Terraform and the host commands differ.
 type Spelling struct {
 	id, dir, expected string
-	// expectedAuthority is for a condition. toPublish is what the publishing controller must hold.
-	expectedAuthority, toPublish phrase
+	// expectedAuthority is for a condition. publisher is the controller from which to publish.
+	expectedAuthority, publisher phrase
 	// stores names the inputs that select a store, by Medium.
 	stores [3]string
-	// use introduces a consent, and adopt is the action that installs the published authority.
-	use, adopt string
+	// use introduces a consent.
+	use string
 	// destroy is the hint for a run that has nothing left to delete.
 	destroy string
 }
+
+// latestController is not any controller with both authorities, because after a retirement only a stale
+// standby has both.
+const latestController = "the controller at the latest stage that holds every node's signer"
 
 // The two spellings. The Ansible collection looks for the flags' names, to name its own variables.
 var (
 	Terraform = Spelling{id: "the deployment ID", dir: "state_dir", expected: "Accepted",
 		expectedAuthority: phrase{"the accepted authority", "either accepted authority"},
-		toPublish:         phrase{"it", "both accepted authorities"},
+		publisher:         phrase{"a controller that holds it", latestController},
 		stores:            [3]string{File: "the store's path", AWS: "the store's name, region and account"},
-		use:               "set:", adopt: "apply (which may ask for a consent)",
-		destroy: "To finish a destroy, add -refresh=false."}
+		use:               "set:",
+		destroy:           "To finish a destroy, add -refresh=false."}
 	Commands = Spelling{id: "--deployment", dir: "--state-dir", expected: "Expected",
 		// --fingerprint does not say whether the overlap has ended.
 		expectedAuthority: phrase{steady: "the expected authority (or its predecessor)"},
-		toPublish:         phrase{steady: "every node's signer"},
+		publisher:         phrase{steady: latestController},
 		stores: [3]string{File: "--store", AWS: "--store, --region and the AWS account",
 			Pipe: "the piped document, which may be an old backup"},
-		use: "run with your other flags:", adopt: "run adopt"}
+		use: "run with your other flags:"}
 )
 
 // Facts returns the rows that name the inputs.
@@ -193,8 +197,8 @@ func (i incident) publishReplacing(published string) string {
 	if i.run.Expected == "" {
 		return ""
 	}
-	// billet does not run on Windows. The placeholder's directory does not exist, so a command that is
-	// pasted unchanged writes nothing.
+	// Print a placeholder if the run has no Linux path, because billet does not run on Windows. The store's
+	// placeholder is in no existing directory, so a command that is pasted unchanged writes nothing.
 	dir, store := i.run.StateDir, i.run.Store
 	if dir == "" || pathname.IsWindows(dir) {
 		dir = wireshare.DefaultStateDir

@@ -13,19 +13,17 @@ import (
 
 // The sections of the manual that finish a repair.
 const (
-	Resolve         advice.Section = "ca-repair.md#resolve-a-refusal"
+	Repair                         = wireshare.Repair
+	findKey         advice.Section = "ca-repair.md#find-a-missing-key"
+	twoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
+	damagedFile     advice.Section = "ca-repair.md#restore-the-damaged-file"
 	PlanAgain       advice.Section = "ca-repair.md#plan-again"
 	Destroy         advice.Section = "ca-repair.md#if-the-run-was-a-destroy"
-	FollowRotation  advice.Section = "ca-repair.md#follow-a-rotation"
-	rolledBack      advice.Section = "ca-repair.md#the-store-was-rolled-back"
-	retiredIsBack   advice.Section = "ca-repair.md#if-a-retired-authority-is-back-in-the-store"
-	twoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
-	RetiredEarly    advice.Section = "ca-repair.md#an-authority-was-retired-too-early"
 	lostStore       advice.Section = "ca-repair.md#a-lost-store"
 	deletedSecret   advice.Section = "ca-repair.md#a-deleted-secret"
 	otherDeployment advice.Section = "ca-repair.md#if-the-deployment-ids-differ"
-	damagedHost     advice.Section = "ca-repair.md#repair-a-damaged-host"
 	StartOver       advice.Section = "ca-repair.md#start-over"
+	failedAccess    advice.Section = "ca-repair.md#if-a-read-or-write-fails"
 	restoreBackup   advice.Section = "backup.md#restore-the-authority"
 	damagedStore    advice.Section = "stores.md#restore-a-damaged-store"
 	reclaimStore    advice.Section = "stores.md#if-another-deployment-has-overwritten-the-store"
@@ -60,7 +58,7 @@ func SectionOf(err error) advice.Section {
 	case is(wirecert.ErrFixedMode):
 		return "stores.md#file"
 	case errors.As(err, new(*wirecert.DamageError)):
-		return damagedHost
+		return Repair
 	case is(wirecert.ErrDeployment):
 		return otherDeployment
 	case is(wireshare.ErrDocument, wireshare.ErrNotText):
@@ -70,7 +68,7 @@ func SectionOf(err error) advice.Section {
 	case is(wireshare.ErrStoreNotFound):
 		return lostStore
 	case is(wireshare.ErrOverwritten, wireshare.ErrConsent):
-		return Resolve
+		return Repair
 	case is(wireshare.ErrChanged, wireshare.ErrPublishUnknown, wireshare.ErrNotConfirmed):
 		return PlanAgain
 	case awscall.KeyStateOf(err) == awscall.KeyPendingDeletion, awscall.KeyStateOf(err) == awscall.KeyDisabled,
@@ -79,6 +77,6 @@ func SectionOf(err error) advice.Section {
 	case errors.As(err, new(*awssettings.KeyError)):
 		return "stores.md#change-the-kms-key"
 	default:
-		return "ca-repair.md#if-a-read-or-write-fails"
+		return failedAccess
 	}
 }

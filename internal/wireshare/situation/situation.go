@@ -56,7 +56,6 @@ const (
 	Overtaken
 	BothLost
 	BothLostInNewStore
-	InstallationUnfinished
 	HostEmpty
 	HostEmptyInOverlap
 
@@ -70,11 +69,8 @@ const (
 	OverwrittenByOtherDeployment
 
 	// Damaged files.
-	DamagedWithCopy
-	DamagedAfterRetirement
-	DamagedBeforeRetirement
-	DamagedBeforeRotation
-	DamagedWithoutCopy
+	HostDamaged
+	KeyNeedsConversion
 	OwnCA
 	StoreDamaged
 	StoreInvalid
@@ -247,7 +243,7 @@ func (i incident) ofEmpty() Situation {
 	case i.host.State == wireshare.Whole:
 		return i.ofOnlyOnHost()
 	case i.host.Interrupted:
-		return InstallationUnfinished
+		return HostDamaged
 	case missing && !slices.Contains([]string{"", i.run.Expected}, i.Observed.Earlier.Fingerprint):
 		return Overtaken // a standby that missed the rotation could publish the accepted authority
 	case missing && i.run.History == Changed:
@@ -311,30 +307,14 @@ func (i incident) ofUnreadable() Situation {
 	}
 }
 
-// ofDamage compares the store with the files that can still be parsed. Adopting repairs every kind of
-// damage, unless the host holds an authority that the store lacks.
 func (i incident) ofDamage() Situation {
-	current, previous := i.host.Damage.Current, i.host.Damage.Previous
-	unpublished := func(fingerprint string) bool {
-		return fingerprint != i.Published && fingerprint != i.PublishedPrevious
-	}
-	missedRotation := slices.Contains(current, i.PublishedPrevious)
-	switch lacksPrevious := slices.ContainsFunc(previous, unpublished); {
-	case i.host.Damage.Repair == wirecert.RemoveOwnCA && !slices.ContainsFunc(current, i.holdings().knows):
+	switch damage := i.host.Damage; {
+	case damage.Repair == wirecert.RemoveOwnCA && !slices.ContainsFunc(damage.Current, i.holdings().knows):
 		return OwnCA
-	case i.store.State != wireshare.Whole, slices.ContainsFunc(current, unpublished):
-		return DamagedWithoutCopy
-	case missedRotation && !lacksPrevious:
-		return DamagedBeforeRotation
-	case missedRotation, lacksPrevious && len(current) > 0 && i.PublishedPrevious == "":
-		return DamagedBeforeRetirement
-	// Without a current file, only a shared previous authority shows that the host had the published rotation.
-	case lacksPrevious, len(current) == 0 && !slices.Contains(previous, i.PublishedPrevious):
-		return DamagedWithoutCopy
-	case len(previous) == 0 && i.PublishedPrevious != "":
-		return DamagedAfterRetirement
+	case damage.Repair == wirecert.ConvertKey:
+		return KeyNeedsConversion
 	default:
-		return DamagedWithCopy
+		return HostDamaged
 	}
 }
 

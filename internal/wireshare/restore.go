@@ -1,0 +1,215 @@
+package wireshare
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+)
+
+// Restore makes the store, and then the host, hold the target. It writes only a side that differs, and
+// keeps whatever it replaces. The outcome is OutcomeRestored or OutcomeAlreadyHeld. A decision to write
+// nothing is a *RestoreRefusal, or a *Refusal as from Publish.
+func Restore(ctx context.Context, store Store, stateDir, deployment string, r Restoration) (Result, error) {
+	t := newTransfer("", store, stateDir, deployment, nil)
+	if err := wirecert.CheckDeployment(deployment); err != nil {
+		return Result{}, err
+	}
+	// Locking creates ca.lock, which a refused command must not leave in a mistyped directory.
+	if isMissing(wirecert.LockPath(stateDir)) {
+		if planned, err := t.planRestore(ctx, r); err != nil {
+			return planned.report(), err
+		}
+	}
+	return t.locked(ctx, func() (Result, error) {
+		for round := 1; ; round++ {
+			planned, err := t.planRestore(ctx, r)
+			if err == nil {
+				err = t.restore(ctx, &planned)
+			}
+			if !errors.Is(err, ErrChanged) || round == maxRounds {
+				return planned.report(), err
+			}
+		}
+	})
+}
+
+// Restoration is the request of Restore.
+type Restoration struct {
+	Target Target
+	// AllowReplacingLocal and AllowReplacingPublished name what each side holds now.
+	AllowReplacingLocal, AllowReplacingPublished string
+	// StoreName tells this store from every other store.
+	StoreName string
+	// Backup is a further source of keys, or nil.
+	Backup *wirecert.Authority
+}
+
+// Target holds the fingerprints of the authorities to restore. Previous is "" outside an overlap.
+type Target struct{ Current, Previous string }
+
+// Fingerprints returns one fingerprint, or two for an overlap.
+func (t Target) Fingerprints() []string {
+	return slices.DeleteFunc([]string{t.Current, t.Previous}, func(f string) bool { return f == "" })
+}
+
+func (t Target) isHeldBy(side Side) bool {
+	return side.State == Whole && t == Target{side.Info.Fingerprint, side.Info.PreviousFingerprint}
+}
+
+// Reasons for a *RestoreRefusal, besides ErrOtherDeployment.
+var (
+	ErrPairMissing   = errors.New("a key pair of the target was not found")
+	ErrSwapped       = errors.New("the previous authority is newer than the current authority")
+	ErrConsentNeeded = errors.New("restore needs a consent for each side that it changes")
+	// ErrTargetExpired covers the previous authority too, which signs the server's certificate.
+	ErrTargetExpired = errors.New("an expired authority cannot be restored")
+)
+
+// RestoreRefusal is a decision of Restore to write nothing.
+type RestoreRefusal struct {
+	Err      error
+	Target   Target
+	Observed Observation
+	// Found lists every whole key pair, for ErrPairMissing.
+	Found []Origin
+	// Consents lists the consents to add, for ErrConsentNeeded.
+	Consents []Consent
+	// Detail describes the expiry, for ErrTargetExpired.
+	Detail string
+}
+
+func (r *RestoreRefusal) Error() string { return r.Err.Error() }
+func (r *RestoreRefusal) Unwrap() error { return r.Err }
+
+// restorePlan is what one read of both sides calls for.
+type restorePlan struct {
+	snapshot
+	target    Target
+	authority *wirecert.Authority
+	origins   []Origin
+	warnings  []Warning
+	outcome   Outcome
+}
+
+func (p restorePlan) report() Result {
+	return Result{Outcome: p.outcome, Observation: p.Observation, Origins: p.origins,
+		Decision: Decision{Warnings: p.warnings}}
+}
+
+func (p restorePlan) refusal(reason error) *RestoreRefusal {
+	return &RestoreRefusal{Err: reason, Target: p.target, Observed: p.Observation}
+}
+
+// planRestore makes every check before the first write.
+func (t *transfer) planRestore(ctx context.Context, r Restoration) (p restorePlan, err error) {
+	p.target = r.Target
+	if p.snapshot, err = t.observe(ctx); err != nil {
+		return p, err
+	}
+	if err := p.checkSides(r); err != nil {
+		return p, err
+	}
+	if !r.Target.isHeldBy(p.Local) {
+		if err := wirecert.CheckRestorable(t.stateDir, t.deployment); err != nil {
+			return p, err
+		}
+	}
+	if err := t.findTarget(ctx, &p, r.Backup); err != nil {
+		return p, err
+	}
+	missing, err := t.missingConsents(ctx, p, r)
+	if err == nil && len(missing) > 0 {
+		refusal := p.refusal(ErrConsentNeeded)
+		refusal.Consents, err = missing, refusal
+	}
+	return p, err
+}
+
+// checkSides refuses a side that Restore must not replace, whatever the target's keys are.
+func (p restorePlan) checkSides(r Restoration) error {
+	concernsTarget := func(reissue wirecert.Reissue) bool {
+		return slices.Contains(r.Target.Fingerprints(), reissue.Fingerprint)
+	}
+	switch stored, other := p.Published.Err(), p.Published.Other.Fingerprint; {
+	case p.Local.State == Unreadable && p.Local.Damage == nil:
+		return p.CheckReadable("")
+	case errors.Is(stored, wirecert.ErrUnknownFile):
+		return fmt.Errorf("%w. A newer billet or provider wrote this document, so upgrade the provider", stored)
+	case stored != nil && p.stored.version == "": // the read failed
+		return stored
+	case other != "" && other != r.AllowReplacingPublished:
+		return p.refusal(ErrOtherDeployment)
+	case slices.ContainsFunc(wirecert.FindReissues(p.Local.Info, p.Published.Info), concernsTarget):
+		_, err := chooseCertificate(p.Observation, "", Settings{}, consents{})
+		return err
+	}
+	return nil
+}
+
+func (t *transfer) missingConsents(ctx context.Context, p restorePlan, r Restoration) (missing []Consent, err error) {
+	published := slices.Concat(p.Published.Fingerprints(), []string{p.Published.Other.Fingerprint})[0]
+	if published == "" && p.Published.State == Unreadable {
+		if published, err = t.valueConsent(ctx, r.StoreName, p.stored.version); err != nil {
+			return nil, err
+		}
+	}
+	if !r.Target.isHeldBy(p.Published) && published != "" && published != r.AllowReplacingPublished {
+		missing = append(missing, Consent{AllowReplacingPublished, published})
+	}
+	if local := p.Local.Fingerprints(); !r.Target.isHeldBy(p.Local) && len(local) > 0 &&
+		local[0] != r.AllowReplacingLocal {
+		missing = append(missing, Consent{AllowReplacingLocal, local[0]})
+	}
+	return missing, nil
+}
+
+// valueConsent returns the consent for a value that has no fingerprint. The value may be someone's
+// password, and a file's version is its plain hash, so the time of modification stands in for that version.
+func (t *transfer) valueConsent(ctx context.Context, storeName string, read Version) (string, error) {
+	stamp := string(read)
+	if file, ok := t.store.(CopyReader); ok {
+		modified, err := file.Modified(ctx)
+		if err != nil {
+			return "", err
+		}
+		stamp = modified.UTC().Format(time.RFC3339Nano)
+	}
+	sum := sha256.Sum256([]byte(storeName + "\x00" + stamp))
+	return "SHA256:" + base64.RawStdEncoding.EncodeToString(sum[:]), nil
+}
+
+// restore writes the store first, so that a crash on the host leaves the target's keys in the store.
+func (t *transfer) restore(ctx context.Context, p *restorePlan) (err error) {
+	outcome, fills := OutcomeRestored, p.Published.State == Absent
+	writesStore, writesHost := !p.target.isHeldBy(p.Published), !p.target.isHeldBy(p.Local)
+	if writesStore {
+		if err := t.writeStore(ctx, &p.snapshot, p.authority, keepAlways); err != nil {
+			return err
+		}
+	}
+	write := (*wirecert.Writer).Identify
+	if writesHost {
+		write = func(w *wirecert.Writer) error { return w.Restore(p.authority) }
+	} else if !writesStore {
+		outcome = OutcomeAlreadyHeld
+	}
+	if err := t.writeHost(ctx, write); err != nil {
+		return err
+	}
+	result, err := t.resultAfterWrite(p.snapshot, outcome)
+	if err != nil {
+		return err
+	}
+	p.outcome, p.Observation = outcome, result.Observation
+	p.warnings = append(p.warnings, observationWarnings(p.Observation, Decision{Action: ActionHold}, t.now())...)
+	if fills {
+		p.warnings = append(p.warnings, Warning{Kind: WarnStoreEmpty})
+	}
+	return nil
+}
