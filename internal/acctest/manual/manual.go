@@ -56,16 +56,27 @@ func (p Page) Chapter(heading string) Page {
 	return p.cut(heading, func(own, next int) bool { return next <= own })
 }
 
-// At returns the Chapter to which a link with the anchor leads.
+// At returns the Chapter to which a link with the anchor leads. The anchor belongs to the chapter's
+// heading, or to an <a id> tag below that heading.
 func (p Page) At(anchor string) Page {
 	p.t.Helper()
-	for _, match := range element.FindAllStringSubmatch(p.Text, -1) {
-		if heading := match[4]; heading != "" && Anchor(heading) == anchor {
+	tag, aboveTag := strings.Index(p.Text, `<a id="`+anchor+`">`), ""
+	for _, at := range element.FindAllStringSubmatchIndex(p.Text, -1) {
+		if at[8] < 0 { // a code block
+			continue
+		}
+		heading := p.Text[at[8]:at[9]]
+		if Anchor(heading) == anchor {
 			return p.Chapter(heading)
 		}
+		if at[0] < tag {
+			aboveTag = heading
+		}
 	}
-	p.t.Fatalf("%s has no heading with the anchor %q", p.name, anchor)
-	return Page{}
+	if aboveTag == "" {
+		p.t.Fatalf("%s has no anchor %q", p.name, anchor)
+	}
+	return p.Chapter(aboveTag)
 }
 
 var notInAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)

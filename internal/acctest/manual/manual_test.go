@@ -15,7 +15,7 @@ a
 ~terraform
 # Two
 ~
-1. A step
+1. <a id="former"></a>A step
    ~shell
    b
    ~
@@ -31,6 +31,8 @@ d
 	for name, c := range map[string]struct{ got, want []string }{
 		"section":      {page.Section("One").Code(), []string{"# Two\n", "   b\n"}},
 		"chapter":      {page.Chapter("One").Code("shell"), []string{"   b\n", "c\n"}},
+		"heading":      {page.At("inner").Code(), []string{"c\n"}},
+		"tag":          {page.At("former").Code("shell"), []string{"   b\n", "c\n"}},
 		"last section": {page.Section("Two").Code(), []string{"d\n"}},
 	} {
 		if !slices.Equal(c.got, c.want) {
