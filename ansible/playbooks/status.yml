@@ -35,7 +35,7 @@
 
     - name: Find the nodes
       ansible.builtin.import_tasks: tasks/find_nodes.yml
-      vars: { _server_runs: "{{ _status.running | default(false) }}" }
+      vars: { _server_runs: "{{ _status.may_list_nodes | default(false) }}" }
 
 - name: Ask the nodes
   # The default serves --list-hosts and --syntax-check, which run no task.

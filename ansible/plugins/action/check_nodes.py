@@ -42,6 +42,28 @@ class FleetCheck(Check):
         shared, own = self.readable_configs(sources, sources.shared), self.readable_configs(sources, sources.own)
         return any(has_node(config) for config in shared) or any(has_node(config) is not False for config in own)
 
+    def drop_explained_nodes(
+        self, comparison: admissions.Comparison, progress: dict[str, Progress], uninspected: Uninspected
+    ) -> admissions.Comparison:
+        """An unseen node casts no suspicion on other hosts if its own host is given up or is not ready."""
+        hosts = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
+        explained = self.node_names(hosts) - self.node_names(uninspected.unloadable + uninspected.unasked)
+        return replace(comparison, unseen=[name for name in comparison.unseen if name not in explained])
+
+    def node_names(self, hosts: list[str]) -> set[str]:
+        """Returns the hosts' own names, and the node names that the inventory gives to the hosts."""
+        names = host_names(hosts)
+        for host in hosts:
+            try:
+                configs = [self.other_host(host)]
+            except Unloadable:
+                sources = self.source_reader.read(host)
+                configs = self.readable_configs(sources, sources.shared + sources.own)[-1:]
+            # Ansible raises its own error for a name that is encrypted inline.
+            with suppress(Unresolved, AnsibleError):
+                names.update(config.text("billet_config", "node", "name") for config in configs)
+        return names
+
     def read_progress(self, result: Result | None) -> Progress:
         if result is None:
             return Progress(State.NOT_CHECKED if self.variables.get("ansible_limit") else State.LEFT_EARLIER)
@@ -117,28 +139,6 @@ class ActionModule(FleetCheck):
         controllers = [plan["active"], *plan["steps"]]
         results = {self.installation(host): self.host_variable(host, "_admissions") for host in controllers}
         return admissions.compare(results, {name for verdict in progress.values() for name in verdict.names})
-
-    def drop_explained_nodes(
-        self, comparison: admissions.Comparison, progress: dict[str, Progress], uninspected: Uninspected
-    ) -> admissions.Comparison:
-        """An unseen node casts no suspicion on other hosts if its own host is given up or is not ready."""
-        hosts = [host for host, p in progress.items() if p.state is State.GIVEN_UP or p.state in renewal.REMEDIES]
-        explained = self.node_names(hosts) - self.node_names(uninspected.unloadable + uninspected.unasked)
-        return replace(comparison, unseen=[name for name in comparison.unseen if name not in explained])
-
-    def node_names(self, hosts: list[str]) -> set[str]:
-        """Returns the hosts' own names, and the node names that the inventory gives to the hosts."""
-        names = host_names(hosts)
-        for host in hosts:
-            try:
-                configs = [self.other_host(host)]
-            except Unloadable:
-                sources = self.source_reader.read(host)
-                configs = self.readable_configs(sources, sources.shared + sources.own)[-1:]
-            # Ansible raises its own error for a name that is encrypted inline.
-            with suppress(Unresolved, AnsibleError):
-                names.update(config.text("billet_config", "node", "name") for config in configs)
-        return names
 
     def is_true(self, plan: CheckedPlan, name: str) -> bool:
         # hostvars lacks the variables of import_playbook.

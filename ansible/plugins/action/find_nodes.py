@@ -1,4 +1,4 @@
-"""Lists the hosts that retire must inspect."""
+"""Lists the hosts that retire and status must inspect."""
 
 from ..module_utils.errors import Result
 from ..plugin_utils.action import Check

@@ -32,10 +32,12 @@ class ActionModule(check_nodes.FleetCheck):
         comparison = admissions.compare(
             {self.installation(host): self.host_variable(host, "_admissions") for host in asked},
             {name for verdict in progress.values() for name in verdict.names},
+            without_list="no controller that answered has both a running billet unit and its deployment-id",
         )
         unasked = [host for host in doubtful if progress[host].state in check_nodes.NOT_INSPECTED]
         uninspected = Uninspected([host for host in unloadable if host not in abandoned], unasked)
-        suspects = uninspected.suspects([host for host in unloadable if self.may_have_node(host)], comparison)
+        configured = [host for host in unloadable if self.may_have_node(host)]
+        suspects = uninspected.suspects(configured, self.drop_explained_nodes(comparison, progress, uninspected))
         unknown = {
             host: verdict
             for host, verdict in (progress | silent).items()
@@ -63,7 +65,7 @@ class ActionModule(check_nodes.FleetCheck):
 
 
 def count_signers(signers: Mapping[str, Sequence[str]]) -> list[str]:
-    """signers is keyed by host. A host with several certificates counts for each signer."""
+    """signers is keyed by host. A host that runs several nodes counts for each signer."""
     nodes: dict[str, list[str]] = {}
     for host in sorted(signers):
         for label in [f"Signed by {signer}" for signer in signers[host]] or ["Without need of a certificate"]:

@@ -24,15 +24,22 @@ class ActionModule(node_info.NodeAction):
             if isinstance(certificates, Progress):
                 return certificates
             leaf, bundle = certificates
-            signers[files.path] = find_signer(leaf, bundle)
-            state = State.READY if signers[files.path] else State.NO_SIGNER
-            return Progress(state, read=(files.path,), names=subject_values(leaf, NameOID.COMMON_NAME))
+            read, names = (files.path,), subject_values(leaf, NameOID.COMMON_NAME)
+            if not (signer := find_signer(leaf, bundle)):
+                return Progress(State.NO_SIGNER, read=read, names=names)
+            signers[files.path] = signer
+            return Progress(State.READY, f"signed by {signer}", read, names)
 
         host = self.read_host(config, binary)
         progress = self.inspect(host, node_groups, judge)
+        used = {path: signers[path] for path in progress.read if path in signers}
+        # A stale file must not count as a node, or the file could bring a retired authority back.
+        if len(set(used.values())) > 1 and not progress.running:
+            detail = "; ".join(f"{path} is signed by {signer}" for path, signer in used.items())
+            progress, used = Progress(State.CONFLICT, detail, names=progress.names), {}
         configs = filter(None, (parse_config(file.text) for file in host.files))
         return {
             **progress.as_result(),
-            "signers": sorted({signers[path] for path in progress.read if path in signers}),
+            "signers": sorted(set(used.values())),
             "has_pool": any(config.server and config.server.has_pool for config in configs),
         }

@@ -8,6 +8,7 @@ description:
 author: The terraform-provider-billet maintainers
 """
 
+import os
 from contextlib import suppress
 
 from ansible.module_utils.basic import AnsibleModule
@@ -19,11 +20,18 @@ from ..module_utils.unit import RUNNING, UNIT_ARGUMENT, Unit
 
 def read(module: AnsibleModule) -> Result:
     status, stdout, stderr = execute(module, "status", [])
-    running = False
-    # The report then says that billet's list of nodes was not read.
-    with suppress(Refusal):
-        running = Unit(module, module.params["target"]["host"]).read().state == RUNNING
-    return {"exit_status": status, "output": name_variables((stdout + stderr).strip()), "running": running}
+    output = name_variables((stdout + stderr).strip())
+    return {"exit_status": status, "output": output, "may_list_nodes": may_list_nodes(module)}
+
+
+def may_list_nodes(module: AnsibleModule) -> bool:
+    """billet creates a missing ledger to list the nodes, also beside a server that has lost its directory."""
+    target = module.params["target"]
+    if os.path.exists(os.path.join(target["state_dir"], "deployment-id")):
+        # If the unit cannot be read, the report warns that billet's list of nodes was not read.
+        with suppress(Refusal):
+            return Unit(module, target["host"]).read().state == RUNNING
+    return False
 
 
 if __name__ == "__main__":

@@ -104,13 +104,20 @@ class Comparison:
         return " ".join(dict.fromkeys(self.admitted_by[node].clear_advice() for node in nodes))
 
 
-def compare(results: Mapping[Installation, Result | None], shown: Collection[str]) -> Comparison:
-    """results holds the result of admission_info for each controller. The advice prefers an earlier controller."""
+def compare(
+    results: Mapping[Installation, Result | None],
+    shown: Collection[str],
+    without_list: str = "billet runs on no controller",
+) -> Comparison:
+    """results holds the result of admission_info for each controller. The advice prefers an earlier controller.
+
+    without_list is the reason to report if every controller skipped admission_info.
+    """
     lists = {billet: result for billet, result in results.items() if result and not result.get("skipped")}
     admitted_by = {name: billet for billet in reversed(lists) for name in lists[billet].get("admitted", [])}
     failed = [billet for billet, result in lists.items() if "admitted" not in result]
     failures = [f"{billet.host}: {shorten(describe_failure(lists[billet]))}" for billet in failed]
-    failure = "; ".join(failures) if lists else "billet runs on no controller"
+    failure = "; ".join(failures) if lists else without_list
     # "billet nodes deny" revokes no certificate, so a working node can have a row that is not approved.
     unapproved = [name for result in lists.values() for name in result.get("unapproved", [])]
     return Comparison(

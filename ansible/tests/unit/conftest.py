@@ -1,12 +1,17 @@
 import os
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+import support
+from ansible.errors import AnsibleParserError
 from hosts import install_systemctl
 
 from plugins.action import node_info
 from plugins.module_utils import node_sources
+from plugins.plugin_utils.action import Action
+from plugins.plugin_utils.variable_sources import Sources
 
 
 @pytest.fixture
@@ -42,3 +47,24 @@ def node_host(tmp_path, monkeypatch):
     install_systemctl("")
     monkeypatch.setattr(node_sources, "PROC", "proc")
     Path("proc/self").mkdir(parents=True)
+
+
+@pytest.fixture
+def vaults(monkeypatch):
+    """The variables of a host whose name begins with "vault" cannot be loaded, except source by source."""
+
+    def load(hostvars, host):
+        if host.startswith("vault"):
+            raise AnsibleParserError("password: hunter2")
+        return hostvars.get(host)
+
+    def reader(action):
+        def read(host):
+            own = action.variables["hostvars"].get(host)
+            return Sources(shared=[own.get("group_vars/all", {})], own=[own])
+
+        return SimpleNamespace(read=read)
+
+    monkeypatch.setattr(Action, "source_reader", property(reader))
+    monkeypatch.setattr(support.HostVars, "raw_get", load)
+    monkeypatch.setattr(support.HostVars, "__getitem__", load)

@@ -31,7 +31,8 @@ def test_a_node_is_ready_if_it_holds_and_trusts_the_new_authority(cert, ca, stat
 
 
 def test_every_other_state_blocks_the_retirement():
-    assert set(State) - set(REMEDIES) == {State.READY, State.NOT_A_NODE, State.GIVEN_UP, State.NOT_NEEDED}
+    states_of_retire = set(State) - {State.NO_SIGNER}
+    assert states_of_retire - set(REMEDIES) == {State.READY, State.NOT_A_NODE, State.GIVEN_UP, State.NOT_NEEDED}
 
 
 def test_a_large_fleet_takes_one_line_for_each_state():

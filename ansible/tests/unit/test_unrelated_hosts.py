@@ -1,41 +1,16 @@
 """Hosts that retire does not inspect, and admitted nodes that no host showed."""
 
-from types import SimpleNamespace
-
 import pytest
-import support
-from ansible.errors import AnsibleParserError
 from support import INSTALLED, run_action
 
-from plugins.plugin_utils.action import Action
 from plugins.plugin_utils.renewal import Progress, State
-from plugins.plugin_utils.variable_sources import Sources
 
 NODE = {"billet_config": {"node": {}}}
 COMPUTED = {"billet_config": "{{ role_config }}"}
 READY = Progress(State.READY, names=("n1",)).as_result()
 SERVER = Progress(State.NOT_A_NODE).as_result() | {"listed": False}
 
-
-@pytest.fixture(autouse=True)
-def _vaults(monkeypatch):
-    """The variables of a host whose name begins with "vault" cannot be loaded, except source by source."""
-
-    def load(hostvars, host):
-        if host.startswith("vault"):
-            raise AnsibleParserError("password: hunter2")
-        return hostvars.get(host)
-
-    def reader(action):
-        def read(host):
-            own = action.variables["hostvars"].get(host)
-            return Sources(shared=[own.get("group_vars/all", {})], own=[own])
-
-        return SimpleNamespace(read=read)
-
-    monkeypatch.setattr(Action, "source_reader", property(reader))
-    monkeypatch.setattr(support.HostVars, "raw_get", load)
-    monkeypatch.setattr(support.HostVars, "__getitem__", load)
+pytestmark = pytest.mark.usefixtures("vaults")
 
 
 def retire(others, admissions, abandoned=(), n1=READY, standby=None):

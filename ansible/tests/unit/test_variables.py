@@ -9,19 +9,19 @@ def check(playbook="rotate", **variables):
     return run_action("check_variables", REQUIRED | variables, playbook=playbook)
 
 
-@pytest.mark.parametrize("playbook", ["adopt", "rotate", "retire"])
+@pytest.mark.parametrize("playbook", ["adopt", "rotate", "retire", "status"])
 @pytest.mark.parametrize(
     ("name", "readers"),
     [
-        ("authority_region", "adopt rotate retire"),
-        ("billet_service_user", "adopt rotate retire"),
+        ("authority_region", "adopt rotate retire status"),
+        ("billet_service_user", "adopt rotate retire status"),
         ("billet_ledger_volume_id", "adopt"),
         ("billet_service_home", "adopt"),
         ("authority_binary_dir", "adopt"),
         ("authority_kms_key_id", "rotate retire"),
         ("authority_restart_command", "rotate retire"),
         ("authority_active_controller", "rotate retire"),
-        ("authority_abandoned_nodes", "retire"),
+        ("authority_abandoned_nodes", "retire status"),
     ],
 )
 def test_an_undefined_value_stops_only_the_playbooks_that_read_it(name, readers, playbook):
@@ -33,6 +33,7 @@ def test_an_undefined_value_stops_only_the_playbooks_that_read_it(name, readers,
 @pytest.mark.parametrize("name", REQUIRED)
 def test_a_required_variable_must_have_a_value(name, value):
     assert check(**{name: value})["msg"].startswith(f"{name} is not set")
+    assert check("status", **{name: value})["passed"] is (name == "authority_fingerprint")
 
 
 @pytest.mark.parametrize(

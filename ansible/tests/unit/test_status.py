@@ -1,0 +1,168 @@
+"""The report of the playbook status, and what the playbook asks a controller."""
+
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from support import INSTALLED, run_action
+
+from plugins.action.report_status import CLOSING
+from plugins.module_utils.host_command import TARGET_ARGUMENT
+from plugins.modules import status_info
+from plugins.plugin_utils.renewal import Progress, State
+
+pytestmark = pytest.mark.usefixtures("vaults")
+
+UNREACHABLE = {"unreachable": True, "msg": "no route"}
+SKIPPED = {"skipped": True}
+SERVER = Progress(State.NOT_A_NODE).as_result()
+NODE_CONFIG = {"billet_config": {"node": {}}}
+COMPUTED = {"billet_config": "{{ role_config }}"}
+
+
+def controller(admitted=("n1",), **variables):
+    answer = {"exit_status": 0, "output": "Outcome: agree"}
+    return {"_status": answer, "_node": SERVER, "_admissions": {"admitted": admitted}, **INSTALLED, **variables}
+
+
+def node(name, *signers, state=State.READY):
+    return {name: {"_node": Progress(state, names=(name,)).as_result() | {"signers": signers}}}
+
+
+def status(hosts, abandoned=(), **variables):
+    """Reports on the controller a, the node n1 and the hosts. The groups hold a, b and each name that begins with n."""
+    hostvars = {"a": controller(), **node("n1", "OLD"), **hosts}
+    controllers = [host for host in ("a", "b") if host in hostvars]
+    grouped = [*controllers, *(host for host in hostvars if host.startswith("n"))]
+    variables |= {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": grouped}}
+    found = run_action("find_nodes", variables, groups=["ours"])
+    candidates = {key: found[key] for key in ("hosts", "doubtful", "unloadable")}
+    return run_action("report_status", variables, controllers=controllers, abandoned=abandoned, **candidates)
+
+
+def lines(result, start):
+    return [line for line in result["report"] if line.startswith(start)]
+
+
+def test_the_report_has_each_controllers_output_and_each_signers_nodes():
+    nodes = node("n1", "NEW") | node("n2", "NEW", "OLD") | node("n3")
+    for number in range(10, 17):
+        nodes |= node(f"n{number}", "OLD")
+    damaged = controller(_status={"exit_status": 1, "output": "Error: damaged\n\n  Published: NEW"})
+    result = status(nodes | {"a": controller(list(nodes)), "b": damaged}, authority_fingerprint="OLD\n")
+    assert result["report"] == [
+        "Controller a, exit status 0:",
+        "    Outcome: agree",
+        "Controller b, exit status 1:",
+        "    Error: damaged",
+        "      Published: NEW",
+        "authority_fingerprint: OLD",
+        "Signed by OLD (8): n10, n11, n12, n13, n14 and 3 more.",
+        "Signed by NEW (2): n1, n2.",
+        "Without need of a certificate (1): n3.",
+        *CLOSING,
+    ]
+    assert result["unknown"] == []
+
+
+def test_a_deployment_may_have_no_node():
+    result = status({"a": controller([]), "n1": {"_node": SERVER}})
+    assert (result["report"][2:], result["unknown"]) == (["No node was found.", *CLOSING], [])
+
+
+SILENT = {
+    "unreachable": (controller(_status=UNREACHABLE, _node=UNREACHABLE), {}, "is unreachable (no route)"),
+    "without the binary": (controller(_status={"failed": True, "msg": "no binary"}), {}, "failed (no binary)"),
+    "given up": (controller(_status=UNREACHABLE), {"abandoned": ["a"]}, "is unreachable (no route)"),
+    "excluded": ({}, {"ansible_limit": "!a"}, "was not checked"),
+    "refused variables": ({}, {}, "failed or was unreachable in an earlier play"),
+}
+
+
+@pytest.mark.parametrize(("a", "variables", "reason"), SILENT.values(), ids=SILENT)
+def test_a_silent_controller_is_unknown_and_hides_no_other_host(a, variables, reason):
+    result = status({"a": a, "b": controller()}, **variables)
+    assert result["report"][:4] == [
+        "Controller b, exit status 0:",
+        "    Outcome: agree",
+        "Signed by OLD (1): n1.",
+        f"Unknown: a {reason}",
+    ]
+    assert result["unknown"] == ["a"]
+
+
+KNOWN = (State.READY, State.NOT_A_NODE, State.GIVEN_UP)
+
+
+@pytest.mark.parametrize("state", [state for state in State if state not in KNOWN])
+def test_a_node_without_a_known_signer_is_unknown_until_it_is_given_up(state):
+    hosts = {"a": controller(["n1", "n2"])} | node("n2", "NEW", state=state)
+    result = status(hosts)
+    assert lines(result, ("Signed", "Unknown")) == ["Signed by OLD (1): n1.", f"Unknown: n2 {state.value}"]
+    assert result["unknown"] == ["n2"]
+    result = status(hosts, abandoned=["n2"])
+    assert (lines(result, ("Given", "Unknown")), result["unknown"]) == (["Given up, and not asked (1): n2."], [])
+
+
+# The hosts outside the groups, further admitted nodes, the hosts that are given up, and the unknown hosts.
+UNINSPECTED = {
+    "nothing suggests a node": ({"vault": {}}, [], [], []),
+    "readable variables suggest a node": ({"vault": NODE_CONFIG}, [], [], ["vault"]),
+    "an admitted node is missing": ({"vault": {}}, ["gone"], [], ["vault"]),
+    "the missing node is given up": ({"vault": {}, "n2": {}}, ["n2"], ["n2"], []),
+    "doubtful": ({"db": COMPUTED | {"_node": UNREACHABLE}}, [], [], []),
+    "doubtful, and an admitted node is missing": ({"db": COMPUTED | {"_node": UNREACHABLE}}, ["gone"], [], ["db"]),
+}
+
+
+@pytest.mark.parametrize(("hosts", "admitted", "abandoned", "unknown"), UNINSPECTED.values(), ids=UNINSPECTED)
+def test_a_host_that_was_not_inspected_is_unknown_only_if_it_may_be_a_node(hosts, admitted, abandoned, unknown):
+    result = status(hosts | {"a": controller(["n1", *admitted])}, abandoned)
+    assert result["unknown"] == unknown
+    (warning,) = lines(result, "Warning: These hosts were not inspected")
+    assert f": {next(iter(hosts))}." in warning
+    assert "hunter2" not in str(result)
+
+
+def test_a_host_that_cannot_be_loaded_can_be_given_up():
+    result = status({"vault": NODE_CONFIG}, ["vault"])
+    assert (lines(result, ("Given", "Warning")), result["unknown"]) == (["Given up, and not asked (1): vault."], [])
+
+
+WARNINGS = {
+    "pool in billet.yaml": (controller(_node=SERVER | {"has_pool": True}), "server.pool is set on a,"),
+    "pool in the inventory": (controller(billet_config={"server": {"pool": {}}}), "server.pool is set on a,"),
+    "unlisted node": (controller(["n1", "by-hand"]), "showed a certificate (1): by-hand. Their signers are unknown."),
+    "unreadable list": (controller(_admissions={"msg": "no DSN"}), "could not be read (a: no DSN)"),
+    "no list": (controller(_admissions=SKIPPED), "could not be read (no controller that answered has"),
+}
+
+
+@pytest.mark.parametrize(("a", "text"), WARNINGS.values(), ids=WARNINGS)
+def test_nodes_outside_the_inventory_only_warn(a, text):
+    result = status({"a": a})
+    (warning,) = lines(result, "Warning: ")
+    assert text in warning
+    assert result["unknown"] == []
+
+
+@pytest.mark.parametrize(
+    ("unit", "file", "may_list_nodes"),
+    [
+        ("ActiveState=active", "deployment-id", True),
+        ("ActiveState=active", "lost+found", False),
+        ("ActiveState=inactive", "deployment-id", False),
+        ("unexpected output", "deployment-id", False),
+    ],
+)
+def test_billet_lists_its_nodes_only_beside_a_running_server_with_its_files(tmp_path, unit, file, may_list_nodes):
+    Path(tmp_path, file).touch()
+    module = SimpleNamespace(
+        params={
+            "target": dict.fromkeys(TARGET_ARGUMENT["options"], "a") | {"state_dir": str(tmp_path)},
+            "unit": {"name": "billet-server.service", "settle_seconds": 0, "start_seconds": 0},
+        },
+        get_bin_path=str,
+        run_command=lambda words, **_: (0, unit, "") if words[0] == "systemctl" else (1, "", "Error: damaged\n"),
+    )
+    assert status_info.read(module) == {"exit_status": 1, "output": "Error: damaged", "may_list_nodes": may_list_nodes}
