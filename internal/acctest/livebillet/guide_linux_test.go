@@ -86,7 +86,7 @@ func (s *site) wantCutOff(n *Node) {
 func (s *site) restartByHand(connected ...*Node) {
 	s.t.Helper()
 	for _, h := range slices.Backward(s.hosts) {
-		s.run(h, guideBlock(s.t, manualHeading, "systemctl"))
+		s.run(h, s.rotationBlock(manualHeading, "systemctl"))
 		s.wantConnected(connected...)
 	}
 }
@@ -95,11 +95,11 @@ func (s *site) restartByHand(connected ...*Node) {
 // are trusted. It checks the nodes' connections after each step.
 func (s *site) rotateByHand(connected ...*Node) {
 	s.t.Helper()
-	s.run(s.hosts[0], guideBlock(s.t, manualHeading, "ca rotate"))
+	s.run(s.hosts[0], s.rotationBlock(manualHeading, "ca rotate"))
 	s.values["NEW"] = s.fingerprint(s.hosts[0])
 	s.wantConnected(connected...)
 	for _, h := range s.hosts[1:] {
-		s.run(h, guideBlock(s.t, manualHeading, "authority adopt"))
+		s.run(h, s.rotationBlock(manualHeading, "authority adopt"))
 		s.wantConnected(connected...)
 	}
 	s.restartByHand(connected...)
@@ -110,10 +110,10 @@ func (s *site) rotateByHand(connected ...*Node) {
 func (s *site) retireByHand(connected ...*Node) {
 	s.t.Helper()
 	for _, h := range s.hosts {
-		s.run(h, guideBlock(s.t, manualHeading, "ca retire"))
+		s.run(h, s.rotationBlock(manualHeading, "ca retire"))
 		s.wantConnected(connected...)
 	}
-	s.run(s.hosts[0], guideBlock(s.t, manualHeading, "--allow-replacing-published"))
+	s.run(s.hosts[0], s.rotationBlock(manualHeading, "--allow-replacing-published"))
 	s.restartByHand(connected...)
 }
 
@@ -149,7 +149,7 @@ func TestManualRotation_DisconnectsOnlyUnrenewedNode(t *testing.T) {
 			s.wantConnectedToEach(renewed, idle)
 
 			s.copyNewCertificate()
-			check := guideBlock(t, manualHeading, "openssl verify")
+			check := s.rotationBlock(manualHeading, "openssl verify")
 			s.run(renewed.host(), check)
 			s.wantFailure(idle.host(), check)
 
@@ -161,45 +161,6 @@ func TestManualRotation_DisconnectsOnlyUnrenewedNode(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestUndo_ReconnectsEveryNode(t *testing.T) {
-	for name, test := range undoCases {
-		t.Run(name, func(t *testing.T) {
-			s := newSite(t, test.controllers)
-			renewed, idle := s.controllers[0].Issue("renewed"), s.controllers[0].Issue("idle")
-			s.rotateByHand(idle)
-			renewed.Renew()
-			if test.retired {
-				s.retireByHand(renewed)
-			}
-			source := s.hosts[len(s.hosts)-1]
-			s.undo(func() { s.run(source, s.fileStoreBlock(source, test.retired)) }, s.hosts...)
-			s.wantConnected(idle)
-			s.wantCutOff(renewed)
-			s.issueByGuide(renewed)
-			s.wantConnectedToEach(renewed, idle)
-		})
-	}
-}
-
-func TestEarlyRetirement_RepairReconnectsEveryNode(t *testing.T) {
-	s := newSite(t, 2)
-	renewed, idle := s.controllers[0].Issue("renewed"), s.controllers[0].Issue("idle")
-	s.rotateByHand(idle)
-	renewed.Renew()
-	s.retireByHand(renewed)
-	late := s.controllers[0].Issue("late")
-	s.wantCutOff(idle)
-
-	s.run(s.hosts[0], s.onlyCopy("NEW", "OLD").Restore(t))
-	for _, h := range slices.Backward(s.hosts) {
-		s.run(h, guideBlock(t, earlyHeading, "authority adopt"))
-	}
-	s.wantConnected(renewed, idle)
-	s.wantCutOff(late) // this node trusts only NEW
-	s.issueByGuide(late)
-	s.wantConnectedToEach(renewed, idle, late)
 }
 
 func TestIssue_BundleNeedsBothAuthoritiesDuringRotation(t *testing.T) {
@@ -214,7 +175,7 @@ func TestIssue_BundleNeedsBothAuthoritiesDuringRotation(t *testing.T) {
 
 func TestManualRotation_NewNodesJoinOnlyAfterControllerRestart(t *testing.T) {
 	s := newSite(t, 1)
-	s.run(s.hosts[0], guideBlock(t, manualHeading, "ca rotate"))
+	s.run(s.hosts[0], s.rotationBlock(manualHeading, "ca rotate"))
 	next := s.fingerprint(s.hosts[0])
 	for name, fingerprint := range map[string]string{"old": s.values["OLD"], "new": next} {
 		if n := s.deployment.AddNode(name); n.Enroll(fingerprint) == nil {

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -157,68 +156,4 @@ func (o *operator) fingerprint(h host) string {
 	fingerprint, err := wirecert.CertificateFingerprint(certificate)
 	must(o.t, err)
 	return fingerprint
-}
-
-const undoHeading = "Undo a rotation"
-
-// undo follows the guide's undo, with restoreStore as the step that depends on the store. The first
-// host is the active controller. No step may take the last copy of a key from a host.
-func (o *operator) undo(restoreStore func(), hosts ...host) {
-	o.t.Helper()
-	keys := keysOn(o.t, hosts)
-	checkKeys := func() {
-		o.t.Helper()
-		remaining := keysOn(o.t, hosts)
-		for key := range keys {
-			if !remaining[key] {
-				o.t.Fatalf("the undo deleted a key from %s", key.stateDir)
-			}
-		}
-	}
-	for _, h := range slices.Backward(hosts) {
-		o.run(h, guideBlock(o.t, undoHeading, "systemctl stop"))
-	}
-	restoreStore()
-	checkKeys()
-	for _, step := range []string{"authority adopt", "systemctl start"} {
-		for _, h := range hosts {
-			o.run(h, guideBlock(o.t, undoHeading, step))
-			checkKeys()
-		}
-	}
-	for _, h := range hosts {
-		o.run(h, "authority status --fingerprint OLD")
-	}
-}
-
-// fileStoreBlock returns the guide's undo block for a file store. After a retirement, it points the
-// block's pair variable at the superseded directory, as the guide instructs.
-func (o *operator) fileStoreBlock(h host, retired bool) string {
-	o.t.Helper()
-	block := guideBlock(o.t, undoHeading, "STORE_FILE")
-	if !retired {
-		return block
-	}
-	aside, err := filepath.Glob(filepath.Join(h.stateDir, "ca.superseded-*"))
-	if err != nil || len(aside) != 1 {
-		o.t.Fatalf("superseded directories: %v, %v", aside, err)
-	}
-	return strings.Replace(block, "ca/ca-previous", filepath.Base(aside[0])+"/ca", 1)
-}
-
-type keyCopy struct{ stateDir, pem string }
-
-func keysOn(t *testing.T, hosts []host) map[keyCopy]bool {
-	t.Helper()
-	keys := map[keyCopy]bool{}
-	for _, h := range hosts {
-		paths, err := filepath.Glob(filepath.Join(h.stateDir, "ca*", "*.key"))
-		must(t, err)
-		for _, path := range paths {
-			key, err := os.ReadFile(path)
-			must(t, err)
-			keys[keyCopy{h.stateDir, string(key)}] = true
-		}
-	}
-	return keys
 }

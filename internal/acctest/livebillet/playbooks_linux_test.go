@@ -160,7 +160,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		if distrustsImpostor(n) {
 			t.Errorf("node %s distrusts OLD already, so the guide's last step is needless", n.Name)
 		}
-		s.run(n.host(), blockOf(t, "ca-rotation", "Rotate quickly after a leak", "new-ca.crt"))
+		s.run(n.host(), blockOf(t, "ca-rotation", "Remove a leaked authority", "new-ca.crt"))
 		if !distrustsImpostor(n) {
 			t.Errorf("node %s still trusts OLD", n.Name)
 		}
@@ -200,7 +200,7 @@ func TestUndo_IsAcceptedByTerraformWithConsent(t *testing.T) {
 	s.rotateByHand()
 	s.pin("NEW")
 	apply()
-	s.undo(func() { s.run(s.hosts[0], s.fileStoreBlock(s.hosts[0], false)) }, s.hosts...)
+	s.repair(target{current: "OLD"}, s.hosts...)
 	s.pin("OLD")
 	apply("-var", "consent="+s.values["NEW"])
 	if output := apply(); !strings.Contains(output, s.values["OLD"]) {

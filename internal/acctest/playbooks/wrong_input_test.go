@@ -34,7 +34,7 @@ func TestAdopt_NamesEachHostsWrongInputAndOffersNoOverwrite(t *testing.T) {
 			"authority_fingerprint is " + staging.variables.Fingerprint, "terraform output -json ansible_vars >authority.json"}},
 		// adopt sees a wrong inventory in the same way.
 		"directory": {"authority_dir", staging.controllers[0].stateDir, []string{"hold different authorities", "authority_dir"}},
-		"damaged":   {refusal: []string{"The store holds a whole copy"}},
+		"damaged":   {refusal: []string{"run the command restore", "ca-repair.md#repair-the-authority"}},
 	}
 	f := runningFleet(t, newStandIn(t, augustStandIn), slices.Sorted(maps.Keys(hosts))...)
 	must(t, os.Truncate(wirecert.Path(f.inventory.host("damaged").Config.Server.StateDir, wirecert.CertificateName), 0))
