@@ -103,6 +103,16 @@ func TestReleasedLinks_StillLeadToTheirSteps(t *testing.T) {
 	}
 }
 
+// linkedStep matches a numbered step and a link within one sentence.
+var linkedStep = regexp.MustCompile(`(?i)steps? \d[^.\n]*\]\([^)]*\)|\]\([^)]*\)[^.\n]*steps? \d`)
+
+// A reader who enters a section in the middle skips that section's checks.
+func TestRepairGuide_LinksToNoNumberedStep(t *testing.T) {
+	for _, found := range linkedStep.FindAllString(manual.Guide(t, "ca-repair").Text, -1) {
+		t.Errorf("link to a whole section instead: %s", found)
+	}
+}
+
 // sources returns the product's source and examples, without tests.
 func sources(t *testing.T) map[string]string {
 	t.Helper()

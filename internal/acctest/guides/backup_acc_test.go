@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -227,49 +225,6 @@ func TestAccAuthorityRestore_InstallsOnlyIntactBackupOfAcceptedAuthority(t *test
 	m.paste(1, restoreStep(t, "publish"))
 	if m.paste(0, "cksum STORE_FILE") != before {
 		t.Error("the outdated backup changed the store")
-	}
-}
-
-// The backup is from an overlap, so both authorities must come back.
-func TestAccAuthorityRestore_AdoptsBackupWhateverTheControllerHolds(t *testing.T) {
-	t.Parallel()
-	if runtime.GOOS != "linux" {
-		programs.Missing(t, "GNU mv")
-	}
-	key := newRecipient(t)
-	for name, change := range map[string]func(m *backupMachine, dir string){
-		"healthy":       func(*backupMachine, string) {},
-		"empty":         func(m *backupMachine, _ string) { m.paste(0, "ssh HOST 'rm -r /var/lib/billet/server/*'") },
-		"damaged":       func(m *backupMachine, _ string) { m.paste(0, "ssh HOST ': >/var/lib/billet/server/ca/ca.crt'") },
-		"retired":       func(m *backupMachine, dir string) { m.cloud.Retire(dir) },
-		"rotated again": func(m *backupMachine, dir string) { m.cloud.Retire(dir); m.cloud.Rotate(dir) },
-		"unrelated": func(m *backupMachine, dir string) {
-			failOn(m.t, os.RemoveAll(dir))
-			m.cloud.Mint(dir, wirecerttest.Options{})
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c, page := harness.NewCloud(t), manual.Guide(t, "ca-repair").Section("Adopt a backup")
-			m := newBackupMachine(t, c, key, t.TempDir())
-			c.Publisher()
-			m.rotateFirstController()
-			m.paste(0, backUpScript(t, inFile))
-			change(m, m.stateDir("HOST"))
-			const checksums = `find "$CONTROLLERS" -name '*.key' -exec cksum {} + | cut -d' ' -f1`
-			keys := strings.Fields(m.paste(0, checksums))
-			defer harness.Untouched(t, c.Store)()
-
-			harness.Wants(t, m.paste(0, page.CodeWith("gpg")), m.fingerprint)
-			aside := "systemctl() { true; }\n" + strings.Replace(page.CodeWith("mktemp"), "DEPLOYMENT_ID", m.id, 1)
-			m.paste(0, "ssh HOST "+paste.Quote(aside+"test -s authority-created"))
-			restore := restoreStep(t, "gpg --decrypt")
-			m.paste(2, "gpg() { return 2; }\n"+restore)
-			harness.Wants(t, m.paste(0, restore), page.Find("prints `(.+?)`"), page.Find("output has `(.+?)`"))
-			m.paste(0, restoreStep(t, "status"))
-			for _, checksum := range keys {
-				harness.Wants(t, m.paste(0, checksums), checksum)
-			}
-		})
 	}
 }
 

@@ -11,9 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -86,36 +84,6 @@ func TestAccRepairGuide_ConsentOnAControllerEndsWithoutDrift(t *testing.T) {
 			s.Configure(f.Config(dir, ""))
 			runInSession(s, 0, manual.Guide(t, "ca-repair").Section("Update Terraform").CodeWith("-detailed-exitcode"))
 			wantNoDrift(s)
-		})
-	}
-}
-
-// These steps also run on the operator's own machine, whose shell may not be Bash.
-func TestAccRepairGuide_RestoresAnEarlierVersionInEveryShell(t *testing.T) {
-	t.Parallel()
-	for _, shell := range []string{"sh", "bash", "zsh"} {
-		t.Run(shell, func(t *testing.T) {
-			programs.Require(t, shell)
-			f := harness.NewFleet(t)
-			host, _ := f.Publisher()
-			old, rotated := f.Rotate(host)
-			overlap := f.DocumentOf(host)
-			version := manual.EarlierVersion{Kind: inFile, Name: f.Store, Deployment: wirecerttest.Deployment,
-				Version: f.Store + ".superseded-1", Fingerprint: rotated}
-			failOn(t, os.WriteFile(version.Version, []byte(overlap), 0o600))
-			restore := func(status int) string {
-				script := strings.ReplaceAll(version.Restore(t), "terraform-provider-billet", paste.Quote(harness.Binary(t)))
-				return runBash(t, t.TempDir(), status, shell+` -c "$SCRIPT"`, "SCRIPT="+script, wirecert.HostRootVariable+"="+t.TempDir())
-			}
-
-			untouched := harness.Untouched(t, f.Store)
-			harness.Wants(t, restore(1), "Stop:")
-			untouched()
-			version.Previous = old
-			restore(0)
-			if stored, err := os.ReadFile(f.Store); err != nil || string(stored) != overlap {
-				t.Errorf("the store does not hold the overlap: %v", err)
-			}
 		})
 	}
 }

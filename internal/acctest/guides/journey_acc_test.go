@@ -195,19 +195,15 @@ func (j journey) committedFingerprint() string {
 // undo follows "Undo a rotation" back to the secret's version that holds old.
 func (j journey) undo(old, version string) {
 	t, rotated := j.T, j.fingerprint()
-	page := manual.Guide(t, "ca-repair").Section("Undo a rotation")
-	values := strings.NewReplacer("OLD", old, "NEW", rotated, "NAME", j.cloud.Name, "REGION", harness.TestRegion)
-	restore := manual.EarlierVersion{Kind: harness.InSecretsManager, Name: j.cloud.Name, Region: harness.TestRegion,
-		Deployment: j.id, Version: version, CurrentVersion: j.cloud.At("AWSCURRENT"), Fingerprint: old}.Restore(t)
-	installed := strings.TrimSpace(j.run(0, manual.Guide(t, "ca-repair").Find("`(find -L .*?)`")))
-	j.run(0, strings.Replace(restore, "terraform-provider-billet", paste.Quote(installed), 1))
-	j.run(0, values.Replace(`authority() { terraform-provider-billet "$@" --deployment ID `+
-		"--state-dir /var/lib/billet/server --store secrets_manager=NAME --region REGION; }\n"+page.CodeWith("authority adopt")))
+	page := manual.Guide(t, "ca-repair")
+	previous := manual.Guide(t, "ca-rotation").Section("Undo a rotation").Find("`(\\w+)` as its previous authority")
+	search := keySearch{store: "secrets_manager=" + j.cloud.Name, name: j.cloud.Name, id: j.id, current: old, previous: previous}
+	withConsent(t, j.run, localController+search.fromVersion(t, "aws secretsmanager", version))
 
-	setInput(j.Session, "main.tf", values.Replace(page.Find("`(allow_replacing_local = .*?)`")))
+	setInput(j.Session, "main.tf", strings.Replace(strings.TrimSpace(page.CodeWith("UNUSED")), "UNUSED", rotated, 1))
 	harness.Wants(t, j.Apply(harness.Refused), modulePinRefusal)
 	setInput(j.Session, "main.tf", pinTo(old))
-	j.run(0, manual.Guide(t, "ca-repair").CodeWith(">authority.json"))
+	j.run(0, page.CodeWith(">authority.json"))
 	j.Plan(harness.Empty)
 }
 

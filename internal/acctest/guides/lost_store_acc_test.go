@@ -133,15 +133,26 @@ authority() { terraform-provider-billet "$@" --deployment %s --state-dir /var/li
 			wirecert.HostRootVariable+"="+l.T.TempDir())...)
 }
 
-// guideStep returns a step of the guide, for the given KMS key or without a key.
-func (l lostStore) guideStep(text, key string) string {
+// createSecret returns the guide's first step, for the given KMS key or without a key.
+func (l lostStore) createSecret(key string) string {
 	l.T.Helper()
-	step := manual.Guide(l.T, "ca-repair").Section("A lost store").CodeWith(text)
+	step := manual.Guide(l.T, "ca-repair").Section("A lost store").CodeWith("create-secret")
 	if key == "" {
 		step = strings.Replace(step, " --kms-key-id KEY", "", 1)
 	}
-	return strings.NewReplacer("NAME", l.cloud.Name, "REGION", harness.TestRegion, "KEY", key,
-		"FINGERPRINT", l.cloud.Local(l.stateDir)).Replace(step)
+	return strings.NewReplacer("NAME", l.cloud.Name, "REGION", harness.TestRegion, "KEY", key).Replace(step)
+}
+
+// restore returns the command of the repair to which the guide's second step links.
+func (l lostStore) restore(key string) string {
+	l.T.Helper()
+	guide := manual.Guide(l.T, "ca-repair")
+	repair := guide.At(guide.Section("A lost store").Find(`\*\*2\. \[.*?\]\(#(.*?)\)`))
+	command := restoreCommand(repair, l.cloud.Local(l.stateDir), "none")
+	if key != "" {
+		command += " " + strings.Replace(repair.Find("add `(--kms-key-id KEY)`"), "KEY", key, 1)
+	}
+	return command
 }
 
 func (l lostStore) wantKey(key string) {
@@ -206,15 +217,14 @@ func TestAccRepairGuide_LostStoreGetsItsSettingsBack(t *testing.T) {
 			}
 			harness.Wants(t, l.asController(2, "authority status"), "absent")
 			if test.kind == harness.InSecretsManager {
-				l.asOperator(l.guideStep("create-secret", key))
+				l.asOperator(l.createSecret(key))
 			}
-			l.asController(0, l.guideStep("authority publish", key))
+			l.asController(0, l.restore(key))
 			l.wantKey(key)
 			if test.byARN || test.importedByARN {
 				harness.Wants(t, l.Plan(harness.Refused), "Check the ARN", "#a-lost-store")
 				l.configureARN()
 			}
-			manual.Guide(t, "ca-repair").Section("A lost store").Find("#update-terraform")
 			l.Apply(0)
 			l.wantSettings(test.storeSetup)
 		})

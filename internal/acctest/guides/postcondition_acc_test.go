@@ -2,25 +2,19 @@ package guides_test
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestAccPostconditionGuide_KeepsPinAfterRollbackAndMovesOutdatedPin(t *testing.T) {
 	t.Parallel()
 	f, host := harness.NewFleet(t), t.TempDir()
-	onHost := func(status int, block string) string {
-		t.Helper()
-		return onController(t, host, status, regexp.MustCompile(`--store .*`).
-			ReplaceAllLiteralString(block, "--store "+paste.Quote("file="+f.Store)))
-	}
+	onHost := fileController(t, host, f.Store)
 	consentTo := func(fingerprint string) string { return fmt.Sprintf("allow_replacing_local = %q", fingerprint) }
 	beforeRotation, _ := f.Publisher()
 	harness.AdoptFromFile(t, host, f.Store)
@@ -37,11 +31,9 @@ func TestAccPostconditionGuide_KeepsPinAfterRollbackAndMovesOutdatedPin(t *testi
 	refusal := s.Plan(harness.Refused)
 	harness.Wants(t, refusal, modulePinRefusal, "Found: "+old, "Keep the pin")
 	page := printed.Parse(refusal).Section(t)
-	harness.Wants(t, onHost(2, page.CodeWith(" status ")), "This host: "+rotated, page.Find("`(rotating from )FOUND`")+old)
+	harness.Wants(t, onHost(2, page.CodeWith(" status ")), "This host: "+rotated, "rotating from "+old)
 	repair := manual.Guide(t, "ca-repair")
-	publish := repair.At(page.Find(`rotating from FOUND.*ca-repair.md#(.*)\)`)).CodeWith("authority publish")
-	onHost(0, strings.NewReplacer("DEPLOYMENT_ID", wirecerttest.Deployment, "NEW", rotated, "/usr/local/bin/", "").
-		Replace(repair.Section("Before you start").CodeWith("authority()")+publish))
+	withConsent(t, onHost, restoreCommand(repair.At(page.Find(`Anything else.*ca-repair.md#(.*)\)`)), rotated, old))
 	update := repair.Section("Update Terraform")
 	setInput(s, "main.tf", pinTo(rotated), "allow_replacing_local")
 	runInSession(s, harness.Empty, update.CodeWith("terraform plan"))

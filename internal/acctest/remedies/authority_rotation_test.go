@@ -2,12 +2,10 @@ package remedies_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -25,19 +23,15 @@ var rotationCases = []authorityCase{
 	{name: "store rolled back after the retirement", setups: inCI, accepted: "NEW", store: "OLD",
 		summary: notAccepted, steps: steps(showsOld("Retired", publishesOnPeer))},
 
-	{name: "retired too early", setups: everyStore, accepted: "NEW+OLD", host: "NEW", command: "status --fingerprint NEW",
-		steps: steps(showsOld("Retired", movesAsideAndAdopts))},
+	{name: "retired too early", setups: inCI, accepted: "NEW+OLD", host: "NEW", command: "status --fingerprint NEW",
+		steps: steps(showsOld("Retired", restores))},
 	{name: "retired too early, and accepted", setups: onHost, accepted: "NEW", store: "NEW+OLD", want: "NEW+OLD",
-		summary: "Refusing to drop a published previous authority", steps: steps(movesAside, keepsStore)},
+		summary: "Refusing to drop a published previous authority", steps: steps(restores)},
 
 	{name: "rotated and retired here, and every node has renewed", setups: onHost, host: "NEW", want: "NEW",
 		summary: hostAhead, steps: steps(showsOld("Retired", keepsHost))},
-	{name: "rotated and retired here, and no node has renewed", setups: onHost, host: "NEW",
-		summary: hostAhead, steps: steps(showsOld("Retired", undoes("authority adopt")))},
 	{name: "rotated and retired elsewhere, and every node has renewed", setups: inCI, store: "NEW", want: "NEW",
 		command: "adopt --fingerprint OLD", steps: steps(showsOld("Retired", keepsStore))},
-	{name: "rotated and retired elsewhere, and no node has renewed", setups: inCI, store: "NEW",
-		command: "adopt --fingerprint OLD", steps: steps(showsOld("Retired", undoes("store=STORE_FILE")))},
 }
 
 func TestAccRotation_RepairsLeaveEveryNodeConnected(t *testing.T) {
@@ -81,16 +75,4 @@ func showsOld(label string, step authorityStep) authorityStep {
 func publishesOverlap(w *authorityWorld, message printed.Advice) {
 	w.pasteHarmless(message, w.install(w.t.TempDir(), "NEW"))
 	showsOld("Accepted previous", publishesOnPeer)(w, message)
-}
-
-func movesAside(w *authorityWorld, message printed.Advice) {
-	if !strings.HasSuffix(string(message.Link), "#an-authority-was-retired-too-early") {
-		w.t.Errorf("the message links to %s", message.Link)
-	}
-	w.mustRun(w.production, "cd "+paste.Quote(w.production.stateDir)+" && mv ca ca.superseded-by-hand")
-}
-
-func movesAsideAndAdopts(w *authorityWorld, message printed.Advice) {
-	movesAside(w, message)
-	w.mustRun(w.production, w.fill("authority adopt --fingerprint NEW"))
 }

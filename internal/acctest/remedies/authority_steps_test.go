@@ -109,8 +109,7 @@ func publishesOnPeer(w *authorityWorld, message printed.Advice) {
 // fill replaces a guide's placeholders. more holds further pairs.
 func (w *authorityWorld) fill(code string, more ...string) string {
 	return strings.NewReplacer(append(more, "OLD", w.pairs["OLD"].Fingerprint, "NEW", w.pairs["NEW"].Fingerprint,
-		"DEPLOYMENT_ID", productionID, "STORE_FILE", paste.Quote(w.production.place), "/etc/billet/tls", paste.Quote(w.node),
-		wireshare.DefaultStateDir, paste.Quote(w.production.stateDir))...).Replace(code)
+		"/etc/billet/tls", paste.Quote(w.node), wireshare.DefaultStateDir, paste.Quote(w.production.stateDir))...).Replace(code)
 }
 
 func (w *authorityWorld) signer(section manual.Page) string {
@@ -122,57 +121,56 @@ func asksNode(w *authorityWorld, message printed.Advice) {
 	if len(message.Lines) > 0 {
 		w.t.Errorf("the facts do not decide, but the message prints %q", message.Lines)
 	}
-	section := message.Section(w.t)
-	kept, published := w.signer(section), message.Fact(w.t, "Published")
-	replace := func(marker, unused string) string {
-		return w.fill(section.CodeWith(marker), "KEPT", kept, "UNUSED", unused)
+	kept := w.signer(message.Section(w.t))
+	w.restoreEverywhere(w.restoreCommand(message, kept, "none"))
+	if !w.onController && w.given.command == "" && message.Fact(w.t, "Accepted") != kept {
+		consent := w.linked(message, "ca-repair", "update-terraform").CodeWith("UNUSED")
+		w.pinAndApply(w.fill(consent, "UNUSED", message.Fact(w.t, "Accepted")))
 	}
-	switch {
-	case published != kept:
-		w.mustRun(w.production, replace("authority publish", published))
-	case w.onController || w.given.command != "":
-		w.mustRun(w.production, replace("authority adopt", message.Fact(w.t, "This host")))
-	default:
-		w.pinAndApply(replace("allow_replacing_local", message.Fact(w.t, "Accepted")))
+}
+
+// restores takes the manual's repair, with the wanted authorities as the target.
+func restores(w *authorityWorld, message printed.Advice) {
+	w.restoreEverywhere(w.restoreWanted(message))
+}
+
+func (w *authorityWorld) restoreWanted(message printed.Advice) string {
+	names, previous := w.given.want.names(), "none"
+	if len(names) > 1 {
+		previous = w.pairs[names[1]].Fingerprint
+	}
+	return w.restoreCommand(message, w.pairs[names[0]].Fingerprint, previous)
+}
+
+func (w *authorityWorld) restoreCommand(message printed.Advice, current, previous string) string {
+	block := w.linked(message, "ca-repair", "repair-the-authority").CodeWith("authority restore")
+	return w.fill(strings.TrimSpace(block), "CURRENT", current, "PREVIOUS", previous)
+}
+
+// restoreEverywhere runs the command on both controllers, and adds the consents that a refusal prints. The
+// peer goes first if it holds the target.
+func (w *authorityWorld) restoreEverywhere(command string) {
+	controllers := []authorityInputs{w.production.on(w.peer), w.production}
+	if w.given.peer != "" {
+		slices.Reverse(controllers)
+	}
+	for _, in := range controllers {
+		if refusal, status := w.shell(in, command); status != 0 {
+			w.mustRun(in, command+" "+printed.Parse(refusal).Line(w.t, "--allow-replacing"))
+		}
 	}
 }
 
 func fillsBySection(w *authorityWorld, message printed.Advice) {
 	w.pasteHarmless(message, w.peer)
-	w.mustRun(w.production.on(w.peer), w.fill(message.Section(w.t).CodeWith("authority publish"),
-		"FINGERPRINT", w.cloud.Local(w.peer), "--kms-key-id KEY", ""))
-}
-
-func publishesRotation(w *authorityWorld, message printed.Advice) {
-	w.mustRun(w.production.on(w.peer), w.fill(w.linked(message, "ca-repair", "follow-a-rotation").CodeWith("authority publish")))
+	harness.Wants(w.t, string(message.Link), "#a-lost-store")
+	restores(w, message)
 }
 
 // linked returns the section, to which the message or the message's own section must link.
 func (w *authorityWorld) linked(message printed.Advice, guide, anchor string) manual.Page {
 	harness.Wants(w.t, string(message.Link)+message.Section(w.t).Text, "#"+anchor)
 	return manual.Guide(w.t, guide).At(anchor)
-}
-
-func undoes(marker string) authorityStep {
-	return func(w *authorityWorld, message printed.Advice) {
-		block := w.linked(message, "ca-repair", "undo-a-rotation").CodeWith(marker)
-		w.mustRun(w.production, w.fill(block, "pair=ca/ca-previous", "pair=ca/ca"))
-	}
-}
-
-// bringsBackOverlap repairs an early retirement. The peer still holds both authorities.
-func bringsBackOverlap(w *authorityWorld, message printed.Advice) {
-	section := w.linked(message, "ca-repair", "an-authority-was-retired-too-early")
-	publish := manual.Guide(w.t, "stores").At(section.Find(`stores\.md#([\w-]+)`)).CodeWith("authority publish")
-	w.mustRun(w.production.on(w.peer), w.fill(publish, "FINGERPRINT", w.pairs["NEW"].Fingerprint))
-	w.mustRun(w.production, "systemctl() { true; }\n"+w.fill(section.CodeWith("authority adopt")))
-}
-
-// finishesOwnRotation repairs a store whose previous authority is not the host's previous authority.
-func finishesOwnRotation(w *authorityWorld, message printed.Advice) {
-	w.cloud.Retire(w.production.stateDir)
-	publish := w.linked(message, "ca-repair", "rotate-by-hand").CodeWith("--allow-replacing-published")
-	w.mustRun(w.production, w.fill(publish, "OLD", message.Fact(w.t, "Store previous")))
 }
 
 // renewsNode stands in for billet ca issue, which package livebillet runs.
@@ -192,20 +190,25 @@ func restoresBackup(w *authorityWorld, message printed.Advice) {
 		paste.Command("--deployment", productionID, "--state-dir", w.production.stateDir)+" && authority publish")
 }
 
-func adoptsAgain(w *authorityWorld, message printed.Advice) {
-	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("authority adopt")))
+// saveCopy takes the first step of "Restore the damaged file".
+func (w *authorityWorld) saveCopy(message printed.Advice) {
+	w.mustRun(w.production, w.fill(w.linked(message, "ca-repair", "restore-the-damaged-file").CodeWith("cp -a")))
+	w.mustRun(w.production, "cd "+paste.Quote(w.production.stateDir)+" && cmp ca/ca.key ca.superseded-*/ca.key")
 }
 
-func adoptsAgainAndRetires(w *authorityWorld, message printed.Advice) {
-	adoptsAgain(w, message)
-	w.cloud.Retire(w.production.stateDir)
-}
-
+// restoresCertificate first tries restore, which does not take a key without its certificate.
 func restoresCertificate(w *authorityWorld, message printed.Advice) {
-	dir := w.production.stateDir
-	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("cp -a")))
-	w.mustRun(w.production, "cd "+paste.Quote(dir)+" && cmp ca/ca.key ca.superseded-*/ca.key")
-	w.must(os.WriteFile(wirecert.Path(dir, wirecert.CertificateName), w.pairs["NEW"].CertificatePEM, 0o644))
+	refusal, _ := w.shell(w.production, w.restoreWanted(message))
+	harness.Wants(w.t, refusal, "#find-a-missing-key")
+	w.saveCopy(printed.Parse(refusal))
+	w.must(os.WriteFile(wirecert.Path(w.production.stateDir, wirecert.CertificateName), w.pairs["NEW"].CertificatePEM, 0o644))
+}
+
+func convertsKey(w *authorityWorld, message printed.Advice) {
+	w.saveCopy(message)
+	w.mustRun(w.production, message.Line(w.t, "openssl"))
+	key := wirecert.Path(w.production.stateDir, wirecert.KeyName)
+	w.must(os.Rename(key+".sec1", key))
 }
 
 func clearsEarlyStart(w *authorityWorld, message printed.Advice) {
@@ -263,7 +266,7 @@ func (w *authorityWorld) reachesTerraform(in authorityInputs) bool {
 	return in != w.production
 }
 
-var replacesKey = regexp.MustCompile(`allow.replacing|^mv `)
+var replacesKey = regexp.MustCompile(`allow.replacing`)
 
 // pasteEverything takes every printed line, and then the lines that those lines print, to the given depth.
 func (w *authorityWorld) pasteEverything(in authorityInputs, message string, depth int) {

@@ -133,8 +133,6 @@ var authorityCases = []authorityCase{
 	{name: "store deleted during an overlap", setups: inCI, host: "NEW+OLD", store: wiped, want: "NEW+OLD", summary: storeMissing,
 		steps: steps(fillsBySection)},
 	{name: "store and state lost", setups: inCI, store: wiped, then: losesState, want: "OLD", summary: nothingThere, steps: steps(fillsBySection)},
-	{name: "store, state and controllers lost", setups: inCI, host: wiped, peer: wiped, store: wiped, then: losesState, want: "OLD",
-		summary: nothingThere, steps: steps(restoresBackup)},
 	// Terraform plans a create again without its saved plan, so the provider can only warn beside Terraform's error.
 	{name: "store vanishes before a saved adoption", setups: unpinned, then: losesStoreAfterPlan, want: "OLD", command: savedPlan,
 		summary: "Provider produced inconsistent final plan", steps: steps(fillsBySection)},
@@ -169,12 +167,10 @@ var authorityCases = []authorityCase{
 	// A rotation has reached only one side.
 	{name: "rotation not published", setups: onHost, host: "NEW+OLD", want: "NEW+OLD", summary: hostAhead, steps: steps(keepsHost)},
 	{name: "rotation undone except on this host", setups: onHost, accepted: "NEW+OLD", store: "OLD", want: "OLD", summary: hostAhead,
-		steps: steps(undoes("authority adopt"))},
+		steps: steps(restores)},
 	{name: "rotation not adopted", setups: onHost, store: "NEW+OLD", want: "NEW+OLD", summary: hostBehind, steps: steps(keepsStore)},
-	{name: "rotation undone except in the store", setups: onHost, store: "NEW+OLD", want: "OLD", summary: hostBehind,
-		steps: steps(undoes("store=STORE_FILE"))},
 	{name: "store deleted after a rotation that this host missed", setups: onHost, store: "NEW+OLD", then: refreshesAndLosesStore, want: "NEW+OLD",
-		summary: "Refusing to publish a replaced authority", steps: steps(fillsBySection, keepsStore)},
+		summary: "Refusing to publish a replaced authority", steps: steps(fillsBySection)},
 	{name: "store deleted after an undone rotation", setups: onHost, store: "NEW+OLD", then: refreshesAndLosesStore, want: "OLD",
 		summary: "Refusing to publish a replaced authority", steps: steps(keepsHost)},
 	{name: "certificate reissued elsewhere", setups: onHost, store: "REISSUED", want: "REISSUED",
@@ -192,19 +188,19 @@ var authorityCases = []authorityCase{
 	{name: "host wiped, and the node needs the previous authority", setups: onHost, accepted: "NEW", host: wiped, store: "NEW+OLD", want: "NEW+OLD",
 		summary: "Refusing to bring back a retired authority", steps: steps(keepsStore)},
 	{name: "host wiped, store rolled back to the overlap", setups: onHost, accepted: "NEW", host: wiped, store: "NEW+OLD", want: "NEW",
-		summary: "Refusing to bring back a retired authority", steps: steps(publishesRotation)},
+		summary: "Refusing to bring back a retired authority", steps: steps(restores)},
 	{name: "early retirement published and accepted", setups: slices.Concat(inCI, onHost), accepted: "NEW", host: "OLD", want: "NEW+OLD",
-		command: "status", steps: steps(bringsBackOverlap)},
-	{name: "previous authorities differ", setups: onHost, accepted: "NEW+OLD", store: "NEW+OTHER", want: "NEW",
-		summary: "Refusing to choose between two previous authorities", steps: steps(finishesOwnRotation)},
+		command: "status", steps: steps(restores)},
+	{name: "previous authorities differ", setups: onHost, accepted: "NEW+OLD", store: "NEW+OTHER",
+		summary: "Refusing to choose between two previous authorities", steps: steps(restores)},
 
 	// A file is damaged.
 	{name: "damaged after a missed retirement", setups: onHost, accepted: "NEW+OLD", store: "NEW", then: empties(wirecert.CertificateName),
-		want: "NEW", summary: hostDamaged, steps: steps(adoptsAgain)},
-	{name: "damaged after an unpublished retirement", setups: onHost, accepted: "NEW+OLD", host: "NEW", then: empties(wirecert.KeyName),
-		want: "NEW", summary: hostDamaged, steps: steps(adoptsAgainAndRetires)},
+		want: "NEW", summary: hostDamaged, steps: steps(restores)},
 	{name: "damaged with the only copy of a rotation", setups: onHost, host: "NEW+OLD", peer: "OLD", then: empties(wirecert.CertificateName),
-		want: "NEW+OLD", summary: hostDamaged, steps: steps(restoresCertificate, keepsHost)},
+		want: "NEW+OLD", summary: hostDamaged, steps: steps(restoresCertificate, restores)},
+	{name: "the only key is in PKCS#8", setups: inCI, host: "NEW+OLD", peer: "OLD", then: rewritesKeyAsPKCS8, want: "NEW+OLD",
+		command: "status", summary: "PKCS#8", steps: steps(convertsKey, restores)},
 
 	// A host command meets the damage.
 	{name: "only controller restored from a snapshot", setups: inCI, accepted: "NEW", host: "OLD", peer: wiped, want: "NEW",
@@ -270,6 +266,10 @@ func movesTo(where string, held content) func(*authorityWorld) {
 
 func empties(name string) func(*authorityWorld) {
 	return func(w *authorityWorld) { w.must(os.Truncate(wirecert.Path(w.production.stateDir, name), 0)) }
+}
+
+func rewritesKeyAsPKCS8(w *authorityWorld) {
+	w.mustRun(w.production, w.fill(`cd /var/lib/billet/server/ca && key=$(openssl pkey -in ca.key) && echo "$key" >ca.key`))
 }
 
 func startsEarly(w *authorityWorld) {

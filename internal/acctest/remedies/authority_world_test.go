@@ -125,6 +125,7 @@ func (w authorityWorld) arrange(t *testing.T, c authorityCase) *authorityWorld {
 	w.install(w.production.stateDir, cmp.Or(c.host, accepted))
 	w.install(w.peer, cmp.Or(c.peer, c.want))
 	w.put(cmp.Or(c.store, accepted))
+	w.removeCopies()
 	if w.issue(c.want.names()[len(c.want.names())-1]); c.then != nil {
 		c.then(&w)
 	}
@@ -218,6 +219,15 @@ func (w *authorityWorld) put(held content) {
 		w.deleteSecret(w.production)
 	default:
 		w.cloud.PublishTo(w.cloud.Secret(), source)
+	}
+}
+
+// removeCopies deletes what earlier cases have left beside a file store, where restore would find keys.
+func (w *authorityWorld) removeCopies() {
+	copies, err := filepath.Glob(w.cloud.Store + ".superseded-*")
+	w.must(err)
+	for _, path := range copies {
+		w.must(os.Remove(path))
 	}
 }
 

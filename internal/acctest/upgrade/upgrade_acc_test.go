@@ -295,7 +295,7 @@ func TestAccUpgrade_RecordedDamageLinksToItsRepair(t *testing.T) {
 	forEachFixture(t, unreadFixture, func(t *testing.T, fixture upgradeFixture) {
 		s := newUpgradeStores(t).restore(fixture)
 		for name, section := range map[string]string{
-			"file_store_unread": "#restore-a-damaged-store", "file_host_unread": "#repair-a-damaged-host",
+			"file_store_unread": "#restore-a-damaged-store", "file_host_unread": "#repair-the-authority",
 		} {
 			if !strings.Contains(fixture.state, `"Link"`) { // the release recorded only the error's text
 				section = "#if-a-read-or-write-fails"
