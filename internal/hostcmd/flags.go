@@ -79,6 +79,8 @@ func parse(args []string) (options, error) {
 	case flags.NArg() > 0:
 		errs = append(errs, fmt.Errorf("%s takes flags only. Quote a value that has spaces. "+
 			"--wait and --json take no value", o.command))
+	case o.previous != "" && o.previous == o.fingerprint:
+		errs = append(errs, errSameAuthority)
 	case len(errs) == 0:
 		return o, checkRequired(commands[o.command], flags)
 	}

@@ -78,6 +78,9 @@ func Run(ctx context.Context, version string, args []string, streams Streams) in
 			err = timeoutError{err}
 		}
 		r.steps = situation.SectionOf(err)
+		if errors.As(err, new(backupError)) {
+			r.steps = situation.FindKey
+		}
 	}
 	if err != nil {
 		r.Outcome = outcomeFailed

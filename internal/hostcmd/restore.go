@@ -19,12 +19,9 @@ var errSameAuthority = errors.New("--fingerprint and --previous name the same au
 
 // restore runs the command restore.
 func (c *invocation) restore(ctx context.Context, store wireshare.Store) (wireshare.Result, error) {
-	if c.fingerprint == c.previous {
-		return wireshare.Result{}, errSameAuthority
-	}
 	backup, err := c.readBackup(ctx)
 	if err != nil {
-		return wireshare.Result{}, fmt.Errorf("--from: %w", err)
+		return wireshare.Result{}, backupError{err}
 	}
 	return wireshare.Restore(ctx, store, c.stateDir, c.deployment, wireshare.Restoration{
 		Target:              wireshare.Target{Current: c.fingerprint, Previous: c.previous},
@@ -35,34 +32,45 @@ func (c *invocation) restore(ctx context.Context, store wireshare.Store) (wiresh
 
 // readBackup returns the authority of --from, or nil without that flag.
 func (c *invocation) readBackup(ctx context.Context) (*wirecert.Authority, error) {
-	in := c.streams.In
+	var backup *stdinStore
+	var err error
 	switch c.from {
 	case "":
 		return nil, nil
 	case stdinPlace:
+		backup, err = readStdin(ctx, c.streams.In, c.deployment, c.process.Redactor)
 	default:
-		file, err := os.Open(c.from)
-		if failed, ok := errors.AsType[*fs.PathError](err); ok { // the path may be a pasted document
-			return nil, fmt.Errorf("%w. Give the path of a decrypted backup, or - for standard input", failed.Err)
-		}
-		defer file.Close()
-		in = file
-	}
-	piped, err := readStdin(ctx, in, c.deployment, c.process.Redactor)
-	if in != c.streams.In && (errors.Is(err, errStdinEmpty) || errors.Is(err, errStdinNoDocument)) {
-		return nil, errors.New("the file is not an authority. Give a decrypted backup, or a version of the store")
+		backup, err = c.readBackupFile(ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	doc, err := wireshare.DecodeDocument(piped.document, c.deployment)
+	doc, err := wireshare.DecodeDocument(backup.document, c.deployment)
 	if err != nil {
-		return nil, backupError{err.Error()}
+		return nil, err
 	}
 	return doc.Authority, nil
 }
 
-// backupError hides the kind of a document's error, whose section would be about a damaged store.
-type backupError struct{ text string }
+// readBackupFile is readStdin for a path, which may name a pipe. No error quotes the path, which may be
+// a pasted document.
+func (c *invocation) readBackupFile(ctx context.Context) (backup *stdinStore, err error) {
+	file, err := os.Open(c.from)
+	if err == nil {
+		defer file.Close()
+		backup, err = readStdin(ctx, file, c.deployment, c.process.Redactor)
+	}
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, fmt.Errorf("%w. Give the path of a decrypted backup, or - for standard input", failed.Err)
+	}
+	if errors.Is(err, errStdinEmpty) || errors.Is(err, errStdinNoDocument) {
+		return nil, errors.New("the file is not an authority. Give a decrypted backup, or a version of the store")
+	}
+	return backup, err
+}
 
-func (e backupError) Error() string { return e.text }
+// backupError is a failure to read --from, which says nothing about the host or the store.
+type backupError struct{ error }
+
+func (e backupError) Error() string { return "--from: " + e.error.Error() }
+func (e backupError) Unwrap() error { return e.error }

@@ -85,7 +85,7 @@ func (s Side) Fingerprints() []string {
 	if s.Damage != nil {
 		return slices.Compact(slices.Concat(s.Damage.Current, s.Damage.Previous))
 	}
-	return Target{s.Info.Fingerprint, s.Info.PreviousFingerprint}.Fingerprints()
+	return Target{cmp.Or(s.Info.Fingerprint, s.Other.Fingerprint), s.Info.PreviousFingerprint}.Fingerprints()
 }
 
 // Observation is the state of the host and the store at one read. It holds no secrets and can be

@@ -1,6 +1,7 @@
 package wireshare
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
@@ -153,7 +154,7 @@ func (p restorePlan) checkSides(r Restoration) error {
 }
 
 func (t *transfer) missingConsents(ctx context.Context, p restorePlan, r Restoration) (missing []Consent, err error) {
-	published := slices.Concat(p.Published.Fingerprints(), []string{p.Published.Other.Fingerprint})[0]
+	published := cmp.Or(p.Published.Fingerprints()...)
 	if published == "" && p.Published.State == Unreadable {
 		if published, err = t.valueConsent(ctx, r.StoreName, p.stored.version); err != nil {
 			return nil, err

@@ -244,8 +244,8 @@ func (i incident) message(situation Situation) advice.Message {
 	case Overtaken:
 		return advice.Message{
 			Finding: "The empty store lacks the last published authority. " + written + checkStore,
-			First: say("If " + i.nodesUse(known.earlier, lastPublished) + ", publish from a host that holds " +
-				known.earlier.pick(phrase{"it.", "both."})),
+			First: say("If " + i.nodesUse(known.earlier, lastPublished) + ", publish from " +
+				known.earlier.pick(phrase{"a host that holds it", latestController}) + "."),
 			Second: step("If the store is right, and "+i.everyNodeUses(known.host, hostsAuthority)+", "+use, keepHost),
 			More:   checkNode, Section: lostStore,
 		}

@@ -34,7 +34,7 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 		message.Finding += shared.lag()
 		message.First = say("Check both fingerprints, --deployment and --state-dir. If they are right, begin on a " +
 			"controller that has the missing key, or give a backup or an earlier version of the store in --from.")
-		message.More, message.Section = "To find a key", findKey
+		message.More, message.Section = "To find a key", FindKey
 	case errors.Is(r, wireshare.ErrSwapped):
 		message.First = step("If the fingerprints are swapped, repeat the command with these values instead:",
 			"--fingerprint "+r.Target.Previous+" --previous "+r.Target.Current)

@@ -74,7 +74,7 @@ type Spelling struct {
 
 // latestController is not any controller with both authorities, because after a retirement only a stale
 // standby has both.
-const latestController = "the controller at the latest stage that holds every node's signer"
+const latestController = "the latest-stage controller that holds every signer"
 
 // The two spellings. The Ansible collection looks for the flags' names, to name its own variables.
 var (

@@ -14,7 +14,7 @@ import (
 // The sections of the manual that finish a repair.
 const (
 	Repair                         = wireshare.Repair
-	findKey         advice.Section = "ca-repair.md#find-a-missing-key"
+	FindKey         advice.Section = "ca-repair.md#find-a-missing-key"
 	twoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
 	damagedFile     advice.Section = "ca-repair.md#restore-the-damaged-file"
 	PlanAgain       advice.Section = "ca-repair.md#plan-again"
