@@ -51,10 +51,11 @@ func TestFlags_AcceptQuotedAndPaddedValues(t *testing.T) {
 func TestFlags_ExplainMistakeWithoutQuotingValue(t *testing.T) {
 	h, dir := &hosts{t: t, store: "file=" + filepath.Join(t.TempDir(), "store")}, t.TempDir()
 	for _, test := range []struct{ command, flags, says string }{
-		{"publish", "--allow-replacing-local=canary", "only adopt takes"},
-		{"adopt", "--allow-replacing-published=canary", "only publish takes"},
-		{"status", "--kms-key-id=canary", "only publish takes"},
-		{"status", "--wait", "only adopt takes"},
+		{"publish", "--allow-replacing-local=canary", "belongs to adopt and restore"},
+		{"adopt", "--allow-replacing-published=canary", "belongs to publish and restore"},
+		{"status", "--kms-key-id=canary", "belongs to publish and restore"},
+		{"status", "--wait", "belongs to adopt."},
+		{"publish", "--previous=canary", "belongs to restore."},
 		{"adopt", "--wait 5m", "take no value"},
 		{"adopt", "--timeout=5canary", "such as 30s"},
 		{"adopt", "--timeout=-30", "such as 30s"},

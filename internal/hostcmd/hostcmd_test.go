@@ -169,8 +169,8 @@ func TestCommands_ExplainHowToKeepOrUndoUnpublishedRotation(t *testing.T) {
 			wanted = f.Local(dir)
 			h.run(changed, "publish", dir)
 		} else {
-			must(t, os.Rename(filepath.Join(dir, "ca"), filepath.Join(dir, "ca.superseded-undo")))
-			h.run(changed, "adopt", dir)
+			flags, _ := h.withConsent(dir, target(wanted, "none")...)
+			h.run(changed, "restore", dir, flags...)
 		}
 		h.run(unchanged, "status", dir, "--fingerprint", wanted)
 	}

@@ -78,7 +78,7 @@ func lifecycle(t *testing.T, f *harness.Fleet, h *hosts, config string, emptyPla
 
 	stranger := t.TempDir()
 	foreign := f.Mint(stranger, wirecerttest.Options{})
-	harness.Wants(t, h.run(failed, "publish", stranger), foreign, rotated, "#resolve-a-refusal")
+	harness.Wants(t, h.run(failed, "publish", stranger), foreign, rotated, "#repair-the-authority")
 	h.run(changed, "publish", stranger, "--allow-replacing-published", rotated)
 	refusal := runner.Plan(harness.Refused)
 	harness.Wants(t, refusal, rotated)

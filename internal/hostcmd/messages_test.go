@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag" //nolint:depguard // golden.Check renders diagnostics
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/golden"
+	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -24,12 +25,13 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStateDirOfRoot, Names: []string{dir}},
 		{Kind: wireshare.WarnStoreExposed, Names: []string{"/mnt/share/ca.json"}},
+		{Kind: wireshare.WarnCopySkipped, Other: "/mnt/share/ca.json.superseded-20310301T120000Z: the file is empty"},
 	} {
 		w.Fingerprint, w.Time = old, time.Date(2031, 3, 1, 12, 0, 0, 0, time.UTC)
 		diags.AddWarning("(host command)", warningText(w, dir))
 	}
 	noAuthority := &wireshare.Refusal{Err: wireshare.ErrNoAuthority}
-	for _, err := range []error{errStdinEmpty, errStdinTerminal, errStdinNoDocument,
+	for _, err := range []error{errStdinEmpty, errStdinTerminal, errStdinNoDocument, errSameAuthority,
 		&wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable, Cause: context.DeadlineExceeded},
 		&waitError{missing: missingPrerequisite(noAuthority), last: noAuthority, ended: context.DeadlineExceeded},
 	} {
@@ -42,10 +44,49 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
 	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,
-		messageStoreCreated + messageCreatedInAWS, messagePublished, warningDefaultKey} {
+		messageStoreCreated + messageCreatedInAWS, messagePublished, messageRestored, warningDefaultKey} {
 		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)
+}
+
+func TestGolden_RefusalsOfRestoreAreUnchanged(t *testing.T) {
+	const old, latest, other, dir = "SHA256:OLD", "SHA256:NEW", "SHA256:OTHER", "/var/lib/billet/server"
+	holding := func(current, previous string) wireshare.Side {
+		return wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: current, PreviousFingerprint: previous}}
+	}
+	both := func(published, local string) []wireshare.Consent {
+		return []wireshare.Consent{{Attribute: wireshare.AllowReplacingPublished, Value: published},
+			{Attribute: wireshare.AllowReplacingLocal, Value: local}}
+	}
+	overlap, undo := wireshare.Target{Current: latest, Previous: old}, wireshare.Target{Current: old}
+	foreign := wireshare.Side{State: wireshare.Unreadable,
+		Other: wireshare.OtherAuthority{Deployment: strings.Repeat("f", 32), Fingerprint: other}}
+	c := &invocation{region: "eu-west-1", options: options{command: restore, stateDir: dir,
+		deployment: "0123456789abcdef0123456789abcdef", store: stores.Config{Kind: "secrets_manager", Place: "billet/ca"}}}
+	var diags diag.Diagnostics
+	for _, refusal := range []*wireshare.RestoreRefusal{
+		{Err: wireshare.ErrConsentNeeded, Target: undo, Consents: both(latest, latest),
+			Observed: wireshare.Observation{Local: holding(latest, old), Published: holding(latest, old)}},
+		{Err: wireshare.ErrConsentNeeded, Target: overlap, Consents: both(latest, latest),
+			Observed: wireshare.Observation{Local: holding(latest, ""), Published: holding(latest, "")}},
+		{Err: wireshare.ErrConsentNeeded, Target: undo, Consents: both("SHA256:VERSION", "")[:1],
+			Observed: wireshare.Observation{Local: holding(old, ""), Published: wireshare.Side{State: wireshare.Unreadable, Invalid: true}}},
+		{Err: wireshare.ErrConsentNeeded, Target: undo, Consents: both("", latest)[1:],
+			Observed: wireshare.Observation{Local: holding(latest, old), Published: foreign}},
+		{Err: wireshare.ErrOtherDeployment, Target: undo, Observed: wireshare.Observation{Published: foreign}},
+		{Err: wireshare.ErrPairMissing, Target: overlap,
+			Found: []wireshare.Origin{{Fingerprint: latest, Place: dir + "/ca"}, {Fingerprint: other, Place: wireshare.PlaceStore}}},
+		{Err: wireshare.ErrSwapped, Target: wireshare.Target{Current: old, Previous: latest}},
+		{Err: wireshare.ErrTargetExpired, Target: overlap,
+			Detail: old + " expired on 2031-02-01T12:00:00Z, and this host's clock reads 2031-03-01T12:00:00Z"},
+	} {
+		var r report
+		c.explain(&r, refusal)
+		summary, detail, _ := strings.Cut(r.Error, "\n\n")
+		diags.AddError("(host command) "+summary, detail)
+	}
+	golden.CheckRefusals(t, "restore_refusals", diags)
 }
 
 func TestErrorText_NamesFlagsInsteadOfTerraformArguments(t *testing.T) {

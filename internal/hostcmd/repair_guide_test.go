@@ -3,7 +3,6 @@
 package hostcmd_test
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"strings"
@@ -64,7 +63,7 @@ func (s *site) issue() {
 }
 
 func (s *site) nodeCommand() string {
-	return manual.Guide(s.t, "ca-repair").Chapter("Resolve a refusal").Code("shell")[0]
+	return manual.Guide(s.t, "ca-repair").Section("Ask a node").Code("shell")[0]
 }
 
 func TestRepairGuide_NodeCommandPrintsOnlyTheSigner(t *testing.T) {
@@ -105,29 +104,22 @@ func TestRepairGuide_KeepsTheAuthorityThatSignedTheNode(t *testing.T) {
 		},
 		"store overwritten": func(s *site) { s.fleet.Publisher() },
 	} {
-		for _, renewed := range []bool{false, true} {
-			t.Run(fmt.Sprintf("%s/renewed during the overlap %t", name, renewed), func(t *testing.T) {
-				s := newSite(t)
-				s.do("cp -a /var/lib/billet/server snapshot")
-				s.fleet.Rotate(s.controller)
-				if s.run(changed, "publish", s.controller); renewed {
-					s.issue()
-				}
-				s.fleet.Retire(s.controller)
-				if s.run(changed, "publish", s.controller); !renewed {
-					s.issue()
-				}
-				damage(s)
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.do("cp -a /var/lib/billet/server snapshot")
+			s.fleet.Rotate(s.controller)
+			s.run(changed, "publish", s.controller)
+			s.issue()
+			s.fleet.Retire(s.controller)
+			s.run(changed, "publish", s.controller)
+			damage(s)
 
-				found := printed.Parse(exitsWith(t, 2, s.shell("authority status")))
-				signer, step, unused := s.do(s.nodeCommand()), "authority adopt", found.Fact(t, "This host")
-				if signer == unused {
-					step, unused = "authority publish", found.Fact(t, "Published")
-				}
-				s.do(found.Section(t).CodeWith(step), "KEPT", signer, "NEW", signer, "UNUSED", unused, "OLD", unused)
-				s.do("authority status && openssl verify -trusted /var/lib/billet/server/ca/ca.crt node.crt")
-			})
-		}
+			section := printed.Parse(exitsWith(t, 2, s.shell("authority status"))).Section(t)
+			restore := strings.NewReplacer("CURRENT", s.do(s.nodeCommand()), "PREVIOUS", "none", "\n", " ").
+				Replace(section.CodeWith("authority restore"))
+			s.do(restore + printed.Parse(exitsWith(t, 1, s.shell(restore))).Line(t, "--allow-replacing"))
+			s.do("authority status && openssl verify -trusted /var/lib/billet/server/ca/ca.crt node.crt")
+		})
 	}
 }
 

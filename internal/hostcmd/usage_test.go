@@ -17,7 +17,7 @@ import (
 
 func TestHelp_IsTheSameInEachSpelling(t *testing.T) {
 	h := &hosts{t: t}
-	for _, command := range []string{"adopt", "publish", "status", "version"} {
+	for _, command := range []string{"adopt", "publish", "restore", "status", "version"} {
 		help := exitsWith(t, 0, h.bare("help", command))
 		harness.Wants(t, help, "Usage: terraform-provider-billet "+command, "Exit status:", "Example")
 		if lists2 := strings.Contains(help, "\n  2  "); lists2 != (command == "status") {
@@ -42,9 +42,12 @@ func TestHelp_ListsExactlyTheAcceptedFlags(t *testing.T) {
 		"--deployment": wirecerttest.Deployment, "--state-dir": dir, "--store": h.store,
 		"--region": harness.TestRegion, "--fingerprint": fingerprint, "--timeout": "1m",
 		"--allow-replacing-local": fingerprint, "--allow-replacing-published": fingerprint,
-		"--kms-key-id": "alias/billet", "--wait": "true", "--json": "true",
+		"--kms-key-id": "alias/billet", "--wait": "true", "--json": "true", "--previous": "none", "--from": f.Store,
 	}
-	for _, command := range []string{"adopt", "publish", "status"} {
+	for _, command := range []string{"adopt", "publish", "status", "restore"} {
+		if command == "restore" {
+			h.flags = target(fingerprint, "none")
+		}
 		var accepted []string
 		for flag, value := range values {
 			if h.command(command, dir, flag+"="+value).Run() == nil {
@@ -74,13 +77,14 @@ func TestHelp_ExamplesRun(t *testing.T) {
 		_, example, _ = strings.Cut(example, "\n")
 		cmd := exec.Command("sh", "-c", strings.NewReplacer(
 			"terraform-provider-billet", paste.Quote(binary.Path),
-			"/var/lib/billet/server", paste.Quote(dir), "billet/authority", c.Name,
+			"/var/lib/billet/server", paste.Quote(dir), "billet/authority", c.Name, "FINGERPRINT", fingerprint,
 			"-o billet -g billet", fmt.Sprintf("-o %d -g %d", os.Getuid(), os.Getgid())).Replace(example))
 		cmd.Env = append(slices.Clone(binary.Env), "PATH="+os.Getenv("PATH"))
 		return exitsWith(t, status, cmd)
 	}
 	harness.Wants(t, runExample("adopt", 0), "Outcome:   adopted", fingerprint)
 	harness.Wants(t, runExample("status", 0), "Outcome:   agree", "steady (one authority, not rotating)")
+	harness.Wants(t, runExample("restore", 0), "Outcome:   already_held", fingerprint)
 	c.Rotate(dir)
 	runExample("status", 2)
 	published := runExample("publish", 0)
@@ -101,6 +105,7 @@ func TestFlags_NameOnlyTheMissingFlags(t *testing.T) {
 		{[]string{"adopt", dir}, "--deployment and --store are required"},
 		{[]string{"adopt"}, "--deployment, --state-dir and --store are required"},
 		{[]string{"publish", dir}, "--store is required"},
+		{[]string{"restore", dir, store}, "--deployment, --fingerprint and --previous are required"},
 		{[]string{"status", store}, "--state-dir is required"},
 		{[]string{"status"}, "--state-dir and --store are required"},
 	} {

@@ -4,14 +4,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -29,12 +26,9 @@ func leftovers(d wireshare.Decision) []string {
 }
 
 // The installation stops just before it renames ca.installing to ca, and the published copy is then
-// lost. No warning may advise removing the only key, and the printed command must restore the
+// lost. No warning may advise removing the only key, and the refusal's remedy must restore the
 // authority.
-func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		programs.Missing(t, "Linux, for mv -T")
-	}
+func TestDecide_LeadsToARestoreOfAnUnfinishedInstallation(t *testing.T) {
 	a, dir := newAuthority(t, wirecerttest.Options{}, nil), t.TempDir()
 	store := &memory{body: encode(t, a)}
 	ctx := safefile.WithStep(t.Context(), func(name string) error {
@@ -47,7 +41,7 @@ func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "killed") {
 		t.Fatalf("it was not stopped: %v", err)
 	}
-	must(t, os.Mkdir(filepath.Join(dir, "ca"), 0o700)) // without -T, mv would move the staging directory into ca
+	must(t, os.Mkdir(filepath.Join(dir, "ca"), 0o700))
 	must(t, os.WriteFile(filepath.Join(dir, "ca.installing.txt"), nil, 0o600))
 	for _, published := range []*memory{store, {}} {
 		o, err := wireshare.Observe(t.Context(), published, dir, deployment)
@@ -63,10 +57,13 @@ func TestDecide_PrintsCommandThatRecoversUnfinishedInstallation(t *testing.T) {
 		if !errors.Is(err, wireshare.ErrLost) {
 			t.Fatal(err)
 		}
-		command := printed.Parse(explained(err.(*wireshare.Refusal))).Find("mv -T")
-		if out, err := programs.Command(t, "sh", "-c", command).CombinedOutput(); command == "" || err != nil {
-			t.Fatalf("%q: %v, %s", command, err, out)
+		if message := explained(err.(*wireshare.Refusal)); !strings.Contains(message, o.Local.Staging) ||
+			!strings.Contains(message, "command restore") {
+			t.Errorf("the refusal does not lead to restore:\n%s", message)
 		}
+		_, err = wireshare.Restore(t.Context(), published, dir, deployment,
+			wireshare.Restoration{Target: wireshare.Target{Current: a.Info().Fingerprint}})
+		must(t, err)
 	}
 	state, err := wirecert.Read(dir, deployment)
 	if err != nil || state.Authority == nil || !state.Authority.Files().Equal(a.Files()) {

@@ -2,35 +2,24 @@ package authority_test
 
 import (
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-func TestAccWireAuthority_DamagedHostAdoptsFromAWholeStore(t *testing.T) {
+func TestAccWireAuthority_DamagedHostPlansNothingAfterRestore(t *testing.T) {
 	t.Parallel()
 	s, f, dir := harness.Published(t, "publish_rotations = true")
-	_, current := f.Rotate(dir)
+	old, current := f.Rotate(dir)
 	s.Apply(0)
-	defer harness.Untouched(t, f.Store)()
-	ca, marker := filepath.Join(dir, "ca"), wirecert.Path(dir, wirecert.MarkerName)
-
 	prepare(t, os.Truncate(wirecert.Path(dir, wirecert.CertificateName), 0))
-	harness.Wants(t, s.Plan(harness.Refused), "it is empty", "The store holds a whole copy", current)
-	prepare(t, os.Rename(ca, ca+".empty"))
-	s.Apply(0)
-
-	// An interrupted adoption by later billet leaves only the current pair.
-	f.Retire(dir)
-	prepare(t, os.Remove(marker))
-	harness.Wants(t, s.Plan(harness.Refused), "This host lacks the store's previous authority", "has not leaked",
-		"into authority-created")
-	prepare(t, os.Rename(ca, ca+".partial"), os.WriteFile(marker, []byte(wirecerttest.Deployment+"\n"), 0o600))
-	s.Apply(0)
-	s.Plan(0)
+	harness.Wants(t, s.Plan(harness.Refused), "it is empty", current, old, "command restore", "#repair-the-authority")
+	prepare(t, programs.Command(t, harness.Binary(t), "restore", "--deployment", wirecerttest.Deployment, "--state-dir", dir,
+		"--store", "file="+f.Store, "--fingerprint", current, "--previous", old, "--allow-replacing-local", current).Run())
+	s.Plan(harness.Empty)
 }
 
 func TestAccWireAuthority_UnpublishedRetirementOffersOnlyThePublication(t *testing.T) {

@@ -64,22 +64,16 @@ func (p production) onHost(dir string, arguments ...string) string {
 		"--deployment", wirecerttest.Deployment, "--state-dir", dir, "--store", p.store)...)+"; echo status $?")
 }
 
-// overwrite replaces the store's value, and returns a function that takes the guide's way back.
-func (p production) overwrite(value string) (restore func()) {
-	t, good := p.t, "1"
+func (p production) overwrite(value string) {
 	if p.place.Kind == "file" {
-		prepare(t, os.WriteFile(p.Store, []byte(value), 0o600))
-		script := `authority() { terraform-provider-billet "$@" ` +
-			paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", p.controller, "--store", p.store) + "; }\n" +
-			strings.NewReplacer("STORE_FILE", p.Store, "FINGERPRINT", p.fingerprint).Replace(storesGuide(t, "STORE_FILE"))
-		return func() { t.Log(runPasted(t, p.Proxy.URL, script)) }
+		prepare(p.t, os.WriteFile(p.Store, []byte(value), 0o600))
+	} else {
+		overwrite(p.t, p.Cloud, p.place, value)
 	}
-	if p.place.Kind == harness.InSecretsManager {
-		good = p.At("AWSCURRENT")
-	}
-	overwrite(t, p.Cloud, p.place, value)
-	script := earlierVersion(p.Cloud, p.place.Kind, good, p.fingerprint).Restore(t)
-	return func() { t.Log(runPasted(t, p.Proxy.URL, script)) }
+}
+
+func (p production) restore(consent ...string) string {
+	return p.onHost(p.controller, append([]string{"restore", "--fingerprint", p.fingerprint, "--previous", "none"}, consent...)...)
 }
 
 func mintStaging(t *testing.T) (*wirecert.Authority, []byte) {
@@ -102,7 +96,7 @@ func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
 			withHost := harness.NewSession(t, p.config(fmt.Sprintf("state_dir = %q", p.controller)))
 			harness.Wants(t, p.onHost(t.TempDir(), "adopt", "--fingerprint", staging.Info().Fingerprint),
 				"another deployment", "status 1")
-			restore := p.overwrite(string(document))
+			p.overwrite(string(document))
 
 			refusal := errorOf(p.session.Plan(harness.Refused))
 			onHost := []string{p.onHost(p.controller, "status"), p.onHost(p.controller, "adopt"),
@@ -120,7 +114,8 @@ func TestAccOtherDeployment_IsNamedAndTheGuideRestoresTheStore(t *testing.T) {
 			check := strings.NewReplacer(wireshare.DefaultStateDir, stagingHost, "OTHER_STORE", p.store).
 				Replace(harness.Pasted(t, refusal, " status "))
 			harness.Wants(t, runPasted(t, p.Proxy.URL, check), staging.Info().Fingerprint)
-			restore()
+			wantAdvice(t, []string{p.restore()}, []string{stagingID, staging.Info().Fingerprint, section, "status 1"}, "--allow-replacing")
+			harness.Wants(t, p.restore("--allow-replacing-published", staging.Info().Fingerprint), "Kept as:", "status 0")
 			p.session.Plan(harness.Empty)
 			p.session.LeaksNothing(harness.KeyOf(t, stagingHost)...)
 		})
@@ -155,7 +150,7 @@ func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing
 
 	s.SetEnv("BILLET_AWS_METADATA_ONLY=true")
 	harness.Wants(t, s.Plan(harness.Empty), finding, "cancel-rotate-secret")
-	restore := p.overwrite(`{"password":"Xq7WzKp2Lm9Rt4Vb"}`)
+	p.overwrite(`{"password":"Xq7WzKp2Lm9Rt4Vb"}`)
 	harness.Wants(t, s.Plan(harness.Refused), finding, "another deployment's authority", p.fingerprint)
 	s.SetEnv()
 	refusal := errorOf(s.Plan(harness.Refused))
@@ -170,7 +165,7 @@ func TestAccAutomaticRotation_IsNamedWithoutANewRequestOfAHealthyPlan(t *testing
 	harness.Wants(t, runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "describe-secret")), "RotationEnabled")
 	runPasted(t, p.Proxy.URL, harness.Pasted(t, refusal, "cancel-rotate-secret"))
 	harness.WantsNot(t, s.Plan(harness.Refused), finding)
-	restore()
+	harness.Wants(t, p.restore(strings.Fields(firstPasted(p.restore()))...), "status 0")
 	s.Plan(harness.Empty)
 }
 

@@ -15,7 +15,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -44,7 +43,6 @@ func TestAccPastedRemedy_RepairsHost(t *testing.T) {
 	f, dir := awkwardFleet(t)
 	s := harness.NewSession(t, f.Config("~/two words", ""), "HOME="+filepath.Dir(dir))
 	s.Apply(0)
-	accepted := f.Local(dir)
 
 	prepare(t, os.Chmod(filepath.Join(dir, "ca", "ca.key"), 0o644))
 	runInShell(t, harness.Pasted(t, s.Plan(harness.Refused), "chmod 600"))
@@ -53,13 +51,6 @@ func TestAccPastedRemedy_RepairsHost(t *testing.T) {
 	output := s.Plan(harness.Empty)
 	runInShell(t, harness.Pasted(t, output, "echo ")+harness.Pasted(t, output, "chmod 600"))
 	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
-
-	prepare(t, os.Remove(f.Store),
-		os.Rename(filepath.Join(dir, "ca"), filepath.Join(dir, wirecert.StagingName)))
-	runInShell(t, harness.Pasted(t, s.Plan(harness.Refused), "mv -T"))
-	if got := f.Local(dir); got != accepted {
-		t.Errorf("the host holds %q, want %s", got, accepted)
-	}
 }
 
 func TestAccPastedRemedy_ChownFixesOwnership(t *testing.T) {
@@ -145,6 +136,7 @@ func TestAccTeardownAdvice_EmptiesState(t *testing.T) {
 
 func TestAccConsent_SaysThatIgnoreChangesHidesIt(t *testing.T) {
 	t.Parallel()
+	harness.Wants(t, manual.Guide(t, "ca-repair").At("update-terraform").Text, "ignore_changes")
 	const ignoreAll = "\nlifecycle {\n ignore_changes = all\n}"
 	for consent, given := range map[string]situation{
 		"allow_replacing_local":     {serving: "NEW", store: "NEW"},
@@ -163,7 +155,7 @@ func TestAccConsent_SaysThatIgnoreChangesHidesIt(t *testing.T) {
 			}
 			line := printed.Parse(s.Plan(harness.Refused)).Line(t, consent)
 			configure(line + ignoreAll)
-			harness.Wants(t, printed.Parse(s.Plan(harness.Refused)).Section(t).Text, "ignore_changes")
+			harness.Wants(t, printed.Parse(s.Plan(harness.Refused)).Section(t).Text, "(#update-terraform)")
 			configure(line)
 			s.Apply(0)
 			configure(ignoreAll)

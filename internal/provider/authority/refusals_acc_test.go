@@ -4,14 +4,12 @@ package authority_test
 
 import (
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -29,13 +27,17 @@ func TestAccRefusal_RestoredSecretIsCheckedBeforeUse(t *testing.T) {
 	harness.Wants(t, r.Plan(harness.Refused), publishedForeign)
 }
 
-func TestAccRefusal_FinishedInstallationIsCheckedBeforeUse(t *testing.T) {
+func TestAccRefusal_CallsAnAuthorityRetiredUntilItsReturnIsApplied(t *testing.T) {
 	t.Parallel()
-	s := newScene(t, situation{serving: "OLD", standby: "OTHER", store: wiped})
-	prepare(t, os.Rename(filepath.Join(s.standby, "ca"), filepath.Join(s.standby, wirecert.StagingName)))
-	defer harness.Untouched(t, s.fleet.Store)()
-	runPasted(t, noAWS, firstPasted(s.Plan(harness.Refused)))
-	harness.Wants(t, s.Apply(harness.Refused), "Accepted authority is missing", s.pairs["OTHER"].Fingerprint)
+	// So far, the host may only have been restored from a snapshot with a leaked key.
+	overwritten := situation{accepted: "NEW", serving: "NEW+OLD", standby: "NEW+OLD", store: "OTHER"}
+	s := newScene(t, overwritten)
+	harness.Wants(t, errorOf(s.Plan(harness.Refused)), "Retired: "+s.pairs["OLD"].Fingerprint, "has not leaked")
+	s.fleet.Publish(s.standby)
+	s.Apply(0)
+	s.arrange(t, overwritten)
+	wantAdvice(t, []string{errorOf(s.Plan(harness.Refused))}, []string{"Accepted previous: " + s.pairs["OLD"].Fingerprint},
+		"Retired:", "has not leaked")
 }
 
 func TestAccRefusal_UnreadableStoreIsNotOfferedTheHostsAuthority(t *testing.T) {

@@ -150,7 +150,7 @@ func (r *refusalRecord) recordWithHost() {
 	r.plan(situation.UnacceptedOnlyOnHost, same, sideOther, sideAbsent)
 	r.plan(situation.BothLost, same, sideAbsent, sideAbsent)
 	r.plan(situation.BothLostInNewStore, moved, lost, sideAbsent)
-	r.plan(situation.InstallationUnfinished, same,
+	r.plan(situation.HostDamaged, same,
 		wireshare.Side{State: wireshare.Absent, Interrupted: true, Staging: state.dir() + "/ca.installing"}, sideAbsent)
 	r.plan(situation.Expired, same, expired, sideAbsent)
 	r.terraform(situation.Contradiction, same, refusalOf(observing(sideOld, sideOther), oldPrint,
@@ -177,25 +177,14 @@ func (r *refusalRecord) recordDamage() {
 	state, _, _ := exampleStates()
 	same := change{state, state}
 	damaged := func(repair wirecert.Step, finding string, previous ...string) wireshare.Side {
-		return wireshare.Side{State: wireshare.Unreadable, Reason: state.dir() + "/" + finding, Damage: &wirecert.Damage{
-			Current: []string{newPrint}, Previous: previous, Repair: repair, NoMarker: repair == wirecert.RestoreMarker}}
+		return wireshare.Side{State: wireshare.Unreadable, Reason: state.dir() + "/" + finding,
+			Damage: &wirecert.Damage{Current: []string{newPrint}, Previous: previous, Repair: repair}}
 	}
-	noKey := damaged(wirecert.RestoreFile, "ca/ca.key: "+wirecert.ErrIncomplete.Error())
-	noMarker := damaged(wirecert.RestoreMarker, "authority-created: "+wirecert.ErrNoMarker.Error(), oldPrint)
-
-	r.plan(situation.DamagedWithCopy, same, noKey, sideRetired)
-	r.plan(situation.DamagedAfterRetirement, same, noKey, sideRotating)
-	r.plan(situation.DamagedBeforeRetirement, same, noMarker, sideRetired)
-	r.plan(situation.DamagedBeforeRotation, same, noKey, sideWith(otherPrint, newPrint))
-	r.plan(situation.DamagedWithoutCopy, same, noKey, sideOld)
+	r.plan(situation.HostDamaged, same, damaged(wirecert.NoStep, "ca/ca.key: "+wirecert.ErrIncomplete.Error(), oldPrint), sideRotating)
+	// An earlier release's state may name a step that no longer exists.
+	r.plan(situation.HostDamaged, same, damaged("restore_marker", "authority-created: "+wirecert.ErrNoMarker.Error()), sideAbsent)
+	r.plan(situation.KeyNeedsConversion, same, damaged(wirecert.ConvertKey, "ca/ca.key: "+wirecert.ErrKeyFormat.Error()), sideAbsent)
 	r.plan(situation.OwnCA, change{planned: state}, damaged(wirecert.RemoveOwnCA, "ca/ca.crt: "+wirecert.ErrOwnCA.Error()), sideAbsent)
-	for _, host := range []wireshare.Side{noMarker,
-		damaged(wirecert.RestorePair, "ca/ca.key: "+wirecert.ErrKeyMismatch.Error()),
-		damaged(wirecert.ConvertKey, "ca/ca.key: "+wirecert.ErrKeyFormat.Error()),
-		damaged(wirecert.RestartRotation, "ca/ca-previous.crt: "+wirecert.ErrNotAuthority.Error(), newPrint),
-	} {
-		r.plan(situation.DamagedWithoutCopy, same, host, sideAbsent)
-	}
 }
 
 func (r *refusalRecord) recordCommands() {
@@ -233,6 +222,31 @@ func (r *refusalRecord) recordCommands() {
 	r.command(situation.IDUnconfirmed, withoutID, observing(sideOld, sideAbsent).Refuse(wireshare.ErrDeploymentUnconfirmed))
 	r.command(situation.HostOfOtherDeployment, plain, status(sideForeign, sideOld))
 	r.command(situation.HostOrIDOfOtherDeployment, plain, status(sideForeign, sideAbsent))
+}
+
+// An earlier release's refresh put a restored overlap into the bundle, and no update recorded the overlap.
+func TestDescribeRun_TakesAnUnrecordedPreviousAuthorityFromTheBundle(t *testing.T) {
+	old, err := wirecerttest.NewPair(wirecerttest.Options{})
+	latest, latestErr := wirecerttest.NewPair(wirecerttest.Options{})
+	if err := errors.Join(err, latestErr); err != nil {
+		t.Fatal(err)
+	}
+	for name, test := range map[string]struct {
+		accepted, want string
+		previous       []byte
+	}{
+		"a restored overlap":         {latest.Fingerprint, old.Fingerprint, old.CertificatePEM},
+		"an applied retirement":      {latest.Fingerprint, "", nil},
+		"a rotation, only refreshed": {old.Fingerprint, "", old.CertificatePEM},
+	} {
+		state, _, _ := exampleStates()
+		state.Fingerprint, state.appliedPrevious = types.StringValue(test.accepted), new("")
+		state.CertificatePEM = types.StringValue(string(latest.CertificatePEM))
+		state.TrustBundlePEM = types.StringValue(string(latest.CertificatePEM) + string(test.previous))
+		if got := describeRun(state, state).ExpectedPrevious; got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
 }
 
 // An earlier release stored the remedy inside the reason, and stored neither the damage nor a link.

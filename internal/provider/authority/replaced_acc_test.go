@@ -62,29 +62,35 @@ func (c conflict) run(script string) string {
 	return output
 }
 
-// getBack runs the guide's blocks with the markers, and requires both sides to hold wanted.
-func (c conflict) getBack(saved, wanted, unused string, markers ...string) {
-	c.t.Helper()
-	section := manual.Guide(c.t, "ca-repair").Section("Get a replaced authority back")
-	fill := strings.NewReplacer("SAVED", paste.Quote(saved), "WANTED", wanted, "UNUSED", unused,
-		"/var/lib/billet/server", paste.Quote(c.dir))
-	for _, marker := range markers {
-		c.run(fill.Replace(section.CodeWith(marker)))
+// read returns the command that prints a kept document.
+func (c conflict) read(kept string) string {
+	switch kind, _, _ := strings.Cut(c.store, "="); kind {
+	case harness.InSecretsManager:
+		return paste.Command("aws", "secretsmanager", "get-secret-value", "--secret-id", c.name,
+			"--version-id", kept, "--region", harness.TestRegion, "--query", "SecretString", "--output", "text")
+	case harness.InParameterStore:
+		return paste.Command("aws", "ssm", "get-parameter", "--name", c.name+":"+kept, "--with-decryption",
+			"--region", harness.TestRegion, "--query", "Parameter.Value", "--output", "text")
+	default:
+		return paste.Command("cat", kept)
 	}
-	c.run("authority status --fingerprint " + wanted)
+}
+
+// restoreCommand puts the authority wanted in the place of the authority that both sides hold.
+func restoreCommand(wanted, held string) string {
+	return paste.Command("authority", "restore", "--fingerprint", wanted, "--previous", "none",
+		"--allow-replacing-local", held, "--allow-replacing-published", held)
 }
 
 // getVersionBack recovers an authority that no controller holds.
-func (c conflict) getVersionBack(version, wanted string) {
+func (c conflict) getVersionBack(kept, wanted string) {
 	c.t.Helper()
-	kind, _, _ := strings.Cut(c.store, "=")
-	c.run(earlierVersion(c.Cloud, kind, version, wanted).Restore(c.t))
-	c.getBack(version, wanted, c.local, "authority adopt")
+	c.run(c.read(kept) + " | " + restoreCommand(wanted, c.local) + " --from -")
 }
 
 func (c conflict) getDirectoryBack(saved string) {
 	c.t.Helper()
-	c.getBack(saved, c.local, c.published, "mv -T", "authority publish")
+	harness.Wants(c.t, c.run(restoreCommand(c.local, c.published)), c.local+" from "+saved)
 }
 
 func (c conflict) find(pattern, output string) string {
@@ -111,7 +117,7 @@ func TestAccMistakenConsent_OldKeyComesBackFromThePlaceInTheOutput(t *testing.T)
 	t.Parallel()
 	programs.SkipUnlessAcceptance(t)
 	const movedAside = `(/.*/ca\.superseded-\d.*)`
-	mistakes := map[string]func(conflict){
+	inStore := map[string]func(conflict){
 		"allow_replacing_published": func(c conflict) {
 			c.getVersionBack(c.keptAs(c.apply("allow_replacing_published", c.published)), c.published)
 		},
@@ -130,6 +136,8 @@ func TestAccMistakenConsent_OldKeyComesBackFromThePlaceInTheOutput(t *testing.T)
 				c.t.Error("the JSON names a different authority than the replaced authority")
 			}
 		},
+	}
+	onHost := map[string]func(conflict){
 		"allow_replacing_local": func(c conflict) {
 			c.getDirectoryBack(c.find(movedAside, c.apply("allow_replacing_local", c.local)))
 		},
@@ -138,9 +146,12 @@ func TestAccMistakenConsent_OldKeyComesBackFromThePlaceInTheOutput(t *testing.T)
 		},
 	}
 	for _, kind := range []string{"file", harness.InSecretsManager, harness.InParameterStore} {
-		for name, mistake := range mistakes {
+		for name, mistake := range inStore {
 			t.Run(kind+"/"+name, func(t *testing.T) { mistake(newConflict(t, kind)) })
 		}
+	}
+	for name, mistake := range onHost {
+		t.Run(name, func(t *testing.T) { mistake(newConflict(t, "file")) })
 	}
 }
 

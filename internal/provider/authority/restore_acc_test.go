@@ -15,7 +15,6 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfversion"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -75,53 +74,6 @@ func TestAccReaders_PlaceholderDoesNotHideTheDeploymentID(t *testing.T) {
 
 // inOtherRegion begins a script whose commands must name the store's region themselves.
 const inOtherRegion = "export AWS_REGION=us-east-2 AWS_DEFAULT_REGION=us-east-2\n"
-
-// earlierVersion describes a version of the cloud's store that must hold only the given authority.
-func earlierVersion(c *harness.Cloud, kind, version, fingerprint string) manual.EarlierVersion {
-	v := manual.EarlierVersion{Kind: kind, Name: c.Store, Region: harness.TestRegion,
-		Deployment: wirecerttest.Deployment, Version: version, Fingerprint: fingerprint}
-	switch kind {
-	case harness.InSecretsManager:
-		v.Name, v.CurrentVersion = c.Name, c.At("AWSCURRENT")
-	case harness.InParameterStore:
-		v.Name = c.Prefix + "/node-wire-authority"
-	}
-	return v
-}
-
-// The history holds the overlap, with its retired key, and the authority in use.
-func TestAccDamagedStore_GuideRestoresOnlyTheControllersAuthority(t *testing.T) {
-	t.Parallel()
-	harness.InBoth(t, func(t *testing.T, c *harness.Cloud, p harness.Place) {
-		controller := newAuthorities(t).install(t, c.Host(), "OLD")
-		var versions []string
-		for _, change := range []func(){func() { c.Rotate(controller) }, func() { c.Retire(controller) }} {
-			change()
-			c.PublishTo(p, controller)
-			if p.Kind == harness.InSecretsManager {
-				versions = append(versions, c.At("AWSCURRENT"))
-			} else {
-				versions = append(versions, fmt.Sprint(len(versions)+1))
-			}
-		}
-		s := harness.NewSession(t, storeOnlyIn(c, p, ""))
-		s.Apply(0)
-		const damaged = `{"deployment":"0123`
-		overwrite(t, c, p, damaged)
-		output := s.Plan(harness.Refused)
-		harness.Wants(t, output, "#restore-a-damaged-store")
-		harness.WantsNot(t, output, "aws ")
-
-		for i, version := range versions {
-			printed := runPasted(t, c.Proxy.URL, inOtherRegion+earlierVersion(c, p.Kind, version, c.Local(controller)).Restore(t))
-			harness.WantsNot(t, printed, "LS0tLS1")
-			if restored := c.PublishedDocument(p) != damaged; restored != (i == len(versions)-1) {
-				t.Fatalf("version %d: restored is %t:\n%s", i+1, restored, printed)
-			}
-		}
-		s.Plan(harness.Empty)
-	})
-}
 
 func TestAccCreate_SaysWhetherItMintsOrAdopts(t *testing.T) {
 	t.Parallel()

@@ -57,18 +57,7 @@ func TestAccRetirement_OverlapComesBackFromThePlaceInTheOutput(t *testing.T) {
 				rotation := c.run("authority publish")
 				harness.Wants(t, rotation, "every other controller", "restart billet-server", "move any pin")
 				harness.WantsNot(t, rotation, "Kept as")
-				kept := retire(c)
-
-				read := paste.Command("cat", kept)
-				switch kind {
-				case harness.InSecretsManager:
-					read = paste.Command("aws", "secretsmanager", "get-secret-value", "--secret-id", c.name,
-						"--version-id", kept, "--region", harness.TestRegion, "--query", "SecretString", "--output", "text")
-				case harness.InParameterStore:
-					read = paste.Command("aws", "ssm", "get-parameter", "--name", c.name+":"+kept, "--with-decryption",
-						"--region", harness.TestRegion, "--query", "Parameter.Value", "--output", "text")
-				}
-				harness.Wants(t, c.run(read+" | "+paste.Command("terraform-provider-billet", "adopt", "--store", "file=-",
+				harness.Wants(t, c.run(c.read(retire(c))+" | "+paste.Command("terraform-provider-billet", "adopt", "--store", "file=-",
 					"--deployment", wirecerttest.Deployment, "--state-dir", t.TempDir())), current, "rotating from "+old)
 			})
 		}

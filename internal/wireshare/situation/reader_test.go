@@ -36,6 +36,8 @@ type clause struct {
 	act    action
 	// withSigners means that the controller of the action also holds every signer.
 	withSigners bool
+	// anyStage means that the phrase asks only for a controller that holds the signers.
+	anyStage bool
 }
 
 // action returns the next run of the system, which may be on a different controller.
@@ -62,9 +64,7 @@ var conditions = []clause{
 	{phrase: "you are undoing the rotation", holds: func(r reader) bool { return r.undoing }},
 	{phrase: "no node still uses the retired authority", holds: retiredIsUnused},
 	{phrase: "a different host has retired that authority, and no node still uses it", holds: retiredIsUnused},
-	{phrase: "that authority was retired too early", holds: func(r reader) bool { return !retiredIsUnused(r) }},
 	{phrase: "the retired authority has not leaked", holds: retiredIsSecret},
-	{phrase: "has not leaked", holds: retiredIsSecret},
 	{phrase: "unless a different controller has retired the store's previous authority",
 		holds: func(r reader) bool { return !r.leaked.hasAny(r.row("Store previous")) }},
 	{phrase: "Otherwise, if", holds: func(r reader) bool { return !r.firstIsTrue }},
@@ -100,15 +100,17 @@ var actions = []clause{
 	{phrase: "run with your other flags:", act: pastes},
 	{phrase: "repeat the command with this value instead:", act: pastes},
 	{phrase: "run on a controller that holds it:", act: publishesFrom(func(s system) content { return s.expected.current() })},
-	{phrase: "run on a controller that holds every node's signer:", act: publishesFrom(func(s system) content { return s.expected }),
-		holds: func(r reader) bool { return (r.row("Expected") + predecessors[r.row("Expected")]).hasAll(r.signers) }, withSigners: true},
-	{phrase: "run on a controller that holds both accepted authorities:", act: publishesFrom(func(s system) content { return s.expected })},
+	{phrase: "run on the latest-stage controller that holds every signer:",
+		act: publishesFrom(func(s system) content { return s.expected }), withSigners: true, anyStage: true,
+		holds: func(r reader) bool {
+			expected := r.row("Expected", "Accepted")
+			return (expected + predecessors[expected]).hasAll(r.signers)
+		}},
 	{phrase: "publish from a host that holds it", act: publishesFrom(func(s system) content { return s.earlier.current() })},
-	{phrase: "publish from a host that holds both", act: publishesFrom(func(s system) content { return s.earlier })},
-	{phrase: "publish there", act: publishesFrom(func(s system) content { return s.expected })},
+	{phrase: "publish from the latest-stage controller that holds every signer", act: publishesFrom(func(s system) content { return s.earlier }),
+		anyStage: true},
+	{phrase: "publish there", act: publishesFrom(func(s system) content { return s.expected }), anyStage: true},
 	{phrase: "publish from that host", act: publishesFrom(func(s system) content { return s.store.current() })},
-	{phrase: "stop billet, move ca/ aside, run adopt, and start billet", act: adoptsAnew},
-	{phrase: "stop billet, move ca/ aside, apply (which may ask for a consent), and start billet", act: adoptsAnew},
 	{phrase: "this controller is new, or has lost its files, run adopt", act: adoptsAnew},
 }
 
@@ -122,7 +124,6 @@ func remarks() (all []clause) {
 		"Otherwise this host missed a rotation, was restored, or minted its own authority",
 		"this host missed a rotation, was restored or minted its own authority, or someone overwrote the store",
 		"either someone overwrote the store, or this host and --fingerprint missed a rotation",
-		"Then reissue each node certificate that was issued after the retirement",
 		"Check the nodes that connect to this host", "A node's certificate shows which authority to keep",
 		// Both sides are empty, so these steps can replace nothing.
 		"the deployment has nodes, publish from a controller that holds their authority, or restore a backup",
@@ -197,6 +198,12 @@ func (r reader) attempts(s system) (all []attempt, err error) {
 				next := c.act(s, option.Line)
 				if c.withSigners {
 					next.host += r.signers.without(next.host)
+				}
+				if next.onPeer && r.controller != "" {
+					if !c.anyStage && next.host != r.controller {
+						return nil, fmt.Errorf("no controller holds %s", next.host)
+					}
+					next.host = r.controller
 				}
 				all = append(all, next)
 			}

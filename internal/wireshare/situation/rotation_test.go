@@ -17,6 +17,9 @@ func TestExplain_TrueOptionsRepairEveryStageOfARotationWithoutHarm(t *testing.T)
 	reported := map[situation.Situation]bool{}
 	for s := range systems {
 		_, refusal := s.run(wireshare.Settings{})
+		if refusal == nil && s.mustBeRefused() {
+			t.Errorf("%+v is not refused", s)
+		}
 		for _, given := range s.truths() {
 			if states++; refusal == nil {
 				continue
@@ -28,7 +31,9 @@ func TestExplain_TrueOptionsRepairEveryStageOfARotationWithoutHarm(t *testing.T)
 			}
 		}
 	}
-	t.Logf("%d states, of which %d are refused", states, refused)
+	if t.Logf("%d states, of which %d are refused", states, refused); refused == 0 {
+		t.Error("no message was followed")
+	}
 }
 
 // follow takes every true option of the refusal, and of each refusal after that. met has the earlier messages.
@@ -58,6 +63,10 @@ func (given truth) follow(s system, refusal *wireshare.Refusal, met []string) er
 func (given truth) take(before system, next attempt, met []string) error {
 	after, refusal := next.run(next.consents)
 	if next.onPeer {
+		// The line for a rolled-back store has no consent, so a controller that has retired K must ask first.
+		if refusal != nil && given.controller != "" && before.store == "K" {
+			return given.follow(next.system, refusal, met)
+		}
 		if refusal != nil {
 			return fmt.Errorf("the controller refuses the step: %w", refusal)
 		}
@@ -115,8 +124,10 @@ func (given truth) checkLink(s system, section advice.Section) error {
 
 // needsAnOption reports whether the message itself must finish the repair. That is so if the store is the
 // only side that differs from the accepted overlap, or if the store has an overlap that the run expects.
+// Only restore undoes a host's early retirement.
 func (given truth) needsAnOption(s system) bool {
-	if given.undoing || given.leaked != "" || !content("NK").hasAll(given.signers) {
+	retiredEarly := s.host == "N" && given.signers.hasAny("K")
+	if given.undoing || given.leaked != "" || !content("NK").hasAll(given.signers) || retiredEarly {
 		return false
 	}
 	storeIsWrong := s.expected == "NK" && cmp.Or(s.host, "NK") == "NK" && cmp.Or(s.earlier, "NK") == "NK" &&
@@ -134,13 +145,8 @@ func sectionsFor(s system) (sections []advice.Section) {
 	}
 	add(s.store == "", "ca-repair.md#a-lost-store")
 	add(s.store == "" && s.host == "", "backup.md#restore-the-authority")
-	add(s.store != "" && s.store == s.expected.previous(), "ca-repair.md#the-store-was-rolled-back")
 	for _, held := range []content{s.host, s.expected} {
-		if ours, published := held.current(), s.store.current(); ours != "" && published != "" {
-			add(ours == published && held != s.store, "ca-repair.md#an-authority-was-retired-too-early")
-			add(predecessors[ours] == published || predecessors[published] == ours, "ca-repair.md#follow-a-rotation")
-			add(ours != published, situation.Resolve)
-		}
+		add(held != "" && s.store != "" && held != s.store, situation.Repair)
 	}
 	return sections
 }

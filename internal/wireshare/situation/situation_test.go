@@ -51,7 +51,7 @@ func observations(yield func(wireshare.Observation) bool) {
 		wireshare.Side{State: wireshare.Absent, Marker: true}, wireshare.Side{State: wireshare.Absent, Interrupted: true})
 	for _, previous := range [][]string{nil, {fingerprint("B")}} {
 		hosts = append(hosts, wireshare.Side{State: wireshare.Unreadable, Reason: longestDamage, Damage: &wirecert.Damage{
-			Current: []string{fingerprint("A")}, Previous: previous, NoMarker: true, Repair: wirecert.RestoreFile}})
+			Current: []string{fingerprint("A")}, Previous: previous}})
 	}
 	for _, host := range hosts {
 		for _, store := range append(shared, wireshare.Side{State: wireshare.Unreadable, Reason: longestDamage, Invalid: true}) {

@@ -160,12 +160,26 @@ func (s system) isPossible() bool {
 		(remembersStore || s.earlier == "")
 }
 
+// mustBeRefused reports whether a run without a consent would hide a difference, or replace an authority.
+func (s system) mustBeRefused() bool {
+	switch s.tool {
+	case status:
+		return s.host != s.store || s.store == ""
+	case planInCI:
+		return s.expected != "" && (s.store == "" || (s.store == "X") != (s.expected == "X"))
+	default:
+		return s.host != "" && s.store != "" && !s.host.hasAny(s.store)
+	}
+}
+
 // truth is what only the reader knows.
 type truth struct {
 	// signers have signed the nodes' certificates. sample is what a reader learns from a few nodes.
 	signers, sample content
 	leaked          content
 	undoing         bool
+	// controller, if set, is what every other controller holds, whichever controller a message asks for.
+	controller content
 }
 
 // truths returns what may be true of the system. If the run cannot see a rotation, its authorities are
@@ -183,6 +197,10 @@ func (s system) truths() (all []truth) {
 				all = append(all, truth{signers: signers, sample: sample, leaked: "K"})
 			}
 		}
+	}
+	// Terraform last saw the overlap, and K was then retired properly.
+	if s.expected == "NK" || s.expected == "K" && s.earlier == "NK" {
+		all = append(all, truth{signers: "N", sample: "N", controller: "N"})
 	}
 	return all
 }
