@@ -58,13 +58,13 @@ func describeRun(planned, state model) situation.Run {
 	return run
 }
 
-// previousInBundle returns the fingerprint of the trust bundle's previous authority, or "". An earlier
-// release recorded a restored overlap only in the bundle.
+// previousInBundle returns the fingerprint of the trust bundle's previous authority, or "".
+// An earlier release recorded a restored overlap only in the bundle.
 func (m *model) previousInBundle() string {
 	previous := strings.TrimPrefix(m.TrustBundlePEM.ValueString(), m.CertificatePEM.ValueString())
 	fingerprint, _ := wirecert.CertificateFingerprint([]byte(previous)) // "" without a certificate
-	if fingerprint == attrs.Fingerprint(m.Fingerprint) {                // the refresh has seen a rotation
-		return ""
+	if fingerprint == attrs.Fingerprint(m.Fingerprint) {
+		return "" // the refresh has seen a rotation
 	}
 	return fingerprint
 }
