@@ -221,7 +221,7 @@ func (c *invocation) transfer(ctx context.Context, store wireshare.Store) (repor
 		r.Message = messagePublished
 	}
 	if r.Outcome == wireshare.OutcomeRestored {
-		r.Message = strings.TrimSpace(r.Message + "\n\n" + messageRestored)
+		r.Message = strings.TrimSpace(r.Message + "\n\n" + restoredMessage(result))
 	}
 	if r.Inaccessible != nil {
 		r.Warnings = append(r.Warnings, r.Inaccessible.Remedy)

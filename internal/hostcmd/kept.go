@@ -56,8 +56,9 @@ func (k keptReport) keptLines(outcome wireshare.Outcome) string {
 		fmt.Fprintln(&b, dropped, k.DroppedPrevious.Fingerprint, "(previous authority)")
 	}
 	if k.Kept != (keptPlace{}) {
-		fmt.Fprintf(&b, "Kept as:   %s\n", k.place)
-	} else if b.Len() > 0 {
+		return b.String() + "Kept as:   " + k.place + "\n"
+	}
+	if b.Len() > 0 {
 		fmt.Fprintf(&b, "Kept as:   %s\nTo undo:   %s\n", k.place, wireshare.Repair)
 	}
 	if k.Replaced.Copy != "" {

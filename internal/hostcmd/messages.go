@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -26,8 +25,6 @@ const (
 	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
 		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
 		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
-	messageRestored = "Run restore on every other controller. Then restart billet-server wherever the " +
-		"authority's files have changed, the standby first, and update Terraform: " + string(advice.Guides+situation.Repair)
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. Runner hosts may then be able to read the private key. " +
 		"To keep a parameter's key, pass --kms-key-id. The " +

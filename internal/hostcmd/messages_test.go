@@ -44,7 +44,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
 	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,
-		messageStoreCreated + messageCreatedInAWS, messagePublished, messageRestored, warningDefaultKey} {
+		messageStoreCreated + messageCreatedInAWS, messagePublished, restoredMessage(wireshare.Result{Installed: "NEW", MovedAside: []string{"ca"}}), warningDefaultKey} {
 		diags.AddWarning("(host command)", text)
 	}
 	golden.Check(t, "host_commands", diags)

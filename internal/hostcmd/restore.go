@@ -74,3 +74,16 @@ type backupError struct{ error }
 
 func (e backupError) Error() string { return "--from: " + e.error.Error() }
 func (e backupError) Unwrap() error { return e.error }
+
+// restoredMessage says whether this host needs a restart, which the outcome alone does not show.
+func restoredMessage(result wireshare.Result) string {
+	text := "This host's files are unchanged."
+	if result.Installed != "" {
+		text = "This host's files have changed, so billet-server needs a restart here."
+	}
+	if len(result.MovedAside) > 0 || result.Kept.Copy != "" {
+		text += " Each copy that is named above may hold private keys."
+	}
+	return text + " Once every controller holds the target, restart the changed controllers, the standby " +
+		"first, and update Terraform: " + wireshare.Repair.String()
+}

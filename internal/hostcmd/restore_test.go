@@ -16,6 +16,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -124,7 +125,9 @@ func TestRestore_ReplacesAndKeepsADamagedValue(t *testing.T) {
 			flags, refusal := r.withConsent(r.dir, target(r.latest, r.old)...)
 			harness.Wants(t, refusal, "Nothing was written", "someone else's secret. Check --store", "--allow-replacing-published")
 			harness.WantsNot(t, refusal, "--allow-replacing-local")
-			if r.kept(r.run(changed, "restore", r.dir, flags...)) != test.value {
+			restored := r.run(changed, "restore", r.dir, flags...)
+			harness.Wants(t, restored, "This host's files are unchanged.")
+			if r.kept(restored) != test.value {
 				t.Error("the output does not name the place of the former value")
 			}
 			r.run(unchanged, "status", r.dir, "--fingerprint", r.latest)
@@ -147,7 +150,7 @@ func TestRestore_UndoesARotationAndBringsItBackFromTheKeptDocument(t *testing.T)
 			// The store holds the target, so the standby's role needs only to read.
 			r.cloud.Proxy.Forget()
 			flags, _ = r.withConsent(standby, target(r.old, "none")...)
-			harness.Wants(t, r.text(0, standby, flags...), "Outcome: restored", "Key pair: "+r.old+" from "+standby, "Moved aside:", "restart billet-server")
+			harness.Wants(t, r.text(0, standby, flags...), "Outcome: restored", "Key pair: "+r.old+" from "+standby, "Moved aside:", "needs a restart here")
 			if calls := r.cloud.Proxy.Calls(); slices.ContainsFunc(calls, func(call string) bool { return !strings.HasPrefix(call, "Get") }) {
 				t.Errorf("the standby asked %v", calls)
 			}
@@ -173,6 +176,14 @@ func TestRestore_FillsALostStoreAndAnEmptyHostFromABackupFile(t *testing.T) {
 	harness.Wants(t, printed.Parse(refusal).Section(t).Text, "--from")
 	harness.Wants(t, r.run(changed, "restore", dir, target(r.latest, r.old, "--from", backup)...), `"store_created":true`, `"place":"the backup"`)
 	r.run(unchanged, "status", dir)
+}
+
+func TestRestore_NamesAKeyInTheWrongFormatInPlaceOfAMissingPair(t *testing.T) {
+	programs.Require(t, "openssl")
+	r := newRotation(t, "file")
+	must(t, os.Remove(r.cloud.Store))
+	shellIn(t, r.dir, "openssl pkey -in ca/ca.key -out converted; cat converted >ca/ca.key")
+	harness.Wants(t, r.text(1, r.dir, target(r.latest, r.old)...), "format that billet cannot read", "#restore-the-damaged-file")
 }
 
 func TestRestore_RedactsAKeyFromACopyThatAWSQuotes(t *testing.T) {

@@ -96,10 +96,12 @@ type restorePlan struct {
 	origins   []Origin
 	warnings  []Warning
 	outcome   Outcome
+	// installed is the target's current fingerprint, once the host's files have changed.
+	installed string
 }
 
 func (p restorePlan) report() Result {
-	return Result{Outcome: p.outcome, Observation: p.Observation, Origins: p.origins,
+	return Result{Outcome: p.outcome, Observation: p.Observation, Origins: p.origins, Installed: p.installed,
 		Decision: Decision{Warnings: p.warnings}}
 }
 
@@ -202,6 +204,9 @@ func (t *transfer) restore(ctx context.Context, p *restorePlan) (err error) {
 	}
 	if err := t.writeHost(ctx, write); err != nil {
 		return err
+	}
+	if writesHost {
+		p.installed = p.target.Current
 	}
 	result, err := t.resultAfterWrite(p.snapshot, outcome)
 	if err != nil {

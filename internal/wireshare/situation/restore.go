@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
@@ -27,6 +28,10 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 		add("Published", store.Other.Fingerprint)
 		message.Finding += " Check --deployment." + run.checkStore()
 		message.More, message.Section = "If this store was created for this deployment", reclaimStore
+	case errors.Is(r, wireshare.ErrPairMissing) && host.Damage != nil && host.Damage.Repair == wirecert.ConvertKey:
+		message.Finding = "A key on this host is in a format that billet cannot read. " + run.Written
+		message.First = say("Convert the key as status advises, and then repeat this command.")
+		message.Section = damagedFile
 	case errors.Is(r, wireshare.ErrPairMissing):
 		for _, found := range r.Found {
 			add("Found", found.Fingerprint+" in "+found.Place)
@@ -51,15 +56,22 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 			add("Leaves the "+side.name, without(side.held, r.Target.Fingerprints())...)
 			add("Enters the "+side.name, without(r.Target.Fingerprints(), side.held)...)
 		}
+		if host.Damage != nil {
+			add("This host", "damaged")
+		}
 		if store.State == wireshare.Unreadable && store.Other.Deployment == "" {
-			message.First = say("The store's value is not an authority, and may be someone else's secret." + run.checkStore())
+			message.First = say("The store's value is damaged, or is someone else's secret." + run.checkStore())
 		}
 		var flags []string
 		for _, consent := range r.Consents {
 			flags = append(flags, flagOf(consent.Attribute), consent.Value)
 		}
-		message.Second = step("A node whose signer leaves the host is cut off. If that is acceptable, and no "+
-			"authority of the target was dropped because it leaked, repeat the command with:", strings.Join(flags, " "))
+		condition := "If no authority of the target was dropped after a leak, "
+		if len(without(host.Fingerprints(), r.Target.Fingerprints())) > 0 {
+			condition = "A node whose signer leaves the host is cut off. If that is acceptable, and no authority " +
+				"of the target was dropped after a leak, "
+		}
+		message.Second = step(condition+"add these flags, which name what is there now:", strings.Join(flags, " "))
 		message.More, message.Section = "Whatever is replaced is kept. To check the target", Repair
 	}
 	return message
