@@ -147,7 +147,7 @@ func keyChanges(t target, old string) diag.Diagnostic {
 	return lifecycle.Conditional(warning, unknown...)
 }
 
-// tagsRejected names no attribute, because Terraform would quote the tags, and a tag may hold a key.
+// tagsRejected names no attribute, because Terraform would quote the tags, which may hold a key.
 func tagsRejected(s store, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store would reject these tags",
 		fmt.Sprintf("Check the tags of %s, and the provider's default_tags: %s. %s",
