@@ -87,16 +87,16 @@ with-skip-summary = mkdir -p .cache && rm -f .cache/test-*.log && : >"$$BILLET_T
 	trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG"' EXIT && $(MAKE) --no-print-directory
 
 test: ## the provider and the host commands: unit tests, simulation and acceptance tests
-	+@$(with-skip-summary) test-product
+	@$(with-skip-summary) test-product
 	@echo "make test-all also runs the linters, the race detector, and the tests of the guides, modules and playbooks."
 
 test-all: ## the linters, make test, and the other suites that must pass before a change lands
-	+@$(with-skip-summary) test-steps
+	@$(with-skip-summary) test-steps
 
 test-steps: build-for-checks lint-python lint-go lint-ansible
 	$(MAKE) --no-print-directory test-product
 	@$(call provide-optional,terraform-provider-helm ansible-core)
-	$(MAKE) --no-print-directory -j test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
+	$(MAKE) --no-print-directory -j --keep-going test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
 	@echo "These took longest:" && \
 		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
 	@echo "These targets run separately: test-compat, test-billet, test-playbook-failures, testacc-aws, simulate."
