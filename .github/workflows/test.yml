@@ -140,7 +140,7 @@ jobs:
       - *checkout
       - *go
       - run: go build .
-      # The test harness uses Unix signals and terminals.
+      # Only the packages of the next step have tests that are written for Windows too.
       - run: go vet ./...
         if: runner.os != 'Windows'
       - run: go test ./internal/redact ./internal/failure ./internal/pathname ./internal/wirecert/...
