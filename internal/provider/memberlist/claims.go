@@ -50,6 +50,12 @@ func (op *operation) configClaim(intent claims.Intent, live keys.Observation) cl
 	return claim
 }
 
+// unknownCreateClaim describes a create whose Secret only apply can read. name is the Secret's
+// namespace/name, or "" if that is unknown too.
+func unknownCreateClaim(name string) claims.Claim {
+	return claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, Unknown: true, Name: name}
+}
+
 // configIDs identify the Secret that the configuration selects, without a read.
 func (op *operation) configIDs() claims.IDs {
 	return op.claimOn(op.config.Kubernetes, op.plan, "").IDs

@@ -112,6 +112,10 @@ func (in instance) identityChange() *lifecycle.ChangedError {
 	return nil
 }
 
+// continuesReplacement reports whether a create is the second half of a replacement. Unless the
+// old instance is tainted, Terraform plans that instance first, and passes on its private state.
+func (in instance) continuesReplacement() bool { return in.private.PlannedLocation != "" }
+
 // where returns the Secret that the call is about. An unknown name counts as the name in state.
 func (in instance) where() (namespace, name string) {
 	plan, _ := in.plan.withKnownName(in.state)

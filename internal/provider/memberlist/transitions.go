@@ -113,12 +113,20 @@ func (in instance) asFirstApply() instance {
 	return in
 }
 
+// beforeCreate starts the plan of a new instance. The plan may not find a tainted predecessor, so
+// the configuration supplies a default for the value that forDeleteOfTainted sets.
+func (in instance) beforeCreate(to destination) instance {
+	in.stateSecret = to.from
+	if !in.continuesReplacement() {
+		in.private.Refresh = in.config.refreshOnceApplied()
+	}
+	return in.asFirstApply()
+}
+
 // forDeleteOfTainted sets Refresh, which tells the delete of a tainted instance whether it has
 // credentials. Terraform gives that delete the create's planned private state in place of its own.
 func (in instance) forDeleteOfTainted(prior priorRecord) instance {
-	if in.private.Refresh = in.config.refreshOnceApplied(); prior.Accepted != "" {
-		in.private.Refresh = prior.State.private.Refresh
-	}
+	in.private.Refresh = prior.State.private.Refresh
 	return in
 }
 
