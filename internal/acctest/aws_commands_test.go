@@ -31,7 +31,8 @@ func TestDocsAndMessages_AWSCommandsNameTheirRegion(t *testing.T) {
 	commands := 0
 	for _, file := range files {
 		for _, command := range regionalCommand.FindAllString(strings.ReplaceAll(manual.Read(t, file).Text, "\\\n", ""), -1) {
-			if commands++; !strings.Contains(command, "--region") {
+			commands++
+			if !strings.Contains(command, "--region") {
 				t.Errorf("%s: add --region to %s", file, command)
 			}
 		}

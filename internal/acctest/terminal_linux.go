@@ -38,7 +38,8 @@ func (t *Terraform) OnTerminal(test testing.TB, columns uint16, arguments ...str
 	if !errors.Is(err, unix.EIO) { // how Linux reports that the other side has closed
 		check(err)
 	}
-	if err := cli.Wait(); cli.ProcessState.ExitCode() < 0 {
+	err = cli.Wait()
+	if cli.ProcessState.ExitCode() < 0 {
 		check(err)
 	}
 	return strings.ReplaceAll(string(printed), "\r\n", "\n")

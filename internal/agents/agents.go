@@ -100,7 +100,8 @@ type Nodes struct {
 }
 
 func (n *Nodes) add(name string) {
-	if n.Count++; len(n.Names) < maxNamed {
+	n.Count++
+	if len(n.Names) < maxNamed {
 		n.Names = append(n.Names, name)
 	}
 }

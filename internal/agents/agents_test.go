@@ -195,7 +195,8 @@ func TestCheck_StartsAgainAfterExpiredContinueToken(t *testing.T) {
 			left--
 			return respondStatus(w, http.StatusGone, "Expired")
 		}}
-		if err := s.check(t); expiries == maxSurveys {
+		err := s.check(t)
+		if expiries == maxSurveys {
 			wantUnread(t, err, "Expired")
 		} else if err == nil || err.Error() != "501 of 501 Antrea agents have not reported" {
 			t.Errorf("got %v, want each agent counted once", err)

@@ -103,7 +103,8 @@ func trySurvey(ctx context.Context, cluster *kube.Cluster, cutoff cutoffFunc) (s
 }
 
 func (e *SilentError) add(info agentInfo, oldest time.Time) {
-	if e.Agents++; info.storedAt().Before(oldest) {
+	e.Agents++
+	if info.storedAt().Before(oldest) {
 		e.Silent.add(info.Metadata.Name)
 	}
 }

@@ -95,12 +95,13 @@ func checkRequired(command commandSpec, flags *flag.FlagSet) error {
 			missing = append(missing, "--"+f.name)
 		}
 	}
-	switch last := len(missing) - 1; len(missing) {
+	switch len(missing) {
 	case 0:
 		return nil
 	case 1:
 		return fmt.Errorf("%s is required", missing[0])
 	default:
+		last := len(missing) - 1
 		return fmt.Errorf("%s and %s are required", strings.Join(missing[:last], ", "), missing[last])
 	}
 }

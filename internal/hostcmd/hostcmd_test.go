@@ -117,7 +117,8 @@ func TestAdopt_StopsAtSignalOrTimeoutAndReleasesLock(t *testing.T) {
 	cmd.Stderr = &h.printed
 	must(t, cmd.Start())
 	started <- cmd.Process
-	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 1 {
+	err := cmd.Wait()
+	if cmd.ProcessState.ExitCode() != 1 {
 		t.Errorf("got %v, want exit status 1", err)
 	}
 	harness.Wants(t, h.printed.String(), "interrupted", "Nothing was written")

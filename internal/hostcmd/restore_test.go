@@ -75,7 +75,8 @@ func (r rotation) parameters() (client *ssm.Client, name string) {
 // overwrite replaces the store's value. A value that begins with a null byte makes a secret binary.
 func (r rotation) overwrite(value string) {
 	var err error
-	switch client, name := r.parameters(); {
+	client, name := r.parameters()
+	switch {
 	case r.kind == "file":
 		err = os.WriteFile(r.cloud.Store, []byte(value), 0o600)
 	case r.kind == harness.InParameterStore:
@@ -94,7 +95,8 @@ func (r rotation) kept(output string) string {
 		Kept struct{ Copy, Version string }
 	}
 	must(r.t, json.Unmarshal([]byte(output), &report))
-	switch client, name := r.parameters(); r.kind {
+	client, name := r.parameters()
+	switch r.kind {
 	case harness.InParameterStore:
 		found, err := client.GetParameter(r.t.Context(), &ssm.GetParameterInput{Name: new(name + ":" + report.Kept.Version), WithDecryption: new(true)})
 		must(r.t, err)

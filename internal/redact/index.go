@@ -29,7 +29,8 @@ const hexDigits = "0123456789abcdefABCDEF"
 func (f family) mayMatch(text string) bool {
 	run := 0
 	for i := 0; i < len(text) && run < f.run; i++ {
-		if run++; strings.IndexByte(f.alphabet, text[i]) < 0 {
+		run++
+		if strings.IndexByte(f.alphabet, text[i]) < 0 {
 			run = 0
 		}
 	}

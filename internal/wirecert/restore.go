@@ -27,7 +27,8 @@ func (w *Writer) Restore(a *Authority) error {
 	if err != nil {
 		return err
 	}
-	if delete(found.files, MarkerName); len(found.files) == 0 {
+	delete(found.files, MarkerName)
+	if len(found.files) == 0 {
 		return w.stageIntoEmpty(a, hasMarker)
 	}
 	return w.stageAndSwap(a)

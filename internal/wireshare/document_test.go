@@ -100,7 +100,8 @@ func field(path string, value any) edit {
 		if nested {
 			in, name = doc[name].(map[string]any), inner
 		}
-		if in[name] = value; value == nil {
+		in[name] = value
+		if value == nil {
 			delete(in, name)
 		}
 		out, err := json.Marshal(doc)

@@ -211,7 +211,8 @@ func readPublished(ctx context.Context, store Store, deployment string) storeCon
 func invalidSide(ctx context.Context, store Store, body []byte, err error) Side {
 	other := otherAuthorityIn(body)
 	if reporter, ok := store.(RotationReporter); ok && other.Deployment == "" {
-		if reporter.LookUpRotation(ctx); reporter.RotationWarning() != "" {
+		reporter.LookUpRotation(ctx)
+		if reporter.RotationWarning() != "" {
 			err = fmt.Errorf("%w\n\n%s", err, reporter.RotationWarning())
 		}
 	}

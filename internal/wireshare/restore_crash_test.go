@@ -65,7 +65,8 @@ func (o *outage) interruptAt(at int, exchange error) bool {
 	count, step := 0, ""
 	_, err := failed.restore(safefile.WithStep(o.t.Context(), func(name string) error {
 		if count++; count == at {
-			if step = name; copyTree(failed.root, killed.root) != nil {
+			step = name
+			if copyTree(failed.root, killed.root) != nil {
 				o.t.Errorf("the files before %q cannot be copied", name)
 			}
 			return syscall.EIO

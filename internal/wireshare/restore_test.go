@@ -26,7 +26,8 @@ func TestRestore_BringsEveryHostAndStoreToEveryTargetWhoseKeysExist(t *testing.T
 			isMissing := func(name string) bool { return !slices.Contains(available, name) }
 			for _, target := range targets {
 				t.Run(fmt.Sprintf("host %s/store %s/target %s", host, store, target), func(t *testing.T) {
-					switch o := newOutage(t, keys, host, store, target); {
+					o := newOutage(t, keys, host, store, target)
+					switch {
 					case slices.ContainsFunc(strings.Split(target, "+"), isMissing):
 						o.refuses(wireshare.ErrPairMissing)
 					case target == "OLD+NEW":

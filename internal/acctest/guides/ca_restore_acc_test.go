@@ -168,7 +168,8 @@ func TestAccStoresGuide_TakesTheStoreBackFromAnotherDeployment(t *testing.T) {
 	command := restoreCommand(manual.Guide(t, "ca-repair").At(page.Find(`\*\*3\..*?ca-repair.md#(.*?)\)`)), own, "none")
 	untouched := harness.Untouched(t, f.Store)
 	refusal := printed.Parse(run(1, command))
-	if untouched(); len(refusal.Lines) > 0 || refusal.Section(t).Text != page.Text {
+	untouched()
+	if len(refusal.Lines) > 0 || refusal.Section(t).Text != page.Text {
 		t.Errorf("the refusal prints %q and links to %s, want only a link to the checks", refusal.Lines, refusal.Link)
 	}
 	run(0, command+" "+page.Find("add `(--[a-z-]+)`")+" "+refusal.Fact(t, page.Find("`(\\w+)` fingerprint yourself")))

@@ -141,7 +141,8 @@ func TestAccBackupExample_TakesTheStoreFromItsComment(t *testing.T) {
 		"  store = { file", "  # { file", "#   { secrets_manager", "store = { secrets_manager",
 		"billet/${var.deployment}/node-wire-authority", c.Name)
 	s.Apply(0)
-	if harness.AdoptFromFile(t, restored, s.Path("backup")); c.Local(restored) != fingerprint {
+	harness.AdoptFromFile(t, restored, s.Path("backup"))
+	if c.Local(restored) != fingerprint {
 		t.Errorf("the backup holds %s, want %s", c.Local(restored), fingerprint)
 	}
 }

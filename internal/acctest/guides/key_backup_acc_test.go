@@ -79,7 +79,8 @@ func TestAccKeyBackup_AcceptsWhatParseKeysAccepts(t *testing.T) {
 		want, err := keys.ParseKeys([]byte(value))
 		if err != nil {
 			before := b.checksums()
-			if harness.Wants(t, b.run(1, b.script), "Nothing was saved"); b.checksums() != before {
+			harness.Wants(t, b.run(1, b.script), "Nothing was saved")
+			if b.checksums() != before {
 				t.Errorf("the invalid value %q changed the backups", value)
 			}
 			continue
@@ -104,7 +105,8 @@ func TestAccKeyBackup_KeepsGoodBackupDespiteAliasesAndFailures(t *testing.T) {
 			good := b.checksums()
 			b.Put("\u00a0" + harness.KeyLine("b"))
 			for _, program := range []string{"sed", "openssl", "gpg", "mktemp", "cp"} {
-				if b.run(1, withFailing(t, program)+backUp); b.checksums() != good {
+				b.run(1, withFailing(t, program)+backUp)
+				if b.checksums() != good {
 					t.Fatalf("a failure of %s changed the backups", program)
 				}
 			}

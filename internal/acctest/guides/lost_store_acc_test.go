@@ -70,7 +70,8 @@ func newLostStore(t *testing.T, settings storeSetup) lostStore {
 		l.key = strings.TrimSpace(l.asOperator("aws kms create-key --query KeyMetadata.Arn --output text"))
 		arguments = fmt.Sprintf("kms_key_id = %q, %s", l.key, arguments)
 	}
-	if l.place = c.Secret(arguments); settings.kind == harness.InParameterStore {
+	l.place = c.Secret(arguments)
+	if settings.kind == harness.InParameterStore {
 		l.place = c.Parameter(arguments)
 	}
 	l.configure(l.place.Object)

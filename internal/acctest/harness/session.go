@@ -118,7 +118,8 @@ func (s *Session) serve(mirror string) {
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	if s.stop = stop; !s.served {
+	s.stop = stop
+	if !s.served {
 		s.served = true
 		s.creator.Cleanup(end)
 	}

@@ -128,7 +128,8 @@ func (f corpusBase) check(t *testing.T, health string, c corpusFleet) ansible.Re
 		must(t, err)
 		f.inventory.host(n.name).Python = ansible.PythonWithPackagedConfig(t, packaged)
 	}
-	if host := f.inventory.host(n.name); c.unitConfig != "" {
+	if c.unitConfig != "" {
+		host := f.inventory.host(n.name)
 		host.Python = pythonWithDisabledUnit(t, host.Python, c.unitConfig)
 	}
 	for _, name := range c.unlisted {

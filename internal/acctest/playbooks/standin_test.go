@@ -59,7 +59,8 @@ func runStandIn(name string, arguments []string) error {
 	if os.Getuid() == 0 {
 		return errors.New("the service account could not open keys that root wrote")
 	}
-	switch ctx := context.Background(); {
+	ctx := context.Background()
+	switch {
 	case command == "ca rotate" && name == augustStandIn:
 		_, _, err = hostsim.RotateUnnamed(ctx, dir)
 	case command == "ca rotate":

@@ -110,7 +110,8 @@ func (s *systemd) change(name string, change func(*unit)) {
 // start starts the unit, as a standby unless it is the serving unit.
 func (s *systemd) start(name string) {
 	s.change(name, func(u *unit) {
-		if s.startLocked(u); u.state != running {
+		s.startLocked(u)
+		if u.state != running {
 			s.t.Fatalf("billet did not start on %s", name)
 		}
 	})
@@ -120,7 +121,8 @@ func (s *systemd) start(name string) {
 func (s *systemd) serve(name string) {
 	s.change(name, func(u *unit) {
 		former := s.serving
-		if s.serving = u; former != nil && former != u {
+		s.serving = u
+		if former != nil && former != u {
 			s.startLocked(former)
 		}
 	})

@@ -148,7 +148,8 @@ func TestAccRun_LeavesTheAccountAsItWas(t *testing.T) {
 				harness.Wants(t, output, a.unconfirmed(kind))
 				file, name, _ := strings.Cut(code, ": ")
 				source, err := os.ReadFile(filepath.Join("..", "..", file))
-				if must(t, err); !strings.Contains(string(source), " "+name) {
+				must(t, err)
+				if !strings.Contains(string(source), " "+name) {
 					t.Errorf("%s has no %s", file, name)
 				}
 			}

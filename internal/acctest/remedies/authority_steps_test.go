@@ -31,7 +31,8 @@ const (
 func (w *authorityWorld) repair() {
 	for i, step := range w.given.steps {
 		message := w.meet()
-		if w.t.Log(message); i == 0 {
+		w.t.Log(message)
+		if i == 0 {
 			harness.Wants(w.t, message, w.given.summary)
 		}
 		step(w, printed.Parse(message))
@@ -41,7 +42,8 @@ func (w *authorityWorld) repair() {
 
 // meet runs the case's command, and returns what the command prints.
 func (w *authorityWorld) meet() (message string) {
-	switch in := w.production; w.given.command {
+	in := w.production
+	switch w.given.command {
 	case "":
 		message = w.terraform(in, "", "plan")
 	case savedPlan:
@@ -89,7 +91,8 @@ func first(step authorityStep, pattern string) authorityStep {
 func (w *authorityWorld) pasteHarmless(message printed.Advice, stateDir string) {
 	if line := message.Find(wholeCommand); line != "" {
 		before := w.keysOf(w.production)
-		if w.shell(w.production, w.retarget(line, stateDir)); w.keysOf(w.production) != before {
+		w.shell(w.production, w.retarget(line, stateDir))
+		if w.keysOf(w.production) != before {
 			w.t.Fatalf("a key changed although the condition is false: %s", line)
 		}
 	}
@@ -226,7 +229,8 @@ func (w *authorityWorld) trySlip() {
 			w.t.Errorf("%s does not show %s:\n%s", run, wrong, message)
 		}
 		w.pasteEverything(in, message, 2)
-		if w.emptyStrayStore(in); w.keysOf(w.production) != before {
+		w.emptyStrayStore(in)
+		if w.keysOf(w.production) != before {
 			w.t.Fatalf("%s, or its advice, changed a key:\n%s", run, message)
 		}
 	}
@@ -243,7 +247,8 @@ func (w *authorityWorld) trySlip() {
 	}
 	for _, command := range []string{"status", "adopt", "publish"} {
 		in = w.production
-		if wrong = w.given.slip(w, &in); w.pinned {
+		wrong = w.given.slip(w, &in)
+		if w.pinned {
 			command += " --fingerprint " + in.fingerprint
 		}
 		if message, status := w.shell(in, "authority "+command); status != 0 || strings.Contains(message, "created the store") {

@@ -302,7 +302,8 @@ func testAuthorityCases(t *testing.T) {
 					} else {
 						w.repair()
 					}
-					if w.checkHealth(); w.keysOf(w.others...) != staging {
+					w.checkHealth()
+					if w.keysOf(w.others...) != staging {
 						t.Error("staging has changed")
 					}
 				})

@@ -93,7 +93,8 @@ func newAuthorityWorld(t *testing.T, setup authoritySetup) *authorityWorld {
 
 	w.staging = authorityInputs{id: setup.stagingID, place: place + "-staging", region: harness.TestRegion, stateDir: t.TempDir()}
 	w.staging.fingerprint = w.mint(w.staging.stateDir, w.staging.id)
-	if w.others = []authorityInputs{w.staging}; w.kind != "file" {
+	w.others = []authorityInputs{w.staging}
+	if w.kind != "file" {
 		replica := w.staging
 		replica.place, replica.region = place, stagingRegion
 		w.others = append(w.others, replica)
@@ -126,7 +127,8 @@ func (w authorityWorld) arrange(t *testing.T, c authorityCase) *authorityWorld {
 	w.install(w.peer, cmp.Or(c.peer, c.want))
 	w.put(cmp.Or(c.store, accepted))
 	w.removeCopies()
-	if w.issue(c.want.names()[len(c.want.names())-1]); c.then != nil {
+	w.issue(c.want.names()[len(c.want.names())-1])
+	if c.then != nil {
 		c.then(&w)
 	}
 	return &w
@@ -208,7 +210,8 @@ func (w *authorityWorld) install(stateDir string, held content) string {
 
 // put overwrites or deletes production's store, as a different program would.
 func (w *authorityWorld) put(held content) {
-	switch source := w.install(w.t.TempDir(), held); {
+	source := w.install(w.t.TempDir(), held)
+	switch {
 	case w.kind == "file" && held == wiped:
 		w.must(os.RemoveAll(w.cloud.Store))
 	case w.kind == "file":
@@ -254,7 +257,8 @@ func (w *authorityWorld) configure(in authorityInputs, settings string) {
   store      = { %s = { %s } }
   %s
 }`, block, in.id, w.kind, fmt.Sprintf(store, in.place), settings))
-	if w.must(os.RemoveAll(w.session.Path("terraform.tfstate"))); in.state != "" {
+	w.must(os.RemoveAll(w.session.Path("terraform.tfstate")))
+	if in.state != "" {
 		w.session.Write("terraform.tfstate", in.state)
 	}
 }

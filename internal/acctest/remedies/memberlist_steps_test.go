@@ -19,7 +19,8 @@ func corrects(input string) gossipStep {
 		harness.Wants(w.T, detail, input)
 		slipped, before := w.in, w.secrets()
 		for _, option := range printed.Parse(detail).Options {
-			if w.in = slipped; !strings.HasPrefix(option.Text, "Only if") {
+			w.in = slipped
+			if !strings.HasPrefix(option.Text, "Only if") {
 				w.paste(option.Line)
 				w.configure()
 				w.diagnostics("apply", "-auto-approve")

@@ -231,7 +231,8 @@ func (w *gossipWorld) try(t *testing.T, c gossipCase, guards gossipGuards) {
 	if want := cmp.Or(c.summary, pinMismatch); guards == pinned && summary != want {
 		t.Fatalf("got %+v, want %q", message, want)
 	}
-	if harness.Wants(t, message.Detail, c.shows); c.hides != "" {
+	harness.Wants(t, message.Detail, c.shows)
+	if c.hides != "" {
 		harness.WantsNot(t, message.Detail, c.hides)
 	}
 	w.wantBothSecretsNamed(w.in, found)
@@ -241,7 +242,8 @@ func (w *gossipWorld) try(t *testing.T, c gossipCase, guards gossipGuards) {
 		t.Error("staging's Secret was written")
 	}
 	w.configure()
-	if w.Plan(harness.Empty, fmt.Sprintf("-destroy=%t", c.ends == noKey)); c.ends != noKey {
+	w.Plan(harness.Empty, fmt.Sprintf("-destroy=%t", c.ends == noKey))
+	if c.ends != noKey {
 		w.wantPrimary(ends)
 	}
 }

@@ -94,7 +94,8 @@ func (t *authTransport) forClientCert(clientCert *tls.Certificate) http.RoundTri
 }
 
 func (x *exchange) record(response *http.Response, err error) {
-	if x.err = err; err != nil {
+	x.err = err
+	if err != nil {
 		return
 	}
 	x.status = response.StatusCode

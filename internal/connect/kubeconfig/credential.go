@@ -93,7 +93,8 @@ func (u user) credential() (*Credential, *setting.Error) {
 		if violation := setting.CheckPath(u.Exec.Command); violation.Found() {
 			return nil, u.at.field("exec.command").err(violation)
 		}
-		if c.Exec = u.Exec; c.Exec.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
+		c.Exec = u.Exec
+		if c.Exec.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
 			return nil, u.at.err(setting.Invalid("exec has interactiveMode Always, but plugins get no "+
 				"terminal", "Use a login method that does not prompt"))
 		}

@@ -54,7 +54,8 @@ func (op *operation) decisionClaim(
 	t target, observed wireshare.Observation, d wireshare.Decision,
 ) claims.Claim {
 	claim := claimOn(op.assumed, t.storeID, claims.Keep)
-	if claim.Planned = d.Fingerprint; t.creates {
+	claim.Planned = d.Fingerprint
+	if t.creates {
 		claim.Intent = claims.Create
 	}
 	needs := func(what, where, value string) {
@@ -71,7 +72,8 @@ func (op *operation) decisionClaim(
 	if isNew {
 		claim.Source = claims.Remote
 	}
-	switch local := observed.Local.Info; d.Action {
+	local := observed.Local.Info
+	switch d.Action {
 	case wireshare.ActionMint:
 		claim.Source = claims.Generate
 		needs("deployment", t.storeID.String(), t.deployment)
@@ -79,7 +81,8 @@ func (op *operation) decisionClaim(
 		claim.Source = claims.Host
 		needs("deployment", t.storeID.String(), t.deployment)
 		needs("authority", t.storeID.String(), generation(local))
-		if given, _ := consent.Parse(t.settings.AllowReplacingPublished); unconsented {
+		if unconsented {
+			given, _ := consent.Parse(t.settings.AllowReplacingPublished)
 			claim.Succeeds = []string{d.Fingerprint, wireshare.Predecessor(local), given.Fingerprint}
 		}
 	case wireshare.ActionAdopt:

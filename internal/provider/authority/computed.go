@@ -153,7 +153,8 @@ func replaced(d wireshare.Decision) types.String {
 // setPriorValues plans a create that will fail. The values repeat the destroyed instance, as the
 // reviewed plan did, so that Terraform accepts the plan and calls Create.
 func (m *model) setPriorValues(prior model, accepted string) {
-	if m.markUnknown(); !prior.Fingerprint.IsNull() {
+	m.markUnknown()
+	if !prior.Fingerprint.IsNull() {
 		m.copyComputed(prior)
 		m.ID, m.Outcome, m.PublishedAt = m.id(), types.StringUnknown(), types.StringUnknown()
 		m.ReplacedFingerprint = types.StringNull()

@@ -75,7 +75,8 @@ func createWarning(
 ) (diags diag.Diagnostics) {
 	for _, decision := range allowed(choices) {
 		var warning diag.Diagnostic
-		switch deployment := m.Deployment.ValueString(); {
+		deployment := m.Deployment.ValueString()
+		switch {
 		case decision.Action == wireshare.ActionMint:
 			continue
 		case decision.Fingerprint == accepted:

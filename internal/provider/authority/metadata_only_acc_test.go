@@ -245,7 +245,8 @@ func TestAccMetadataOnly_RefusesOperationsThatNeedValue(t *testing.T) {
 		t.Helper()
 		r.Configure(config)
 		said := r.Plan(harness.Refused, arguments...)
-		if harness.Wants(t, said, "Error: "+valueNeeded); strings.Count(said, "Error:") != 1 {
+		harness.Wants(t, said, "Error: "+valueNeeded)
+		if strings.Count(said, "Error:") != 1 {
 			t.Errorf("not one error:\n%s", said)
 		}
 	}

@@ -116,7 +116,8 @@ func (op *operation) planUpdate(ctx context.Context) error {
 		return nil
 	}
 	claim := op.stateClaim(ctx, claims.Keep)
-	if claim.IDs = t.storeID.ids(); t.newStore {
+	claim.IDs = t.storeID.ids()
+	if t.newStore {
 		claim.Owner = ""
 	}
 	if err := op.claims.Register(claim); err != nil {
@@ -222,7 +223,8 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 	op.logDecision(ctx, connection.InPlan, t, observed, choices[0].decision, choices[0].err)
 	decisions := allowed(choices)
 	if source, found := op.findSupplier(t, choices); found {
-		if op.plan.markUnknown(); len(decisions) > 0 {
+		op.plan.markUnknown()
+		if len(decisions) > 0 {
 			op.plan.Fingerprint = types.StringValue(source.Planned)
 		}
 		op.diags.Append(adoptsFromResource(op.assumed, source.Planned))
@@ -242,7 +244,8 @@ func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.
 		op.plan.Outcome = types.StringUnknown()
 		op.diags.Append(decisionDeferred(op.assumed, undecided, choices))
 	}
-	if op.private.Observation = &observed; t.creates {
+	op.private.Observation = &observed
+	if t.creates {
 		op.private.Successor = successor{Deployment: t.deployment, Fingerprint: claim.Planned,
 			Succeeds: claim.Succeeds, FromHost: claim.Source == claims.Host, Spends: decisions[0].Spends}
 	}

@@ -217,12 +217,13 @@ func TestAccWireAuthority_SendsNoRequestWhileAWSSettingsAreUnknown(t *testing.T)
 			const unknownAgain = "-replace=terraform_data.unknown"
 			harness.Wants(t, s.Plan(harness.Changes), "AWS settings are unknown until apply", "aws."+leaf)
 			c.Asked()
-			if printed := s.ApplySaved(0); c.PublishedFingerprint(p) != x {
+			printed := s.ApplySaved(0)
+			if c.PublishedFingerprint(p) != x {
 				t.Fatalf("nothing was published: %s", printed)
 			}
 			// Refresh keeps the state while the value is unknown.
 			c.Proxy.Forget()
-			printed := s.Plan(harness.Changes, unknownAgain)
+			printed = s.Plan(harness.Changes, unknownAgain)
 			harness.Wants(t, printed, "Authority was not refreshed", "aws."+leaf)
 			harness.Wants(t, printed, harness.Authority+" will be updated in-place")
 			c.Asked()

@@ -33,7 +33,8 @@ func (r *refusalRecord) expect(want situation.Situation, err error, run situatio
 	if !refused {
 		r.t.Fatalf("got %v, want a refusal", err)
 	}
-	if r.seen[want] = true; situation.Of(refusal, run) != want {
+	r.seen[want] = true
+	if situation.Of(refusal, run) != want {
 		r.t.Errorf("wrong situation:\n%s", situation.Explain(refusal, run))
 	}
 	return refusal
@@ -256,7 +257,8 @@ func TestRefusal_QuotesTheReasonThatAnEarlierReleaseStored(t *testing.T) {
 	recorded := &readFailure{Summary: "The local authority cannot be read", Message: reason}
 	err := observing(wireshare.Side{State: wireshare.Unreadable, Reason: reason}, sideOld).CheckReadable(oldPrint)
 	got := operationFailed(state, state, recorded.restore(err))
-	if golden.CheckShape(t, got.Detail()); got.Summary() != recorded.Summary || !strings.Contains(got.Detail(), reason) {
+	golden.CheckShape(t, got.Detail())
+	if got.Summary() != recorded.Summary || !strings.Contains(got.Detail(), reason) {
 		t.Errorf("got %v", got)
 	}
 }

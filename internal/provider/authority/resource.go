@@ -137,7 +137,8 @@ func (r *authority) Create(
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Create)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	op.claims.BeginCall(claims.Creating, op.private.Run)
@@ -183,7 +184,8 @@ func (r *authority) Update(
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Update)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	op.showApplied(ctx, &op.state) // -refresh=false has skipped Read
@@ -208,7 +210,8 @@ func (r *authority) Delete(
 ) {
 	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	op.finish(ctx, op.delete(ctx, timeout), resp.Private)

@@ -135,7 +135,8 @@ func (s scene) arrange(t *testing.T, given situation) {
 	t.Helper()
 	s.pairs.install(t, s.serving, given.serving)
 	s.pairs.install(t, s.standby, cmp.Or(given.standby, wiped))
-	if prepare(t, os.RemoveAll(s.fleet.Store)); given.store != wiped {
+	prepare(t, os.RemoveAll(s.fleet.Store))
+	if given.store != wiped {
 		s.fleet.Publish(s.pairs.install(t, s.fleet.Host(), given.store))
 	}
 }

@@ -102,7 +102,8 @@ func (m *model) withKnownLocation(state model) (assumed model, unknown []string)
 	assumed = *m
 	assume := func(name string, planned *types.String, stored types.String) {
 		if planned.IsUnknown() {
-			if unknown = append(unknown, name); !stored.IsNull() {
+			unknown = append(unknown, name)
+			if !stored.IsNull() {
 				*planned = stored
 			}
 		}

@@ -67,7 +67,8 @@ func TestAccWireAuthority_UnknownMintIfAbsentIsDecidedAtApply(t *testing.T) {
 			s := harness.NewSession(t, resource+f.Config(dir, use))
 			harness.Wants(t, s.Plan(harness.Changes), "Decision is deferred until apply", "mint_if_absent",
 				"may mint a new authority")
-			if output := s.ApplySaved(code); code != 0 {
+			output := s.ApplySaved(code)
+			if code != 0 {
 				harness.Wants(t, output, "There is no authority to adopt")
 			}
 			if minted := f.Local(dir) != ""; minted != (code == 0) {

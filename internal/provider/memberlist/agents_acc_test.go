@@ -142,7 +142,8 @@ func waitsOnlyForGossipingAgents(t *testing.T) {
 		f.beat(node)
 	}
 	f.duringWait(func(read int) {
-		if f.beat("healthy"); read == 2 {
+		f.beat("healthy")
+		if read == 2 {
 			f.deleteNode("scaled-down")
 			f.join("scaled-up", "linux")
 		}
@@ -173,7 +174,8 @@ func failedWaitKeepsKeyAndPrintsUndo(t *testing.T) {
 		f.beat(node)
 	}
 	f.duringWait(func(read int) {
-		if f.beat("healthy"); read == 1 {
+		f.beat("healthy")
+		if read == 1 {
 			f.beat("cut-off") // sent before the write, and stored after the write
 		}
 		f.patch("cut-off", "backup", fmt.Sprintf(`{"metadata":{"labels":{"backup":"%d"}}}`, read))
@@ -354,7 +356,8 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.holds("ba")
 	for node, want := range map[string]bool{"healthy": false, "broken": false, "cut-off": true} {
 		pod, err := pods.Get(t.Context(), node, metav1.GetOptions{})
-		if must(t, err); (pod.DeletionTimestamp != nil) != want {
+		must(t, err)
+		if (pod.DeletionTimestamp != nil) != want {
 			t.Errorf("the agent on %s has the deletion time %v", node, pod.DeletionTimestamp)
 		}
 	}

@@ -107,7 +107,8 @@ func (op *operation) ensure(
 	}
 
 	recreated, warnings := hold(ctx, provisioner, result, planned)
-	if op.diags.Append(warnings...); recreated != "" && planned.plan.UID.IsUnknown() {
+	op.diags.Append(warnings...)
+	if recreated != "" && planned.plan.UID.IsUnknown() {
 		op.instance = op.afterRecreation(recreated)
 	}
 	return nil

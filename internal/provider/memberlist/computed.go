@@ -76,7 +76,8 @@ func (in instance) planOf(c change) model {
 		plan.Origin = types.StringUnknown()
 	}
 
-	switch in.plan = plan; {
+	in.plan = plan
+	switch {
 	case !in.mayDoMore(c):
 	case in.config.PromoteKey.IsUnknown(), compareTriggers(plan, state) == triggerUnknown:
 		plan = in.withPrimary("")
@@ -100,7 +101,8 @@ func (in instance) mayDoMore(c change) bool {
 func hideLiveValues(plan, state, live model) model {
 	inSync := plan.LiveKeyFingerprints.Equal(live.LiveKeyFingerprints) &&
 		plan.Labels.Equal(live.Labels) && plan.Annotations.Equal(live.Annotations)
-	if plan.copyLive(state); !inSync || !reflect.DeepEqual(plan, state) {
+	plan.copyLive(state)
+	if !inSync || !reflect.DeepEqual(plan, state) {
 		plan.markLiveUnknown()
 	}
 	return plan

@@ -42,7 +42,8 @@ func (in instance) explain(err error) diag.Diagnostics {
 		return report.One(known)
 	}
 	diags := diagnostics(in.subject(), err)
-	if last := len(diags) - 1; in.state.accepted() != "" && isUnreadable(err) {
+	if in.state.accepted() != "" && isUnreadable(err) {
+		last := len(diags) - 1
 		diags[last] = withParagraph(diags[last], howToTearDown(in.state))
 	}
 	return diags

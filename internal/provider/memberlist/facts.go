@@ -27,7 +27,8 @@ type facts struct {
 func factsOf(a subject, err error) facts {
 	f := facts{subject: a, err: err}
 	if observed := as[*keys.ObservedError](err); observed != nil {
-		if f.found = observed.Found; observed.Input != nil {
+		f.found = observed.Found
+		if observed.Input != nil {
 			f.input = *observed.Input
 		}
 	}

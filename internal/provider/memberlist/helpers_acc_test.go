@@ -147,7 +147,8 @@ func stored(t *testing.T, w *harness.Environment) string {
 	t.Helper()
 	list, err := w.Cluster.Admin.Secrets(w.Namespace).List(t.Context(),
 		metav1.ListOptions{FieldSelector: "metadata.name=" + keys.DefaultName})
-	if must(t, err); len(list.Items) == 0 {
+	must(t, err)
+	if len(list.Items) == 0 {
 		return ""
 	}
 	return string(list.Items[0].Data["keys"])

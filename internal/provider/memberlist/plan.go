@@ -93,10 +93,12 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 	default:
 		p, err = op.planFromState(ctx, op.instance)
 	}
-	if op.diags.Append(p.warnings...); err != nil {
+	op.diags.Append(p.warnings...)
+	if err != nil {
 		return err
 	}
-	if op.plan = p.plan; p.change.action == keys.Provide {
+	op.plan = p.plan
+	if p.change.action == keys.Provide {
 		claim.Source = claims.Generate // the import may be a renamed resource whose key is lost
 		return op.claims.Register(claim)
 	}
@@ -180,11 +182,13 @@ func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, er
 	ifRotated := c
 	if compareTriggers(in.plan, in.state) == triggerUnknown {
 		// With an unknown trigger, the plan refuses only what apply would refuse either way.
-		if input.Settings.Rotate = true; in.stagesRotation(input.Prior.Accepted) {
+		input.Settings.Rotate = true
+		if in.stagesRotation(input.Prior.Accepted) {
 			input.Settings.Promote = input.Prior.Accepted
 		}
 		var refused error
-		if ifRotated, refused = r.decide(ctx, in, c.live, input); err == nil || refused == nil {
+		ifRotated, refused = r.decide(ctx, in, c.live, input)
+		if err == nil || refused == nil {
 			p.warnings, err = in.possibleRefusal(cmp.Or(err, refused)), nil
 		}
 	}

@@ -146,7 +146,8 @@ func (r *secret) planFirstApply(
 	}
 	a, offered := in.subject(), p.change.supply
 	p.warnings.Append(controllerWarning(a, live.Controller))
-	if p.plan = in.withPrimary(keys.Primary(p.change.after())); !p.change.action.Writes() {
+	p.plan = in.withPrimary(keys.Primary(p.change.after()))
+	if !p.change.action.Writes() {
 		p.warnings.Append(adoptionWarnings(a, prior, claim, live)...)
 		p.warnings.Append(notPromoted(a, live), keysNotUsed(a, live.Fingerprints, offered))
 		return p, nil

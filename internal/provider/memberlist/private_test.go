@@ -18,7 +18,8 @@ func (s storedEntries) GetKey(_ context.Context, key string) ([]byte, diag.Diagn
 }
 
 func (s storedEntries) SetKey(_ context.Context, key string, value []byte) diag.Diagnostics {
-	if s[key] = string(value); len(value) == 0 {
+	s[key] = string(value)
+	if len(value) == 0 {
 		delete(s, key)
 	}
 	return nil

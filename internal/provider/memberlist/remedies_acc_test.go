@@ -108,7 +108,8 @@ func (o operator) wantsOriginalKeys() {
 func (o operator) changesNothing(situation, command string) {
 	o.T.Helper()
 	before := o.env.Secrets()
-	if said, _ := o.shell(command); o.env.Secrets() != before {
+	said, _ := o.shell(command)
+	if o.env.Secrets() != before {
 		o.T.Errorf("%s: the command wrote a Secret:\n%s\n%s", situation, command, said)
 	}
 }
@@ -138,7 +139,8 @@ func (o operator) restoresOnly(letter, command string) {
 	}
 	o.Write("keys.backup", harness.KeyLine(letter))
 	o.sparesOtherCluster(command)
-	if said, _ := o.shell(command); stored(o.T, o.env) != harness.KeyLine(letter) {
+	said, _ := o.shell(command)
+	if stored(o.T, o.env) != harness.KeyLine(letter) {
 		o.T.Fatalf("the right backup was not restored:\n%s", said)
 	}
 	o.env.Remove()
@@ -357,7 +359,8 @@ func TestAccRestoreScript_SavesOnlyItsOwnSecret(t *testing.T) {
 				t.Error("a different cluster's keys were saved")
 			}
 			o.shell(command)
-			if o.wantsOriginalKeys(); o.backup() != stored(t, w) {
+			o.wantsOriginalKeys()
+			if o.backup() != stored(t, w) {
 				t.Error("the keys were not saved")
 			}
 			o.removeBackup()

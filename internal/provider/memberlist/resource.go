@@ -127,7 +127,8 @@ func (r *secret) Create(
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Create)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	op.claims.BeginCall(claims.Creating, op.private.Run)
@@ -178,7 +179,8 @@ func (r *secret) Update(
 	op := r.load(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Update)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	err := op.update(ctx, timeout)
@@ -197,7 +199,8 @@ func (r *secret) Delete(
 ) {
 	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
-	if resp.Diagnostics.Append(diags...); resp.Diagnostics.HasError() {
+	resp.Diagnostics.Append(diags...)
+	if resp.Diagnostics.HasError() {
 		return
 	}
 	stored := op.state.withoutLastRead()

@@ -202,7 +202,8 @@ func TestAccRestore_WritesOnlyKeyInUse(t *testing.T) {
 				harness.KeyLine("r"): "keys_wo: " + harness.Fingerprint("r"), harness.KeyLine(test.inUse) + "junk!\n": "Invalid keys_wo",
 			} {
 				o.Write("keys.backup", backup)
-				if harness.Wants(t, o.Apply(harness.Refused), refusal); w.Secrets() != before {
+				harness.Wants(t, o.Apply(harness.Refused), refusal)
+				if w.Secrets() != before {
 					t.Fatalf("the backup that meets %q was written", refusal)
 				}
 			}

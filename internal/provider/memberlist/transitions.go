@@ -95,7 +95,8 @@ func (in instance) beforeUpdate() instance {
 	private := &in.private
 	private.PlannedLocation, private.PlannedKeys = in.plan.location(), !in.config.KeysWO.IsNull()
 	private.PlannedCredentials = in.config.hasWriteOnlyCredentials()
-	if private.FailureID = ""; private.Refresh == lifecycle.ConnectionFailed {
+	private.FailureID = ""
+	if private.Refresh == lifecycle.ConnectionFailed {
 		private.Refresh = lifecycle.ConnectionUnusable // the plan has a connection to try instead
 	}
 	return in

@@ -28,7 +28,8 @@ func TestAccMemberlistSecret_UnknownConsentIsCheckedAtApply(t *testing.T) {
 			s.Configure(w.Config("allow_replacing_key = "+harness.Unknown) +
 				harness.UnknownUntilApply(test.consent))
 			harness.Wants(t, s.Plan(harness.Changes), "A new key may be written")
-			if output := s.ApplySaved(test.exitCode); test.exitCode != 0 {
+			output := s.ApplySaved(test.exitCode)
+			if test.exitCode != 0 {
 				harness.Wants(t, output, "Memberlist Secret is missing")
 			}
 			if created := w.Secrets() != ""; created != (test.exitCode == 0) {
@@ -69,7 +70,8 @@ func TestAccMemberlistSecret_RestoresForeignKeyUnderUnknownConnection(t *testing
 			s.Apply(0)
 			w.Put(harness.KeyLine("b"))
 			s.Apply(0, "-refresh-only")
-			if w.Remove(); test.left != "" {
+			w.Remove()
+			if test.left != "" {
 				w.Put(lines(test.left))
 			}
 			s.Write("keys.backup", lines(test.backup))

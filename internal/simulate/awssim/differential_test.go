@@ -90,7 +90,8 @@ func TestSecretsManager_MatchesMotoExceptKnownDeviations(t *testing.T) {
 				continue
 			}
 			want, got := moto.run(c), sim.run(c)
-			if sent[c.Operation]++; want != got {
+			sent[c.Operation]++
+			if want != got {
 				t.Fatalf("%+v\nmoto      %s\nsimulated %s", c, want, got)
 			}
 		}

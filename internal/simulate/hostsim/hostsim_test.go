@@ -93,7 +93,8 @@ func TestRotate_LifecycleWritesSameFilesAsBillet(t *testing.T) {
 			must(t, hostsim.Retire(t.Context(), dir))
 			compare(t, dir, byName["retired-0"], unit)
 			again, err := hostsim.Start(t.Context(), dir)
-			if must(t, err); again.Fingerprint != fresh || again.Deployment != started.Deployment {
+			must(t, err)
+			if again.Fingerprint != fresh || again.Deployment != started.Deployment {
 				t.Errorf("after all: %+v", again)
 			}
 		})
@@ -232,7 +233,8 @@ func TestImage_RestoresDirectoryExactly(t *testing.T) {
 	}
 	must(t, image.Restore(dir))
 	now, err := hostsim.Take(dir)
-	if must(t, err); !now.Equal(image) {
+	must(t, err)
+	if !now.Equal(image) {
 		t.Errorf("%v, want %v", now.Names(), image.Names())
 	}
 }

@@ -20,7 +20,8 @@ func BenchmarkCluster_Scenario(b *testing.B) {
 	for b.Loop() {
 		s := simulated(kubesim.New(kubesim.Options{}))
 		for i := range 60 {
-			switch one.Verb = "get"; {
+			one.Verb = "get"
+			switch {
 			case i == 0:
 				one.Verb = "create"
 			case i%10 == 0:

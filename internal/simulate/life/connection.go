@@ -17,7 +17,8 @@ import (
 //   - kubeconfig, kubeconfig-again: two different arguments that a refresh can use
 //   - token: write-only credentials, which a refresh does not receive
 func (p *person) connect(how string) error {
-	switch p.connection = how; how {
+	p.connection = how
+	switch how {
 	case "provider", "token":
 		return nil
 	case "kubeconfig", "kubeconfig-again":

@@ -70,7 +70,8 @@ func parseFailures(words []string) (injectedFailures, error) {
 	return injectedFailures{decide: func(r network.Request) network.Fault {
 		var found network.Fault
 		for _, one := range all {
-			if injected := one(r); found.Kind == network.None {
+			injected := one(r)
+			if found.Kind == network.None {
 				found = injected
 			}
 		}

@@ -38,7 +38,8 @@ func (env *environment) checkSecrets(r *run) *Failure {
 		before, after := fingerprintsOf(one.Before), fingerprintsOf(one.After)
 		var failure *Failure
 		at := env.locate(one)
-		switch used := env.history.inUse[at]; {
+		used := env.history.inUse[at]
+		switch {
 		case one.After != nil && one.Before != nil && one.Before.DeletionTimestamp != nil:
 			return violation(RuleTerminating, "%s was changed", at)
 		case one.After == nil, one.After.DeletionTimestamp != nil:

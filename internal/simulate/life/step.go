@@ -183,7 +183,8 @@ func (p *person) set(b *block, words []string) error {
 		value = text == "true"
 	case "keys_wo":
 		atPlan, atApply, changes := strings.Cut(text, ">")
-		if value = []any{p.suppliedKey(atPlan)}; changes {
+		value = []any{p.suppliedKey(atPlan)}
+		if changes {
 			value = terraform.Changing{AtPlan: value, AtApply: []any{p.suppliedKey(atApply)}}
 		}
 	}

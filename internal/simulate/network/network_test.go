@@ -101,7 +101,8 @@ func TestNetwork_InjectsEachKindOfFailure(t *testing.T) {
 				if !errors.Is(got.err, c.want.err) || c.want.err == nil && got.err != nil {
 					t.Errorf("error %v, want %v", got.err, c.want.err)
 				}
-				if got.err, c.want.err = nil, nil; c.want.body == "" {
+				got.err, c.want.err = nil, nil
+				if c.want.body == "" {
 					got.body = ""
 				}
 				if got != c.want {

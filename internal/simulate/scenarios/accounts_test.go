@@ -105,7 +105,8 @@ func (a *accounts) run(options terraform.Options, resources ...terraform.Resourc
 	a.t.Helper()
 	state, diags := a.core.Run(a.t.Context(), terraform.Config{Resources: resources,
 		Providers: map[string]map[string]any{"": {"aws": a.aws}}}, a.state, options)
-	if a.state = state; diags.HasErrors() {
+	a.state = state
+	if diags.HasErrors() {
 		a.t.Error(diags)
 	}
 }

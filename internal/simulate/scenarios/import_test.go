@@ -56,7 +56,8 @@ func TestSecret_ImportUsesResourceCluster(t *testing.T) {
 				t.Errorf("%s is not in the state: %s", keys.Fingerprint(held[0]), got)
 			}
 			plan, diags := env.core.Plan(t.Context(), plain, state, terraform.Options{})
-			if env.requireNoErrors(diags); !plan.Empty() {
+			env.requireNoErrors(diags)
+			if !plan.Empty() {
 				t.Errorf("the plan after it is not empty: %s", diags)
 			}
 		})

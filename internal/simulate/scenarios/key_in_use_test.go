@@ -88,11 +88,13 @@ func TestSecret_RemediesForLostKeyWorkUnderUnknownConnection(t *testing.T) {
 				configOf := connect(env)
 				first := configOf(knownValue, map[string]any{"keys_wo": suppliedKeys("a")})
 				state := env.rotateElsewhere(first)
-				if env.deleteOtherSecret(); test.lossIsSaved {
+				env.deleteOtherSecret()
+				if test.lossIsSaved {
 					state = env.mustRefresh(first, state)
 				}
 				plan, diags := env.core.Plan(t.Context(), configOf(unknownValue, test.values), state, terraform.Options{})
-				if env.requireNoErrors(diags); !strings.Contains(diags.String(), test.warning) {
+				env.requireNoErrors(diags)
+				if !strings.Contains(diags.String(), test.warning) {
 					t.Errorf("the plan does not announce the new key: %s", diags)
 				}
 				_, diags = env.core.Apply(t.Context(), plan, state)
@@ -152,7 +154,8 @@ func TestSecret_PossibleRotationOfLostKeyNamesKeyInUse(t *testing.T) {
 		_, diags := env.core.Plan(t.Context(), configOf(wrap, map[string]any{
 			"keys_wo": suppliedKeys("b"), "rotate_when_changed": terraform.Unknown{Value: map[string]any{"generation": "2"}},
 		}), state, terraform.Options{})
-		if env.requireNoErrors(diags); !strings.Contains(diags.String(), "the primary key "+harness.Fingerprint("b")) ||
+		env.requireNoErrors(diags)
+		if !strings.Contains(diags.String(), "the primary key "+harness.Fingerprint("b")) ||
 			!strings.Contains(diags.String(), "The old key is discarded") {
 			t.Errorf("the warning does not say what becomes of b: %s", diags)
 		}

@@ -27,7 +27,8 @@ func TestSecret_MovesConnectionFromProviderToResource(t *testing.T) {
 		t.Fatalf("%d writes, %s", len(env.cluster.Writes())-wrote, diags)
 	}
 	plan, diags := env.core.Plan(t.Context(), config, state, terraform.Options{})
-	if env.requireNoErrors(diags); !plan.Empty() {
+	env.requireNoErrors(diags)
+	if !plan.Empty() {
 		t.Errorf("the plan after it is not empty: %s", diags)
 	}
 }

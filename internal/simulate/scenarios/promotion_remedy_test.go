@@ -74,7 +74,8 @@ func TestSecret_WarnsOfDroppedKeyWithUnknownConnection(t *testing.T) {
 	env.requireNoErrors(diags)
 	_, done := env.core.Apply(t.Context(), plan, state)
 	env.requireNoErrors(done)
-	if env.assertKeys("b"); !strings.Contains(diags.String(), harness.Fingerprint("a")) {
+	env.assertKeys("b")
+	if !strings.Contains(diags.String(), harness.Fingerprint("a")) {
 		t.Errorf("the plan said only: %s", diags)
 	}
 }

@@ -101,7 +101,8 @@ func TestRefresh_ChangesNothingAfterApply(t *testing.T) {
 		t.Helper()
 		state, _ = env.mustApply(config, state)
 		plan, diags := env.core.Plan(t.Context(), config, state, terraform.Options{RefreshOnly: true})
-		if env.requireNoErrors(diags); !plan.Empty() {
+		env.requireNoErrors(diags)
+		if !plan.Empty() {
 			t.Error("there is something to apply")
 		}
 		return state

@@ -108,7 +108,8 @@ func TestSecret_ReplacementSucceedsThroughCorrectedConnection(t *testing.T) {
 			}
 			corrected := env.secretViaKubeconfig(kubeconfigOfOther(t), nil)
 			plan, diags := env.core.Plan(t.Context(), corrected, state, options)
-			if env.requireNoErrors(diags); !strings.Contains(diags.String(), "last applied connection failed") {
+			env.requireNoErrors(diags)
+			if !strings.Contains(diags.String(), "last applied connection failed") {
 				t.Fatalf("the old connection still works: %s", diags)
 			}
 			if lostAfterPlan {

@@ -139,7 +139,8 @@ func TestSecret_OneApplyUndoesRotation(t *testing.T) {
 	state, _ = env.mustApply(undone, state)
 	env.assertKeys("ab")
 	plan, diags := env.core.Plan(t.Context(), undone, state, terraform.Options{})
-	if env.requireNoErrors(diags); !plan.Empty() {
+	env.requireNoErrors(diags)
+	if !plan.Empty() {
 		t.Errorf("there is more to apply: %s", diags)
 	}
 }

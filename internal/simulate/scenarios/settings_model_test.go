@@ -13,7 +13,8 @@ const description, kmsKey = "description", "kms_key_id"
 func isTag(name string) bool { return name != description && name != kmsKey }
 
 func (s settings) set(name, value string) {
-	if s[name] = value; value == "" {
+	s[name] = value
+	if value == "" {
 		delete(s, name)
 	}
 }

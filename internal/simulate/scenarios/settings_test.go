@@ -32,7 +32,8 @@ func (s settingsStep) String() string {
 	for _, e := range s.edits {
 		fmt.Fprintf(&text, "%s %s=%s; ", e.where, e.name, e.value)
 	}
-	if text.WriteString(s.command); s.denied != "" {
+	text.WriteString(s.command)
+	if s.denied != "" {
 		text.WriteString(", denied " + s.denied)
 	}
 	return text.String()

@@ -97,7 +97,8 @@ func ignoringOne(path []string, prior, config tftypes.Value) tftypes.Value {
 	must(prior.As(&had))
 	must(config.As(&values))
 	values = maps.Clone(values) // As returns the value's own map
-	if name := path[0]; len(path) > 1 {
+	name := path[0]
+	if len(path) > 1 {
 		values[name] = ignoringOne(path[1:], had[name], values[name])
 	} else {
 		values[name] = had[name]

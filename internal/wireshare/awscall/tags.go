@@ -32,7 +32,8 @@ func TagRemedy(keys []string) string {
 	for _, key := range keys[:min(len(keys), namedTagLimit)] {
 		named = append(named, strconv.Quote(redact.Name(key)))
 	}
-	switch list := strings.Join(named, ", "); {
+	list := strings.Join(named, ", ")
+	switch {
 	case len(keys) == 0:
 		return "Check every tag" + rule
 	case len(keys) == 1:

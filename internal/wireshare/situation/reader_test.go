@@ -159,7 +159,8 @@ func pastes(s system, line string) attempt {
 func publishesFrom(peer func(system) content) action {
 	return func(s system, line string) attempt {
 		next := pastes(system{tool: publish, host: peer(s), store: s.store, named: s.named}, line)
-		if next.onPeer = true; line == "" {
+		next.onPeer = true
+		if line == "" {
 			next.consents.AllowReplacingPublished = s.store.previous().fingerprint()
 		}
 		return next
@@ -167,7 +168,8 @@ func publishesFrom(peer func(system) content) action {
 }
 
 func adoptsAnew(s system, _ string) attempt {
-	if s.host = ""; !s.isTerraform() {
+	s.host = ""
+	if !s.isTerraform() {
 		s.tool = adopt
 	}
 	return attempt{system: s}

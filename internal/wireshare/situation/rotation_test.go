@@ -21,7 +21,8 @@ func TestExplain_TrueOptionsRepairEveryStageOfARotationWithoutHarm(t *testing.T)
 			t.Errorf("%+v is not refused", s)
 		}
 		for _, given := range s.truths() {
-			if states++; refusal == nil {
+			states++
+			if refusal == nil {
 				continue
 			}
 			refused++
@@ -31,7 +32,8 @@ func TestExplain_TrueOptionsRepairEveryStageOfARotationWithoutHarm(t *testing.T)
 			}
 		}
 	}
-	if t.Logf("%d states, of which %d are refused", states, refused); refused == 0 {
+	t.Logf("%d states, of which %d are refused", states, refused)
+	if refused == 0 {
 		t.Error("no message was followed")
 	}
 }

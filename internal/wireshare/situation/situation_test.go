@@ -83,7 +83,8 @@ func runs() (all []situation.Run) {
 		}
 	}
 	for _, run := range all {
-		if rotating, retired := run, run; run.History != situation.Unrecorded {
+		if run.History != situation.Unrecorded {
+			rotating, retired := run, run
 			rotating.ExpectedPrevious, retired.ExpectedReplaces = fingerprint("B"), fingerprint("B")
 			all = append(all, rotating, retired)
 		}
@@ -136,7 +137,8 @@ func TestExplain_IsShortAndPrintsOnlyAllowedStepsForAnyInput(t *testing.T) {
 				}
 				// A host command prints the reason as its summary.
 				if prose := fmt.Sprint(refusal.Err, message.Finding, message.First, message.Second); !measured[prose] {
-					if measured[prose] = true; run.Spelling == situation.Commands {
+					measured[prose] = true
+					if run.Spelling == situation.Commands {
 						message.Finding = refusal.Err.Error() + "\n\n" + message.Finding
 					}
 					golden.CheckShape(t, message.String())
