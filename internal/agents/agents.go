@@ -6,7 +6,10 @@
 //
 // Check finds the agents that have gone silent, and Await waits for a new heartbeat of every agent.
 // Both compare only times of the API server's clock: when the server stored a heartbeat, and the
-// Date header of its response.
+// Date header of its response. A node's or a runner's clock could hide a silent agent.
+//
+// A check lists the Linux Nodes and the AntreaAgentInfos, in pages of 500, and after a 404 asks
+// /apis whether Antrea is installed. Await repeats that check.
 package agents
 
 import (

@@ -23,8 +23,10 @@ var (
 	}
 )
 
-// Role returns the ClusterRole that Check and Await need, as a block to paste.
-func Role() string { return kube.ListRole("billet-antrea-agents", agentInfos, gossipNodes) }
+// RoleManifest returns the ClusterRole that Check and Await need, as a block to paste.
+func RoleManifest() string {
+	return kube.ListRoleManifest("billet-antrea-agents", agentInfos, gossipNodes)
+}
 
 // errNoDate means that the age of the heartbeats is unknown.
 var errNoDate = errors.New("the API server's response has no Date header, which a proxy may have removed")

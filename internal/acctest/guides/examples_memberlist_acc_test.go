@@ -185,7 +185,7 @@ const (
 func grantAgentsRole(t *testing.T, e *harness.Endpoint) {
 	t.Helper()
 	var role rbacv1.ClusterRole
-	if err := yaml.UnmarshalStrict([]byte(agents.Role()), &role); err != nil {
+	if err := yaml.UnmarshalStrict([]byte(agents.RoleManifest()), &role); err != nil {
 		t.Fatal(err)
 	}
 	role.Name += "-" + e.Namespace

@@ -14,8 +14,9 @@ import (
 )
 
 // Cluster is a client for one cluster, and is safe for concurrent use. Cluster supports only
-// Secrets, the kube-system namespace and lists of a Collection, because client-go's clientset
-// registers every API group and would make the binary 50% larger.
+// Secrets, the kube-system namespace and lists of a Collection, and needs no discovery to build a
+// request. client-go's clientset registers every API group, and would cost 18 MB of binary and 10
+// MB of memory.
 type Cluster struct {
 	rest     *rest.RESTClient
 	params   runtime.ParameterCodec

@@ -73,7 +73,7 @@ func newCluster(
 		GroupVersion: corev1.SchemeGroupVersion,
 		Negotiator:   runtime.NewClientNegotiator(codecs, corev1.SchemeGroupVersion),
 		// There is no client-side rate limiter, because only the server knows how many concurrent
-		// requests are too many.
+		// requests are too many. A limiter's timeouts would also hide the real errors.
 	}, nil, &http.Client{
 		Transport: newAuthTransport(e, c, o.userAgent, o.network),
 		// Following a redirect would send the credential to an address that the response chooses.

@@ -11,7 +11,7 @@ import (
 
 // Bounds of the retries of one operation.
 const (
-	// maxThrottled is the maximum number of retries after throttling.
+	// maxThrottled is the maximum number of retries after a 429, or a 503 with Retry-After.
 	maxThrottled = 10
 	// maxTransient is the maximum number of retries of a read after a lost connection or server error,
 	// and of a write after a failure to connect.

@@ -8,13 +8,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// Role returns a paste.Block with a Role or ClusterRole that grants the denied request. needs are
-// the other verbs that the resource uses on its Secret, so that one manifest is enough. Rules are
-// limited by resourceNames, except for create, which RBAC cannot limit by name. Two blocks cannot be
-// joined into one YAML stream, because an indented "---" is not a separator.
-func (e *RequestError) Role(needs ...string) string {
+// RoleManifest returns a paste.Block with a Role or ClusterRole that grants the denied request.
+// needs are the other verbs that the resource uses on its Secret, so that one manifest is enough.
+// Rules are limited by resourceNames, except for create, which RBAC cannot limit by name. Two blocks
+// cannot be joined into one YAML stream, because an indented "---" is not a separator.
+func (e *RequestError) RoleManifest(needs ...string) string {
 	if e.Resource == "namespaces" {
-		return role("ClusterRole", "", "billet-memberlist", rule("namespaces", e.Name, e.Verb))
+		return roleManifest("ClusterRole", "", "billet-memberlist", rule("namespaces", e.Name, e.Verb))
 	}
 	watches := e.Verb == "list" || e.Verb == "watch"
 	if len(needs) == 0 && watches {
@@ -24,7 +24,7 @@ func (e *RequestError) Role(needs ...string) string {
 		if e.Namespace == "" {
 			kind = "ClusterRole"
 		}
-		return role(kind, e.Namespace, e.roleName("-watch"),
+		return roleManifest(kind, e.Namespace, e.roleName("-watch"),
 			rule(secretsResource, e.Name, "get", "list", "watch"))
 	}
 	if len(needs) == 0 {
@@ -50,16 +50,16 @@ func (e *RequestError) Role(needs ...string) string {
 	if slices.Contains(needs, "create") {
 		rules += rule(secretsResource, "", "create")
 	}
-	return role("Role", e.Namespace, e.roleName(""), rules)
+	return roleManifest("Role", e.Namespace, e.roleName(""), rules)
 }
 
-// ListRole returns a paste.Block with a ClusterRole that may list the collections.
-func ListRole(name string, collections ...Collection) string {
+// ListRoleManifest returns a paste.Block with a ClusterRole that may list the collections.
+func ListRoleManifest(name string, collections ...Collection) string {
 	rules := ""
 	for _, of := range collections {
 		rules += fmt.Sprintf("- apiGroups: [%q]\n  resources: [%s]\n  verbs: [list]\n", of.Group, of.Resource)
 	}
-	return role("ClusterRole", "", name, rules)
+	return roleManifest("ClusterRole", "", name, rules)
 }
 
 // roleName includes the Secret's name, so that the Roles of two Secrets in one namespace do not
@@ -71,7 +71,7 @@ func (e *RequestError) roleName(suffix string) string {
 	return "billet-" + e.Name + suffix
 }
 
-func role(kind, namespace, name, rules string) string {
+func roleManifest(kind, namespace, name, rules string) string {
 	if namespace != "" {
 		name += fmt.Sprintf(", namespace: %q", namespace)
 	}

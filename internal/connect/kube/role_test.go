@@ -33,7 +33,7 @@ func TestRole_GrantsDeniedVerb(t *testing.T) {
 				Verb: verb, Resource: "secrets", Namespace: testNamespace, Name: testName,
 			}
 			var got manifest
-			if err := yaml.Unmarshal([]byte(e.Role()), &got); err != nil {
+			if err := yaml.Unmarshal([]byte(e.RoleManifest()), &got); err != nil {
 				t.Fatal(err)
 			}
 			same := slices.EqualFunc(got.Rules, want, func(a, b grants) bool {
@@ -41,18 +41,18 @@ func TestRole_GrantsDeniedVerb(t *testing.T) {
 					slices.Equal(a.ResourceNames, b.ResourceNames)
 			})
 			if !same || got.Kind != "Role" || got.Metadata.Namespace != testNamespace {
-				t.Errorf("the manifest is\n%s", e.Role())
+				t.Errorf("the manifest is\n%s", e.RoleManifest())
 			}
 		})
 	}
 	guard := &RequestError{Verb: "get", Resource: "namespaces", Name: guardNamespace}
 	var got manifest
-	if err := yaml.Unmarshal([]byte(guard.Role()), &got); err != nil {
+	if err := yaml.Unmarshal([]byte(guard.RoleManifest()), &got); err != nil {
 		t.Fatal(err)
 	}
 	if got.Kind != "ClusterRole" || got.Metadata.Namespace != "" ||
 		!slices.Equal(got.Rules[0].ResourceNames, []string{guardNamespace}) {
-		t.Errorf("the manifest is\n%s", guard.Role())
+		t.Errorf("the manifest is\n%s", guard.RoleManifest())
 	}
 }
 
@@ -62,7 +62,7 @@ func TestRole_GrantsEveryNeededVerb(t *testing.T) {
 	want := ""
 	for _, verb := range needs {
 		e := &RequestError{Verb: verb, Resource: "secrets", Namespace: testNamespace, Name: testName}
-		got := e.Role(needs...)
+		got := e.RoleManifest(needs...)
 		if want == "" {
 			want = got
 		}

@@ -97,7 +97,7 @@ func createWarning(
 func hostPublishes(m model, to destination, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("This host's authority will be published", fmt.Sprintf(
 		"Nothing is minted. Applying publishes %s from %s at %s.%s",
-		fingerprint, m.dir(), to, to.inEffect()))
+		fingerprint, m.dir(), to, to.inEffectSentences()))
 }
 
 // authorityStays warns an operator who replaces the resource to get rid of a leaked key. Terraform

@@ -125,7 +125,7 @@ func (p preview) effect(planned model, old string) string {
 	}
 	if mints(p.choices) {
 		sentences = append(sentences, fmt.Sprintf("Applying mints a new authority, which no existing "+
-			"node trusts, and publishes it at %s.%s%s", p.to, p.to.inEffect(), mountHint(planned)))
+			"node trusts, and publishes it at %s.%s%s", p.to, p.to.inEffectSentences(), mountHint(planned)))
 	}
 	choices := withoutWarning(p.choices, wireshare.WarnFirstRun)
 	for _, warning := range createWarning(planned, p.to, old, choices, nil) {

@@ -1,5 +1,3 @@
-// Package authority implements billet_wire_authority (resource, data source and ephemeral
-// resource). Package wireshare decides which authority may be written where.
 package authority
 
 import (

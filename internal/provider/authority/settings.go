@@ -15,8 +15,15 @@ import (
 )
 
 // A store's settings are kms_key_id, description and tags. They are sent when the configuration has
-// changed or a refresh has found drift. The rules are the methods of settingsRecord, and each
-// store's own rules are behind awssettings.Store.
+// changed or a refresh has found drift. Each store's own rules are behind awssettings.Store.
+//
+//	settings_record.go       the rules, as pure methods of settingsRecord; start here
+//	settings_drift.go        the refresh, which reads only what the configuration manages
+//	settings_plan.go         the plan
+//	settings.go              the apply
+//	settings_state.go        the record in private state, and its view in store and tags_all
+//	settings_upgrade.go      the record of earlier releases
+//	settings_diagnostics.go  the texts
 
 // settingsError says that an update succeeded except for the settings, so its state must be saved.
 type settingsError struct{ error }

@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awscall"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/parameterstore"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
@@ -32,9 +33,9 @@ type destination struct {
 	key string
 }
 
-// inEffect follows the announcement of a write. Terraform silently drops a misspelt key of the
-// store argument, so the configuration does not show what is in effect.
-func (d destination) inEffect() string { return d.encryption + accountHint(d.storeID) }
+// inEffectSentences name the KMS key and the account after the announcement of a write. Terraform
+// silently drops a misspelt key of the store argument, so the configuration may not show either.
+func (d destination) inEffectSentences() string { return d.encryption + accountHint(d.storeID) }
 
 // describeEncryption names the key of a publish. key is "" if its lookup failed.
 func describeEncryption(s store, key string) string {
@@ -42,16 +43,16 @@ func describeEncryption(s store, key string) string {
 	case s.keyUnknown:
 		return " The KMS key is unknown until apply."
 	case key == "":
-		return " The KMS key could not be looked up." + defaultKeyRisk(s, s.kmsKeyID)
+		return " The KMS key could not be looked up." + defaultKeyRiskSentence(s, s.kmsKeyID)
 	case s.kmsKeyID == "":
-		return " The KMS key is " + key + ", and kms_key_id is not set." + defaultKeyRisk(s, key)
+		return " The KMS key is " + key + ", and kms_key_id is not set." + defaultKeyRiskSentence(s, key)
 	}
-	return " The KMS key is " + key + "." + defaultKeyRisk(s, key)
+	return " The KMS key is " + key + "." + defaultKeyRiskSentence(s, key)
 }
 
-// defaultKeyRisk follows the announcement of a write under key, if that write may put a parameter
-// under the default key. An empty key is the default key.
-func defaultKeyRisk(s store, key string) string {
+// defaultKeyRiskSentence follows the announcement of a write under key, if that write may put a
+// parameter under the default key. An empty key is the default key.
+func defaultKeyRiskSentence(s store, key string) string {
 	if s.kind != ssmParameter || s.keyUnknown ||
 		awssettings.CompareKeys(key, "", parameterstore.DefaultKey) != awssettings.SameKey {
 		return ""
@@ -119,7 +120,8 @@ func keyDrifted(at storeID, found *awssettings.KeyError) diag.Diagnostic {
 		at, found.Actual, found.Configured))
 }
 
-// keyStays warns that the removal of kms_key_id leaves the store under a key that can be deleted.
+// keyStays warns that the store stays under the old KMS key although kms_key_id is removed.
+// Deleting the old key would make the published authority unreadable.
 func keyStays(t target, old string) diag.Diagnostic {
 	fallback := secretsmanagerstore.DefaultKey
 	if t.store.kind == ssmParameter {
@@ -131,14 +133,15 @@ func keyStays(t target, old string) diag.Diagnostic {
 				"default key, set kms_key_id = %q. Steps: %s", t.storeID, old, fallback, keyProcedure))
 }
 
-// keyChanges warns of a change away from a key that can be deleted.
+// keyChanges warns that the store moves to a different KMS key. Deleting the old key before that
+// move has succeeded would make the published authority unreadable.
 func keyChanges(t target, old string) diag.Diagnostic {
 	at := path.Root("store")
 	key, unknown := cmp.Or(t.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
 	if t.store.keyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
-	notes := defaultKeyRisk(t.store, t.store.kmsKeyID) + accountHint(t.storeID)
+	notes := defaultKeyRiskSentence(t.store, t.store.kmsKeyID) + accountHint(t.storeID)
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
 		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
 			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
@@ -152,6 +155,13 @@ func tagsRejected(s store, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store would reject these tags",
 		fmt.Sprintf("Check the tags of %s, and the provider's default_tags: %s. %s",
 			s, withoutArgumentName(err), failure.NothingWritten))
+}
+
+func tagsSuspect(at storeID, keys []string) diag.Diagnostic {
+	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
+		"Secrets Manager may reject these tags",
+		fmt.Sprintf("Applying sends tags to %s, and AWS is known to reject characters such as a comma "+
+			"or & in a secret's tag.\n\n%s.", at, awscall.TagRemedy(keys)))
 }
 
 func defaultTagsUnknown(at storeID) diag.Diagnostic {

@@ -72,8 +72,8 @@ func (op *operation) showDrift(ctx context.Context, live awssettings.Settings) {
 	op.showApplied(ctx, &op.state)
 }
 
-// refreshKey looks up the KMS key of a version that this resource has not seen. A different key
-// goes into the state, so that the plan shows the change back to kms_key_id.
+// refreshKey looks up a parameter's KMS key once for each new version, because each version has its
+// own key. A different key goes into the state, so that the plan shows the change to kms_key_id.
 func (op *operation) refreshKey(
 	ctx context.Context, opened wireshare.Deleter, published wireshare.Side,
 ) {

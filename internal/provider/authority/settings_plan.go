@@ -10,6 +10,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awssettings"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/awstags"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
 // checkTags refuses the tags that apply would send, if the store would reject them, and warns if
@@ -20,6 +21,32 @@ func (op *operation) checkTags(ctx context.Context, t target) error {
 	}
 	op.warnOfTags(ctx, t)
 	return nil
+}
+
+// warnOfTags warns of the tags that apply would send to a secret, if AWS is likely to reject them.
+// AWS does not document that rule for secrets, so the plan does not refuse.
+func (op *operation) warnOfTags(ctx context.Context, t target) {
+	if t.store.kind != secretsManager {
+		return
+	}
+	keys := awstags.Suspects(t.settingsBefore().Tags, t.wanted.Tags)
+	if len(keys) > 0 && !op.adoptsWithoutTagging(ctx, t) {
+		op.diags.Append(tagsSuspect(t.storeID, keys))
+	}
+}
+
+// adoptsWithoutTagging reports whether the secret is new to this resource, has a value already, and
+// would get only default tags, which an adoption does not send.
+func (op *operation) adoptsWithoutTagging(ctx context.Context, t target) bool {
+	if !t.adoptionLeavesAlone() {
+		return false
+	}
+	secret, opened := open(ctx, op.connections, t.store, t.dir).(*secretsmanagerstore.Store)
+	if !opened {
+		return false
+	}
+	_, err := secret.CurrentVersion(ctx)
+	return err == nil
 }
 
 // comparableSettings returns the wanted settings, with the last values standing in for an unknown
@@ -111,7 +138,8 @@ func (op *operation) warnOfHiddenRemovals(t target) {
 	op.diags.Append(lifecycle.Conditional(tagsRemoved(t.storeID, hidden), unknown...))
 }
 
-// warnOfKeyChange warns if kms_key_id no longer names the store's key, and that key can be deleted.
+// warnOfKeyChange warns if kms_key_id no longer names the customer managed key that encrypts the
+// store. The user may delete that old key next, and then loses every version that it encrypts.
 func (op *operation) warnOfKeyChange(t target) {
 	old, planned := t.last.Applied.KMSKeyID, t.store.kmsKeyID
 	switch {

@@ -13,7 +13,8 @@ import (
 // default tags merged in, and own is the store's tags argument.
 type settingsRecord struct {
 	// Applied is what the last apply left or the last refresh found. The state cannot serve instead,
-	// because an apply that only warns of a denial must return the planned values. An adoption counts
+	// because an apply that only warns of a denial must return the planned values. Applied keeps a
+	// denied change in the plan, even for a role that may not read the settings. An adoption counts
 	// the default tags as applied without writing them.
 	Applied awssettings.Settings `json:"applied"`
 	// Written holds the values that an apply last put on the store. Any other value is someone else's,

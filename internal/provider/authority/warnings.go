@@ -123,13 +123,13 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
 			"trust a new authority, so minting is safe only for a new deployment. If you expected an "+
 			"authority, check the deployment ID and the store. %s%s If the authority was lost: %s",
-			detail, at, at.inEffect(), deployment, lifecycle.AskAboutWorkspace, mountHint(m),
+			detail, at, at.inEffectSentences(), deployment, lifecycle.AskAboutWorkspace, mountHint(m),
 			advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, that authority is out "+
 			"of date, and the store needs a publish from %s.",
-			at, w.Fingerprint, at.inEffect(), mountHint(m), wireshare.TrustedController)
+			at, w.Fingerprint, at.inEffectSentences(), mountHint(m), wireshare.TrustedController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
 			return "Previous authority will be dropped", replacementDetail(dir, at, w)
@@ -208,7 +208,7 @@ func mountHint(m model) string {
 
 // replacementDetail says what is replaced, where a copy remains, and which nodes lose access.
 func replacementDetail(dir string, at destination, w wireshare.Warning) string {
-	where, copies := at.String(), "Hosts keep their copies."+at.inEffect()
+	where, copies := at.String(), "Hosts keep their copies."+at.inEffectSentences()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
 	} else if w.Along != "" || w.Renamed || !w.Carried && w.Other != w.Fingerprint {

@@ -4,6 +4,12 @@
 // create beside a delete, in either order. Each half is correct by itself, but together they can
 // delete or regenerate a key that is in use. Each instance therefore registers a Claim, and
 // Conflict compares the claims in pairs.
+//
+// [Reason] lists the conflicts, [Prior] is what a create inherits, and [Registry.BeginCall] says
+// when a run ends.
+//
+// Apply decides what a plan cannot tell. A tainted Secret resource looks like a second address, so
+// its delete skips a Secret that the replacement adopts, and refuses if the key is missing.
 package claims
 
 import "slices"

@@ -5,15 +5,30 @@ import "slices"
 // Reason is why two claims conflict. The zero Reason means that they do not.
 type Reason int
 
-// The reasons, in order of precedence. DESIGN.md explains each reason.
+// The reasons, in order of precedence. The same rules hold for both kinds of key material.
 const (
+	// DeletesKept means that the first instance deletes an object that the second instance keeps or
+	// creates, or that the first instance deletes on destroy and is replaced at the same object.
 	DeletesKept Reason = iota + 1
+	// Regenerates means that the second instance generates a key in place of the key that the first
+	// instance has accepted.
 	Regenerates
+	// AdoptsDifferent means that the first instance ends with an accepted authority, and the second
+	// instance takes an unrelated authority without consent.
 	AdoptsDifferent
+	// MayBeRenamed means that the first instance ends with an accepted authority, and the second
+	// instance is created at an unknown store or host.
 	MayBeRenamed
+	// MayDeleteKept means that the first instance deletes its object, and the second instance is
+	// created at an unknown object.
 	MayDeleteKept
+	// MayRegenerate means that the first instance ends with its key missing. The second instance is
+	// created at an unknown object, or generates a key for a Secret of the same name at any address.
 	MayRegenerate
+	// DifferentContents means that the instances plan different values for one Secret, store or host.
 	DifferentContents
+	// TwoAuthorities means that the first instance holds or mints an authority, and the second
+	// instance may mint without reaching that authority.
 	TwoAuthorities
 )
 

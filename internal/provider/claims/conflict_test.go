@@ -2,11 +2,7 @@ package claims
 
 import (
 	"errors"
-	"fmt"
-	"strings"
 	"testing"
-
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 // enumerate returns every combination of the fields that Conflict reads, as resources set them.
@@ -76,36 +72,28 @@ func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
 	}
 }
 
-func TestConflict_MatchesTableInDesignDocument(t *testing.T) {
-	names := []string{"", "DeletesKept", "Regenerates", "AdoptsDifferent", "MayBeRenamed", "MayDeleteKept",
-		"MayRegenerate", "DifferentContents", "TwoAuthorities"}
-	type labelled struct {
-		label string
-		claim Claim
-	}
-	rows := []labelled{
-		{"keep", Claim{Intent: Keep, Accepted: "F"}},
-		{"forget", Claim{Intent: Forget, Accepted: "F"}},
-		{"forget, key missing", Claim{Intent: Forget, Accepted: "F", Missing: true}},
-		{"delete", Claim{Intent: Delete, Accepted: "F", Owner: "owner"}},
-	}
+func TestConflict_GivesTheReasonForEachPairOnOneSecret(t *testing.T) {
+	const none Reason = 0
 	object := IDs{"object"}
-	columns := []Claim{{Intent: Keep, IDs: object, Accepted: "F"}, {Intent: Create, IDs: object},
+	// The second instance keeps, adopts, generates, or is created at an unknown Secret.
+	seconds := [4]Claim{{Intent: Keep, IDs: object, Accepted: "F"}, {Intent: Create, IDs: object},
 		{Intent: Create, IDs: object, Source: Generate}, {Intent: Create, Unknown: true}}
-	table := "| | keep | create, adopts | create, generates | create, ID unknown |\n| --- | --- | --- | --- | --- |\n"
-	for _, row := range rows {
-		row.claim.Kind, row.claim.IDs = GossipKey, object
-		table += "| " + row.label + " |"
-		for _, column := range columns {
-			column.Kind = GossipKey
-			table += fmt.Sprintf(" %s |", names[reasonOf(&row.claim, &column)])
-		}
-		table += "\n"
-	}
-	design := manual.Read(t, "DESIGN.md").Text
-	for _, want := range append(names, table) {
-		if !strings.Contains(design, want) {
-			t.Errorf("DESIGN.md lacks:\n%s", want)
+	for _, row := range []struct {
+		first Claim
+		want  [4]Reason
+	}{
+		{Claim{Intent: Keep}, [4]Reason{none, none, Regenerates, none}},
+		{Claim{Intent: Forget}, [4]Reason{none, none, Regenerates, none}},
+		{Claim{Intent: Forget, Missing: true}, [4]Reason{none, none, Regenerates, MayRegenerate}},
+		{Claim{Intent: Delete, Owner: "owner"}, [4]Reason{DeletesKept, DeletesKept, DeletesKept, MayDeleteKept}},
+	} {
+		first := row.first
+		first.Kind, first.IDs, first.Accepted = GossipKey, object, "F"
+		for i, second := range seconds {
+			second.Kind = GossipKey
+			if got := reasonOf(&first, &second); got != row.want[i] {
+				t.Errorf("got reason %d, want %d:\n%+v\n%+v", got, row.want[i], first, second)
+			}
 		}
 	}
 }

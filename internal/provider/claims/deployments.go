@@ -8,6 +8,9 @@ import "sync"
 // Counting is therefore correct only in a provider that serves a single plan or a single apply.
 // Every other provider has a nil *Deployments, which finds nothing.
 //
+// A refused plan counts too. An instance whose refresh is refused is never planned, and so is
+// not counted.
+//
 // Deployments is safe for concurrent use.
 type Deployments struct {
 	mu sync.Mutex

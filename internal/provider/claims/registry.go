@@ -13,7 +13,7 @@ type Prior[S any] struct {
 	Accepted string
 	Consents consent.Ledger
 	// Destroyed means that this apply has begun to remove the instance from state. A create that
-	// fails must then keep Accepted in state, or the next run would generate a new key.
+	// fails must then keep Accepted and the key in use, or the next run would generate a new key.
 	Destroyed bool
 	State     S
 }

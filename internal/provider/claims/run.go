@@ -5,11 +5,6 @@ import (
 	"slices"
 )
 
-// Claims, applied records and priors last for one run. Terraform normally configures a provider for
-// each plan and each apply, but terraform test and Stacks send several runs to one provider, and do
-// not announce them. A new run therefore starts at the first call that cannot belong to the current
-// run. DESIGN.md lists those calls.
-
 // Call is a framework call, as far as the start of a run depends on it.
 type Call int
 
@@ -47,6 +42,24 @@ func newRun[S any]() *run[S] {
 }
 
 // BeginCall starts a new run if the call cannot follow an apply of the current run.
+//
+// Claims, applied records and priors last for one run. Terraform normally configures a provider for
+// each plan and each apply. Stacks, and terraform test with the provider block in the test file,
+// send several runs to one provider, and do not announce them. A new run therefore starts at the
+// first call that cannot belong to the current run:
+//
+//   - A refresh after an apply, because only a plan refreshes.
+//   - The plan of an instance that this run has applied, because the apply is an instance's last
+//     call. The apply leaves the run's Stamp under the private-state key "run", which tells a
+//     teardown from create_before_destroy.
+//   - The plan of a create after every create of a refreshed plan was applied, because an apply
+//     creates only what its plan showed.
+//   - The deletion of an instance that the plan keeps, or the reverse, because a plan has one
+//     action for each instance. Register detects this case.
+//
+// The new run inherits whatever arrived after the last apply, because the create of a rename can
+// arrive before any of these calls. A run that applies nothing usually gives no signal, so its
+// claims stay, and can refuse a later run.
 func (r *Registry[S]) BeginCall(call Call, stamp Stamp) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -65,7 +78,7 @@ func (r *run[S]) excludes(call Call, stamp Stamp) bool {
 		// A provider that has refreshed has seen the whole plan. Terraform plans each create there and
 		// again before applying it, so the counts show whether any create is still to come.
 		return r.refreshed && r.calls[PlanningCreate] == 2*r.calls[Creating]
-	case PlanningExisting: // the apply is an instance's last call in a run
+	case PlanningExisting:
 		return stamp == r.stamp
 	default:
 		return false

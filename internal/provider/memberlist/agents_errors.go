@@ -88,7 +88,8 @@ func warnOfShortTimeout(ctx context.Context, config model) diag.Diagnostic {
 func whyUnchecked(err error) string {
 	remedy := ""
 	if request, ok := errors.AsType[*kube.RequestError](err); ok {
-		remedy = requestRemedy(err, request, "Grant this role to "+request.Identity+":"+agents.Role())
+		remedy = requestRemedy(err, request,
+			"Grant this role to "+request.Identity+":"+agents.RoleManifest())
 	}
 	return fmt.Sprintf("%s\n\nCause: %s", remedy, err)
 }

@@ -88,7 +88,7 @@ func newUnauthorizedFleet(t *testing.T) *agentFleet {
 func newAgentFleet(t *testing.T) *agentFleet {
 	t.Helper()
 	f := newUnauthorizedFleet(t)
-	f.grant(agents.Role())
+	f.grant(agents.RoleManifest())
 	return f
 }
 

@@ -66,7 +66,8 @@ func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s %s\n\nCause: %s\n\nSteps: %s",
-		a, failure.NothingWritten, request.Role(), report.SameApplyGrant, connection.NewClusterRemedy,
+		a, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
+		connection.NewClusterRemedy,
 		request, report.GrantSection)
 }
 
@@ -95,7 +96,7 @@ func failureDiagnostic(a subject, err error) diag.Diagnostic {
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
 			return identityDenied(a, request)
 		}
-		return connection.Denied(request, outcome(err), a.role(request))
+		return connection.Denied(request, outcome(err), a.roleManifest(request))
 	case requested:
 		return requestFailed(a, err, request)
 	case errors.Is(err, errWaiting):

@@ -59,7 +59,7 @@ func heldWarning(a subject, err error) diag.Diagnostic {
 		return warningAt("hold_for", "Secret could not be watched",
 			"The keys of %s were applied, but hold_for has no effect: the %s request as %s was "+
 				"refused.%s\n\nCause: %s", a, request.Verb, request.Identity,
-			requestRemedy(err, request, "Grant this role:"+request.Role(a.needs...)), request)
+			requestRemedy(err, request, "Grant this role:"+request.RoleManifest(a.needs...)), request)
 	}
 	return warningAt("hold_for", "Error during hold_for",
 		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s", a, err)

@@ -129,7 +129,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 	if model.Namespace.IsNull() {
 		where, grant = "all namespaces", "To avoid a ClusterRole, set namespace. "+grant
 	}
-	remedy := requestRemedy(err, request, grant+request.Role())
+	remedy := requestRemedy(err, request, grant+request.RoleManifest())
 	return report.One(errorf("Secrets could not be listed",
 		"Cannot list Secrets named %s in %s as %s.%s\n\nCause: %s",
 		model.Name.ValueString(), where, request.Identity, remedy, request))

@@ -142,7 +142,8 @@ func (in instance) outcomeAt(to destination) (outcome, afterwards string) {
 	case to.read == nil || read.err != nil:
 		outcome = "This plan could not read the new Secret. If it has no key, " + effect + "."
 	case read.live.Primary() == "":
-		outcome = "This plan found no key in the new Secret, so " + effect + "." + ifMisnamed(read.live)
+		outcome = "This plan found no key in the new Secret, so " + effect + "." +
+			otherEntriesSentence(read.live)
 	default:
 		outcome = "The new Secret holds key " + read.live.Primary() + ", and " + effect + "."
 	}

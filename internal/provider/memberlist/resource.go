@@ -1,5 +1,3 @@
-// Package memberlist implements billet_memberlist_secret (resource, data source and list) and the
-// ephemeral billet_memberlist_keys. Package keys decides which key may be written.
 package memberlist
 
 import (

@@ -127,13 +127,13 @@ const checkLocation = "Check the context, the namespace and the name."
 func waitExpired(id, waited, problem string, live keys.Observation) diag.Diagnostic {
 	return warningAt("wait_for", "Timed out waiting for memberlist keys",
 		"Secret %s, after %s: %s.%s %s Then check that antrea-controller is running, or increase "+
-			"wait_for.", id, waited, problem, ifMisnamed(live), checkLocation)
+			"wait_for.", id, waited, problem, otherEntriesSentence(live), checkLocation)
 }
 
 func noKeys(a subject, live keys.Observation) diag.Diagnostic {
 	return errorf("No memberlist keys to read",
 		"Cannot read keys from %s: %s.%s\n\n%s Set wait_for to wait for antrea-controller. %s",
-		a.inCluster(), problemOf(live, nil), ifMisnamed(live), checkLocation,
+		a.inCluster(), problemOf(live, nil), otherEntriesSentence(live), checkLocation,
 		report.SameRunHint("origin of the billet_memberlist_secret"))
 }
 

@@ -84,14 +84,14 @@ func (a subject) inCluster() string {
 
 func (a subject) where() string { return a.namespace + "/" + a.name }
 
-// role grants every verb that the configuration needs. If the denied request was for the cluster
-// UID, role also covers the Secret, which is requested next.
-func (a subject) role(denied *kube.RequestError) string {
-	text := denied.Role(a.needs...)
+// roleManifest returns a Role with every verb that the configuration needs. If the denied request
+// was for the cluster UID, a second manifest covers the Secret, which is requested next.
+func (a subject) roleManifest(denied *kube.RequestError) string {
+	text := denied.RoleManifest(a.needs...)
 	if denied.Namespace == "" {
 		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: a.namespace,
 			Name: a.name}
-		text += next.Role(a.needs...)
+		text += next.RoleManifest(a.needs...)
 	}
 	return text
 }

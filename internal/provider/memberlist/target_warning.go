@@ -50,7 +50,7 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 
 func keyToWrite(a subject, c change) diag.Diagnostic {
 	found := fmt.Sprintf("This plan found no key in %s, so apply %s.%s",
-		a.inCluster(), c.supply.writes(keys.Primary(c.after())), ifMisnamed(c.live))
+		a.inCluster(), c.supply.writes(keys.Primary(c.after())), otherEntriesSentence(c.live))
 	if c.supply.primary() == generated {
 		return warningf("A key will be generated",
 			"%s\n\nA new key is wrong if agents already had a key. In that case, check the context, the "+
@@ -59,8 +59,8 @@ func keyToWrite(a subject, c change) diag.Diagnostic {
 	return warningf("A key will be written from keys_wo", "%s\n\n%s", found, withdrawBackup)
 }
 
-// ifMisnamed returns a sentence if a Secret without keys has other entries.
-func ifMisnamed(live keys.Observation) string {
+// otherEntriesSentence returns a sentence if a Secret without keys has other entries.
+func otherEntriesSentence(live keys.Observation) string {
 	if entries := otherEntries(live); entries != "" {
 		return " The Secret has other entries: " + entries + "."
 	}

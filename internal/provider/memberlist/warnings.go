@@ -230,7 +230,7 @@ func newKeyWarning(a subject, lost string, c change) diag.Diagnostic {
 	return warningAt(consentAttribute, "A new key will be written",
 		"%s has lost key %s, and allow_replacing_key permits a new key. Apply %s. %s "+
 			"This apply spends the consent.%s\n\n%s\n\n%s %s",
-		a.inCluster(), lost, c.supply.writes(c.supply.primary()), effect, ifMisnamed(c.live),
+		a.inCluster(), lost, c.supply.writes(c.supply.primary()), effect, otherEntriesSentence(c.live),
 		partitionRisk, c.supply.afterNewKey(), removeConsent)
 }
 

@@ -1,8 +1,3 @@
-// Package awscall is what the AWS stores have in common: errors that name the call, its subject and
-// the service's last response, the record of an operation's writes, and bounded waiting.
-//
-// The client has classified and redacted each error before a store sees it. The stores ask package
-// failure for the cause and the outcome, and Code for the service's error code.
 package awscall
 
 import (

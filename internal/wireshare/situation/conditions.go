@@ -18,28 +18,29 @@ func (h holding) pick(p phrase) string {
 	return p.rotating
 }
 
-// nodesUse is the condition for keeping one holding, whose name is given, in the place of the others.
-func (i incident) nodesUse(kept holding, name phrase) string {
+// nodesUseClause returns the condition under which kept may replace the other holdings. name is how
+// the message refers to kept.
+func (i incident) nodesUseClause(kept holding, name phrase) string {
 	if i.holdings().splitsRotation(kept) {
-		return i.everyNodeUses(kept, name)
+		return i.everyNodeUsesClause(kept, name)
 	}
-	return "the nodes have certificates from " + kept.pick(name) + i.andNotLeaked(kept)
+	return "the nodes have certificates from " + kept.pick(name) + i.notLeakedClause(kept)
 }
 
-func (i incident) everyNodeUses(kept holding, name phrase) string {
-	return "every node's certificate is from " + kept.pick(name) + i.andNotLeaked(kept)
+func (i incident) everyNodeUsesClause(kept holding, name phrase) string {
+	return "every node's certificate is from " + kept.pick(name) + i.notLeakedClause(kept)
 }
 
-func (i incident) andNotLeaked(kept holding) string {
+func (i incident) notLeakedClause(kept holding) string {
 	if slices.ContainsFunc(i.retired(), kept.has) {
 		return ", and the retired authority has not leaked"
 	}
 	return ""
 }
 
-// ifPreviousMayChange is the condition for keeping one of two certificates of the same key, because the
+// previousChangeClause is the condition for keeping one of two certificates of the same key, because the
 // previous authority comes and goes with the certificate.
-func (i incident) ifPreviousMayChange(kept holding) string {
+func (i incident) previousChangeClause(kept holding) string {
 	switch {
 	case i.LocalPrevious == i.PublishedPrevious:
 		return ""

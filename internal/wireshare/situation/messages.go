@@ -29,13 +29,13 @@ func (i incident) message(situation Situation) advice.Message {
 	var (
 		id, dir, store = i.run.id, i.run.dir, i.run.stores[i.run.Medium]
 		written, use   = i.run.Written, i.run.use
-		checkStore     = i.run.checkStore()
+		storeCheck     = i.run.storeCheckSentence()
 		keepStore      = i.consent(wireshare.AllowReplacingLocal)
 		keepHost       = i.consent(wireshare.AllowReplacingPublished)
 		known          = i.holdings()
-		useHosts       = i.nodesUse(known.host, hostsAuthority)
-		usePublished   = i.nodesUse(known.store, publishedAuthority)
-		useExpected    = i.nodesUse(known.expected, i.run.expectedAuthority)
+		useHosts       = i.nodesUseClause(known.host, hostsAuthority)
+		usePublished   = i.nodesUseClause(known.store, publishedAuthority)
+		useExpected    = i.nodesUseClause(known.expected, i.run.expectedAuthority)
 		onHolder       = "run on " + known.expected.pick(i.run.publisher) + ":"
 	)
 	//exhaustive:enforce
@@ -50,7 +50,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreDiffers:
 		return advice.Message{
-			Finding: "Only this host matches --fingerprint. " + written + i.lag(),
+			Finding: "Only this host matches --fingerprint. " + written + i.lagSentence(),
 			First:   say("Check " + store + "."),
 			Second: say("If the store is right, either someone overwrote the store, or this host and " +
 				"--fingerprint missed a rotation. A node's certificate shows which authority to keep."),
@@ -58,14 +58,14 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreOverwritten:
 		return advice.Message{
-			Finding: "Someone overwrote the store, or one side missed a rotation. " + written + checkStore,
+			Finding: "Someone overwrote the store, or one side missed a rotation. " + written + storeCheck,
 			First:   step("If "+useHosts+", "+use, keepHost),
 			Second:  step("If "+usePublished+", "+use, keepStore),
 			More:    checkNode, Section: Repair,
 		}
 	case AcceptedReplaced:
 		return advice.Message{
-			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + checkStore,
+			Finding: "Someone overwrote the store, or finished or undid a rotation. " + written + storeCheck,
 			First:   step("If "+useExpected+", "+onHolder, i.publishExpected()),
 			Second:  step("If "+usePublished+", "+use, keepStore),
 			More:    checkNode, Section: Repair,
@@ -87,7 +87,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case FingerprintDiffers:
 		return advice.Message{
-			Finding: written + i.lag(),
+			Finding: written + i.lagSentence(),
 			First: say("Check --fingerprint, which may be another deployment's, or out of date after a rotation " +
 				"or an undo. Then check " + store + "."),
 			Second: say("If any node has a certificate from the expected authority, that authority was " +
@@ -104,14 +104,14 @@ func (i incident) message(situation Situation) advice.Message {
 
 	case StoreRolledBack:
 		return advice.Message{
-			Finding: "The store is back at the authority from before the accepted rotation. " + written + checkStore,
+			Finding: "The store is back at the authority from before the accepted rotation. " + written + storeCheck,
 			First:   step("Unless you are undoing the rotation, "+onHolder, i.publishOverlap()),
 			Second:  step("If you are undoing the rotation, and "+usePublished+", "+use, keepStore),
 			More:    checkNode, Section: Repair,
 		}
 	case HostAhead:
 		return advice.Message{
-			Finding: "This host's rotation is not in the store. " + i.blocker() + written + i.lag(),
+			Finding: "This host's rotation is not in the store. " + i.blockerSentence() + written + i.lagSentence(),
 			First:   step("Unless you are undoing the rotation, "+use, keepHost),
 			Second:  step("To publish every rotation of this host, "+use, i.consent(wireshare.PublishRotations)),
 			Section: Repair,
@@ -119,7 +119,7 @@ func (i incident) message(situation Situation) advice.Message {
 	case HostAheadAndRetired:
 		return advice.Message{
 			Finding: "This host has rotated, and has retired an authority that the store still holds. " + written +
-				i.lag(),
+				i.lagSentence(),
 			First: step("Only if no node still uses the retired authority, "+use, keepHost),
 			More:  checkNodeOrUndo, Section: Repair,
 		}
@@ -158,7 +158,7 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case RetirementUnpublished:
 		return advice.Message{
-			Finding: written + i.lag(),
+			Finding: written + i.lagSentence(),
 			First:   step("Only if no node still uses the retired authority, "+use, keepHost),
 			More:    "If that authority was retired too early, or to check the nodes", Section: Repair,
 		}
@@ -184,8 +184,8 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: Repair,
 		}
 	case Reissued:
-		first := step("To keep this host's certificate"+i.ifPreviousMayChange(known.host)+", "+use, keepHost)
-		second := step("To keep the published certificate"+i.ifPreviousMayChange(known.store)+", "+use, keepStore)
+		first := step("To keep this host's certificate"+i.previousChangeClause(known.host)+", "+use, keepHost)
+		second := step("To keep the published certificate"+i.previousChangeClause(known.store)+", "+use, keepStore)
 		if i.Consents[0].Attribute == wireshare.AllowReplacingLocal {
 			first, second = second, first
 		}
@@ -198,7 +198,7 @@ func (i incident) message(situation Situation) advice.Message {
 
 	case StoreLost:
 		return advice.Message{
-			Finding: "The store is empty. " + written + checkStore + i.lag(),
+			Finding: "The store is empty. " + written + storeCheck + i.lagSentence(),
 			First:   step("If "+useExpected+", "+onHolder, i.publishExpected()),
 			Second:  say(i.run.destroy),
 			Section: lostStore,
@@ -206,21 +206,21 @@ func (i incident) message(situation Situation) advice.Message {
 	case NewStoreEmpty:
 		return advice.Message{
 			Finding: "This run names a different store than the last apply, and that store is empty. " + written +
-				i.lag(),
+				i.lagSentence(),
 			First:   say("Check the workspace, the variables, and " + store + "."),
 			Second:  step("If you are moving to this store, and "+useExpected+", "+onHolder, i.publishExpected()),
 			Section: lostStore,
 		}
 	case ExpectedNotPublished:
 		return advice.Message{
-			Finding: written + " Check " + id + ", then " + store + "." + i.lag(),
+			Finding: written + " Check " + id + ", then " + store + "." + i.lagSentence(),
 			First:   step("If they are right, and "+useExpected+", "+onHolder, i.publishExpected()),
 			Section: lostStore,
 		}
 	case NothingPublished:
 		return advice.Message{
 			Finding: "The store is empty, and this run may not mint. " + written + " Check " + id + ", then " +
-				store + "." + i.lag(),
+				store + "." + i.lagSentence(),
 			First: say("If the deployment has nodes, publish from a controller that holds their authority, or " +
 				"restore a backup."),
 			Second: say("Only for a new deployment, run terraform apply once with mint_if_absent = true, and then " +
@@ -229,30 +229,30 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case OnlyOnHost:
 		return advice.Message{
-			Finding: "The store is empty. " + written + " Check " + store + ", then the host and --state-dir." + i.lag(),
+			Finding: "The store is empty. " + written + " Check " + store + ", then the host and --state-dir." + i.lagSentence(),
 			First:   step("If they are right, and "+useHosts+", "+use, keepHost),
 			Section: lostStore,
 		}
 	case UnacceptedOnlyOnHost:
 		return advice.Message{
 			Finding: "The store is empty, and this host holds a different authority. " + written +
-				" Check the host and " + dir + "." + checkStore,
+				" Check the host and " + dir + "." + storeCheck,
 			First:   step("If they are right, and "+useExpected+", "+onHolder, i.publishExpected()),
 			Second:  step("If they are right, and "+useHosts+", "+use, keepHost),
 			Section: lostStore,
 		}
 	case Overtaken:
 		return advice.Message{
-			Finding: "The empty store lacks the last published authority. " + written + checkStore,
-			First: say("If " + i.nodesUse(known.earlier, lastPublished) + ", publish from " +
+			Finding: "The empty store lacks the last published authority. " + written + storeCheck,
+			First: say("If " + i.nodesUseClause(known.earlier, lastPublished) + ", publish from " +
 				known.earlier.pick(phrase{"a host that holds it", latestController}) + "."),
-			Second: step("If the store is right, and "+i.everyNodeUses(known.host, hostsAuthority)+", "+use, keepHost),
+			Second: step("If the store is right, and "+i.everyNodeUsesClause(known.host, hostsAuthority)+", "+use, keepHost),
 			More:   checkNode, Section: lostStore,
 		}
 	case BothLost:
 		return advice.Message{
 			Finding: "Neither this host nor the store holds the authority. " + written + " Check " + dir +
-				" and its disk." + checkStore,
+				" and its disk." + storeCheck,
 			First: advice.Option{Text: "If the inputs are right, and a different controller holds the authority " +
 				"that signed the nodes' certificates, publish there.", Line: i.publishExpected()},
 			Second: say(i.run.destroy),
@@ -320,14 +320,14 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case StoreOfOtherDeployment:
 		return advice.Message{
-			Finding: "The published authority belongs to a different deployment. " + written + checkStore,
+			Finding: "The published authority belongs to a different deployment. " + written + storeCheck,
 			First:   say("If the store is right, check " + id + ". Each deployment needs a separate store."),
 			More:    "If this store was created for this deployment", Section: reclaimStore,
 		}
 	case OverwrittenByOtherDeployment:
 		return advice.Message{
 			Finding: "A different deployment's authority has taken the accepted authority's place. " + written +
-				checkStore,
+				storeCheck,
 			First: step("Before you restore the store, check that the other deployment has its own copy. Run this on "+
 				"its controller, with its usual store as OTHER_STORE. The line \"This host\" must show the "+
 				"published fingerprint:",
@@ -338,35 +338,35 @@ func (i incident) message(situation Situation) advice.Message {
 
 	case HostDamaged:
 		return advice.Message{
-			Finding: i.damage() + "Delete nothing, because these files may hold the only copy of a key. " + written,
+			Finding: i.damageText() + "Delete nothing, because these files may hold the only copy of a key. " + written,
 			First:   say("Find out which authorities the nodes use. Then " + runRestore),
 			Section: Repair,
 		}
 	case KeyNeedsConversion:
 		return advice.Message{
-			Finding: i.cause() + written, First: say("Save a copy of ca/ before you convert the key."),
+			Finding: i.causeParagraph() + written, First: say("Save a copy of ca/ before you convert the key."),
 			Section: damagedFile,
 		}
 	case OwnCA:
 		return advice.Message{
-			Finding: i.cause() + "billet works only with an authority that billet or this provider has minted. " + written,
+			Finding: i.causeParagraph() + "billet works only with an authority that billet or this provider has minted. " + written,
 			First:   say("Check " + dir + ". If the directory is right, move ca/ out of the directory, and try again."),
 			Section: failedAccess,
 		}
 	case StoreDamaged:
 		return advice.Message{
-			Finding: i.cause() + written + checkStore,
+			Finding: i.causeParagraph() + written + storeCheck,
 			More:    "Do not delete the store. To restore it", Section: damagedStore,
 		}
 	case StoreInvalid:
 		return advice.Message{
-			Finding: i.cause() + written + checkStore,
+			Finding: i.causeParagraph() + written + storeCheck,
 			First:   say("For a first publish, use a store that does not exist yet."),
 			More:    "If this store has held the authority, restore it", Section: damagedStore,
 		}
 	case PipeInvalid:
 		return advice.Message{
-			Finding: i.cause() + written,
+			Finding: i.causeParagraph() + written,
 			First: say("Check that the command before the pipe prints the whole JSON document, decrypted, and " +
 				"nothing else."),
 			Section: restoreBackup,
@@ -380,20 +380,20 @@ func (i incident) message(situation Situation) advice.Message {
 		}
 	case PlanChanged:
 		return advice.Message{
-			Finding: "The authority is not as reviewed: " + i.Detail + ". " + written + i.lag(),
+			Finding: "The authority is not as reviewed: " + i.Detail + ". " + written + i.lagSentence(),
 			First:   say("Find out who else has written. Then plan again, and review the new plan."),
 			Section: PlanAgain,
 		}
 	case PlannedAuthorityGone:
 		return advice.Message{
 			Finding: "The authority that the plan found is gone, as after a rename without a moved block. " + written +
-				i.lag(),
+				i.lagSentence(),
 			First: step("Do not apply, because an apply may mint a new authority. Plan again:", "terraform plan"),
 			More:  "If that plan would mint, restore the authority first", Section: lostStore,
 		}
 	case Failed, Count:
 	}
-	return i.run.Failure(i.cause(), i.Refusal)
+	return i.run.Failure(i.causeParagraph(), i.Refusal)
 }
 
 func say(text string) advice.Option { return advice.Option{Text: strings.TrimSpace(text)} }
@@ -406,8 +406,8 @@ func step(text, line string) advice.Option {
 	return advice.Option{Text: text, Line: line}
 }
 
-// checkStore asks for the check of the store that the state has not made already.
-func (r Run) checkStore() string {
+// storeCheckSentence asks for the check of the store that the state has not made already.
+func (r Run) storeCheckSentence() string {
 	switch {
 	case r.History == Confirmed:
 		return " The store's name, region and account are unchanged."
@@ -422,16 +422,16 @@ func (r Run) checkStore() string {
 	}
 }
 
-// lag follows a finding that a stale response can cause.
-func (i incident) lag() string {
+// lagSentence follows a finding that a stale response can cause.
+func (i incident) lagSentence() string {
 	if i.run.Medium != AWS {
 		return ""
 	}
 	return " If the store was just written, AWS may be lagging, so wait a minute."
 }
 
-// cause quotes the error of a read as a paragraph.
-func (i incident) cause() string {
+// causeParagraph quotes the error of a read as a paragraph.
+func (i incident) causeParagraph() string {
 	text := i.Detail
 	if i.Cause != nil {
 		text = i.Cause.Error()
@@ -439,18 +439,18 @@ func (i incident) cause() string {
 	return "Cause: " + strings.TrimSpace(text) + "\n\n"
 }
 
-// blocker says why a rotation needs a consent, or is "".
-func (i incident) blocker() string {
+// blockerSentence says why a rotation needs a consent, or is "".
+func (i incident) blockerSentence() string {
 	if !errors.Is(i.Err, wireshare.ErrLocalAhead) || i.Detail == "" {
 		return ""
 	}
 	return "Publishing needs a consent: " + i.Detail + ". "
 }
 
-// damage describes a damaged host, or an installation that did not finish.
-func (i incident) damage() string {
+// damageText describes a damaged host, or an installation that did not finish.
+func (i incident) damageText() string {
 	if i.host.Damage != nil {
-		return i.cause()
+		return i.causeParagraph()
 	}
 	return "The store is empty, and an installation did not finish in " + cmp.Or(i.host.Staging, wirecert.StagingName) + ". "
 }

@@ -26,7 +26,7 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 	case errors.Is(r, wireshare.ErrOtherDeployment):
 		add("Store's ID", store.Other.Deployment)
 		add("Published", store.Other.Fingerprint)
-		message.Finding += " Check --deployment." + run.checkStore()
+		message.Finding += " Check --deployment." + run.storeCheckSentence()
 		message.More, message.Section = "If this store was created for this deployment", reclaimStore
 	case errors.Is(r, wireshare.ErrPairMissing) && host.Damage != nil && host.Damage.Repair == wirecert.ConvertKey:
 		message.Finding = "A key on this host is in a format that billet cannot read. " + run.Written
@@ -36,7 +36,7 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 		for _, found := range r.Found {
 			add("Found", found.Fingerprint+" in "+found.Place)
 		}
-		message.Finding += shared.lag()
+		message.Finding += shared.lagSentence()
 		message.First = say("Check both fingerprints, --deployment and --state-dir. If they are right, begin on a " +
 			"controller that has the missing key, or give a backup or an earlier version of the store in --from.")
 		message.More, message.Section = "To find a key", FindKey
@@ -60,7 +60,7 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 			add("This host", "damaged")
 		}
 		if store.State == wireshare.Unreadable && store.Other.Deployment == "" {
-			message.First = say("The store's value is damaged, or is someone else's secret." + run.checkStore())
+			message.First = say("The store's value is damaged, or is someone else's secret." + run.storeCheckSentence())
 		}
 		var flags []string
 		for _, consent := range r.Consents {

@@ -34,7 +34,7 @@ const (
 func (r Run) Failure(cause string, err error) advice.Message {
 	message := advice.Message{Finding: cause + r.Written, Facts: r.Facts(), First: say(r.Remedy), Section: SectionOf(err)}
 	if message.Section == deletedSecret { // the secret may be the wrong one, so the check precedes the repair
-		message.Finding, message.First = r.Written+r.checkStore(), say(cause)
+		message.Finding, message.First = r.Written+r.storeCheckSentence(), say(cause)
 	}
 	return message
 }

@@ -1,9 +1,3 @@
-// Package situation explains a refusal of package wireshare, for Terraform and for the host commands.
-// Of names the situation, and Explain holds each situation's whole text.
-//
-// Most refusals have two causes: something is damaged, or an input names a different, healthy system.
-// Only the nodes' certificates decide between two authorities, because a controller may have been
-// restored from a snapshot, or may have minted its own authority.
 package situation
 
 import (
