@@ -35,7 +35,7 @@ func TestTroubleshootingGuide_ListsExactlyTheProviderErrors(t *testing.T) {
 	guide := manual.Guide(t, "troubleshooting").Text
 	for summary := range inGolden {
 		if !strings.Contains(guide, "**"+summary+"**") {
-			t.Errorf("%q is not in templates/guides/troubleshooting.md.tmpl", summary)
+			t.Errorf("%q is not in docs/guides/troubleshooting.md", summary)
 		}
 	}
 	for _, match := range guideSummary.FindAllStringSubmatch(guide, -1) {

@@ -5,7 +5,8 @@
 #
 #   generate.sh [--check] PROVIDER
 #
-# The script works in a temporary copy. It writes only docs/, and with --check it writes nothing.
+# The script works in a temporary copy. It writes only the generated pages of docs/, and with --check
+# it writes nothing.
 set -euo pipefail
 check=
 if [ "${1:-}" = --check ]; then check=1; shift; fi
@@ -45,15 +46,9 @@ go -C "$root/tools/docs" build -o "$generator" github.com/hashicorp/terraform-pl
     { cat "$scratch/log" >&2; exit 1; }
 python3 "$root/tools/docs/schemas.py" share "$copy/docs"
 
-if [ -z "$check" ]; then
-    rm -rf "$root/docs"
-    cp -R "$copy/docs" "$root/docs"
-    exit 0
-fi
-diff -ru "$root/docs" "$copy/docs" >&2 || {
-    echo "docs/ is not what the schemas, templates and examples give. Run 'make docs'." >&2
-    exit 1
-}
+"$root/tools/docs/sync.sh" ${check:+--check} "$copy/docs" "$root/docs"
+[ -n "$check" ] || exit 0
+
 terraform fmt -check -diff -recursive "$copy/examples" >&2 ||
     { echo "examples/ is not formatted. Run 'terraform fmt -recursive examples'." >&2; exit 1; }
 # All examples share one provider process. Otherwise Terraform would start the provider twice per

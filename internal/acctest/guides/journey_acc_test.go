@@ -34,7 +34,7 @@ func readmeSession(t *testing.T, id string, variables ...string) *harness.Sessio
 		pageBlock(t, "README.md", "terraform-provider-billet", "required_providers")+fillIn(readmeAuthority(t), id), variables...)
 }
 
-// printedBlock is pageBlock for a generated guide, in which the examples are filled in.
+// printedBlock is pageBlock for a guide.
 func printedBlock(t *testing.T, guide, heading, text string) string {
 	t.Helper()
 	return pageBlock(t, "docs/guides/"+guide+".md", heading, text)

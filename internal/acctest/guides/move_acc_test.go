@@ -27,7 +27,7 @@ import (
 // moveBlock returns the only block of the guide's move that contains text.
 func moveBlock(t *testing.T, text string) string {
 	t.Helper()
-	return pageBlock(t, "templates/guides/stores.md.tmpl", "Move to a different store", text)
+	return printedBlock(t, "stores", "Move to a different store", text)
 }
 
 // guideMove holds the values of the placeholders in the guide's move. A file has no newRegion.
