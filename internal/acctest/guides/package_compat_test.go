@@ -47,7 +47,7 @@ func TestAccCompatInstall_PackageWorksWithReadmeAndModules(t *testing.T) {
 	}
 	run(filepath.Join(checkout, "dist"), guide.Find(`shasum -a 256 --check.*\n`)+guide.CodeWith("plugins="))
 	trial := manual.Read(t, "README.md").Section("Try it").Code("shell")
-	harness.Wants(t, run(acctest.Root(), trial[0]+trial[2]), "Installed billetdev/billet", "Apply complete", "Apply complete")
+	harness.Wants(t, run(acctest.Root(), trial[0]+trial[len(trial)-1]), "Installed billetdev/billet", "Apply complete", "Apply complete")
 	connecttest.WriteFile(t, home, "main.tf",
 		fillIn(printedBlock(t, "controllers", createHeading, "required_providers"), wirecerttest.Deployment))
 	run(home, "terraform init; terraform validate")

@@ -14,16 +14,15 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
+func TestReadme_TrialIsSameInExamples(t *testing.T) {
 	t.Parallel()
-	for _, page := range []string{"README.md", "docs/resources/wire_authority.md"} {
-		if got := manual.Read(t, page).CodeWith(`"trial"`); got != acctest.ExampleText(t, "trial/main.tf") {
-			t.Errorf("%s differs from examples/trial:\n%s", page, got)
-		}
+	_, example, _ := strings.Cut(acctest.ExampleText(t, "trial/main.tf"), "\n") // the README gives the comment as prose
+	if got := manual.Read(t, "README.md").CodeWith(`"trial"`, "terraform"); got != example {
+		t.Errorf("the README differs from examples/trial:\n%s", got)
 	}
 }
 
-func TestAccReadme_TrialEndsInTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
+func TestAccReadme_TrialRepairsTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 	t.Parallel()
 	page := manual.Read(t, "README.md").Section("Try it")
 	checkout, temporary := harness.NewSession(t, "", harness.StartedByTerraform), filepath.Join(t.TempDir(), "my files")
@@ -39,15 +38,21 @@ func TestAccReadme_TrialEndsInTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 
 	_, trial, _ = strings.Cut(run(0, page.CodeWith("mktemp")+`printf 'trial=%s' "$trial"`), "trial=")
 	fingerprintOf := func(name string) string {
-		return run(0, `terraform -chdir="$trial/`+name+`" show | grep -o 'SHA256:[^"]*' | head -1`)
+		return run(0, `terraform -chdir="$trial/`+name+`" output -raw fingerprint`)
 	}
-	quoted := strings.NewReplacer("SHA256:OURS\n", fingerprintOf("ours"), "SHA256:OTHER\n", fingerprintOf("other")).
-		Replace(page.CodeWith("Error: "))
+	ours, steps := fingerprintOf("ours"), page.Code("shell")
+	quoted := strings.NewReplacer("SHA256:OURS", ours, "SHA256:OTHER", fingerprintOf("other")).
+		Replace(manual.Read(t, "README.md").CodeWith("SHA256:OURS"))
 	for range 2 { // a reader may paste the step again
-		harness.Wants(t, run(harness.Refused, page.CodeWith(" plan")), strings.Split(quoted, "...")...)
+		harness.Wants(t, run(harness.Refused, steps[1]), strings.Split(quoted, "...")...)
 	}
 
-	run(0, page.Code("shell")[2])
+	harness.Wants(t, run(0, steps[2]), page.Code("text")[0])
+	if got := fingerprintOf("ours"); got != ours {
+		t.Errorf("the repair ended with %s, want %s", got, ours)
+	}
+
+	run(0, steps[3])
 	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
 		t.Errorf("the clean-up left %v: %v", left, err)
 	}

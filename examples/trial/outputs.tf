@@ -1,0 +1,3 @@
+output "fingerprint" {
+  value = billet_wire_authority.trial.fingerprint
+}
