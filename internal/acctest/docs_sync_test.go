@@ -25,9 +25,12 @@ func TestDocsSync_ChecksGeneratedPagesAndLeavesOtherGuidesAlone(t *testing.T) {
 		"edited guide":            {from: "guides/own.md", to: "guides/own.md", editStays: true},
 		"new guide":               {from: "guides/own.md", to: "guides/new page.md", editStays: true},
 		"edited generated guide":  {from: "guides/made.md", to: "guides/made.md", checkSays: "make docs"},
-		"guide without its mark":  {from: "guides/own.md", to: "guides/made.md", checkSays: "make docs"},
+		"hidden file":             {from: "guides/own.md", to: "guides/.DS_Store", editStays: true},
+		"leftover of a merge":     {from: "guides/made.md", to: "guides/made.md.orig", editStays: true},
 		"edited reference page":   {from: "resources/a.md", to: "resources/a.md", checkSays: "make docs"},
 		"orphaned reference page": {from: "resources/a.md", to: "resources/b.md", checkSays: "b.md"},
+		"template over a guide": {from: "guides/own.md", to: "guides/made.md",
+			checkSays: "made.md has a template", writeSays: "made.md has a template", editStays: true},
 		"orphaned guide": {from: "guides/made.md", to: "guides/old.md",
 			checkSays: "old.md is marked", writeSays: "old.md is marked", editStays: true},
 	} {
