@@ -14,7 +14,7 @@ import (
 // cannot be joined into one YAML stream, because an indented "---" is not a separator.
 func (e *RequestError) RoleManifest(needs ...string) string {
 	if e.Resource == "namespaces" {
-		return roleManifest("ClusterRole", "", "billet-memberlist", rule("namespaces", e.Name, e.Verb))
+		return roleManifest("ClusterRole", "", "billet-memberlist", ruleYAML("namespaces", e.Name, e.Verb))
 	}
 	watches := e.Verb == "list" || e.Verb == "watch"
 	if len(needs) == 0 && watches {
@@ -25,7 +25,7 @@ func (e *RequestError) RoleManifest(needs ...string) string {
 			kind = "ClusterRole"
 		}
 		return roleManifest(kind, e.Namespace, e.roleName("-watch"),
-			rule(secretsResource, e.Name, "get", "list", "watch"))
+			ruleYAML(secretsResource, e.Name, "get", "list", "watch"))
 	}
 	if len(needs) == 0 {
 		needs = []string{"get", "update"}
@@ -42,13 +42,13 @@ func (e *RequestError) RoleManifest(needs ...string) string {
 	}
 	rules := ""
 	if e.Name != "" {
-		rules += rule(secretsResource, e.Name, named...)
+		rules += ruleYAML(secretsResource, e.Name, named...)
 	}
 	if e.Name == "" && e.Verb != "create" {
-		rules += rule(secretsResource, "", e.Verb)
+		rules += ruleYAML(secretsResource, "", e.Verb)
 	}
 	if slices.Contains(needs, "create") {
-		rules += rule(secretsResource, "", "create")
+		rules += ruleYAML(secretsResource, "", "create")
 	}
 	return roleManifest("Role", e.Namespace, e.roleName(""), rules)
 }
@@ -80,7 +80,7 @@ func roleManifest(kind, namespace, name, rules string) string {
 		"rules:", rules)
 }
 
-func rule(resource, name string, verbs ...string) string {
+func ruleYAML(resource, name string, verbs ...string) string {
 	list := strings.Join(verbs, ", ")
 	if name == "" {
 		return fmt.Sprintf("- {apiGroups: [\"\"], resources: [%s], verbs: [%s]}\n", resource, list)

@@ -36,7 +36,7 @@ func (op *operation) stateClaim(ctx context.Context, intent claims.Intent) claim
 	state := op.state
 	var at storeID
 	if state.deletesPublished() || !op.private.Replacement.IsZero() {
-		// This calls STS, which a plain destroy must not need.
+		// resolveStoreID calls STS, which a plain destroy must not need.
 		at = resolveStoreID(ctx, op.connections, state.store())
 	}
 	claim := claimOn(state, at, intent)

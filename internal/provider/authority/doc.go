@@ -3,8 +3,8 @@
 //
 // # Requests to AWS
 //
-// requests_acc_test.go lists the requests of each step, for a resource with state_dir. These cases
-// differ from that list:
+// requests_acc_test.go lists the requests of each step, for a resource with state_dir. Three rules
+// go with that list:
 //
 //   - Each provider start sends GetCallerIdentity, which needs no permission. Without an account
 //     guard, skip_credentials_validation skips that request.

@@ -99,7 +99,7 @@ func replacementWarning(
 		"The state names %s, but this run names %s. %s%s%s\n\n%s",
 		destroy.state.subject(), planned.subject(), lifecycle.AskAboutWorkspace,
 		paste.Block("Old authority: "+old, "New authority: "+create.authority()),
-		destroy.effect(), create.effect(planned, old)))
+		destroy.effectText(), create.effectText(planned, old)))
 }
 
 // authority names the authority that the create would accept.
@@ -116,8 +116,8 @@ func (p preview) authority() string {
 	}
 }
 
-// effect says where the create's authority comes from. old is the replaced fingerprint.
-func (p preview) effect(planned model, old string) string {
+// effectText says where the create's authority comes from. old is the replaced fingerprint.
+func (p preview) effectText(planned model, old string) string {
 	var sentences []string
 	if len(p.undecided) > 0 {
 		sentences = append(sentences,

@@ -112,7 +112,8 @@ func (op *operation) planSettings(ctx context.Context, t target) {
 		}
 		return
 	case !planned.Equal(op.state.TagsAll), stale && !attrs.Known(op.plan.Store):
-		// Any update sends the denied default tags, but the plan during apply may take any case above.
+		// Any update sends the denied default tags. tags_all stays unknown, because the second plan,
+		// during apply, knows more arguments and may arrive at different tags.
 		op.plan.TagsAll = types.MapUnknown(types.StringType)
 	}
 	op.warnOfHiddenRemovals(t)

@@ -212,7 +212,7 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
 	} else if w.Along != "" || w.Renamed || !w.Carried && w.Other != w.Fingerprint {
-		copies = keptInStore(at.storeID) + " " + copies
+		copies = keptInStoreSentence(at.storeID) + " " + copies
 	}
 	if w.Drops {
 		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
@@ -242,8 +242,8 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 	return text
 }
 
-// keptInStore says where a replaced document stays. The apply names the exact place.
-func keptInStore(at storeID) string {
+// keptInStoreSentence says where a replaced document stays. The apply names the exact place.
+func keptInStoreSentence(at storeID) string {
 	if at.kind == inFile {
 		return "The old file is kept beside the store, with the suffix .superseded-TIME."
 	}
@@ -275,8 +275,8 @@ func (d destruction) deletes() bool {
 	return d.state.deletesPublished() && !d.state.PublishedFingerprint.IsNull()
 }
 
-// effect says what the destroy deletes, and what it leaves behind.
-func (d destruction) effect() string {
+// effectText says what the destroy deletes, and what it leaves behind.
+func (d destruction) effectText() string {
 	state := d.state
 	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
 	var rest string
@@ -308,9 +308,9 @@ func destroyWarning(state model, at storeID) diag.Diagnostic {
 	destroy := destruction{state, at}
 	if destroy.deletes() {
 		return diag.NewWarningDiagnostic("The published authority will be deleted",
-			destroy.effect()+" "+ifRenamed)
+			destroy.effectText()+" "+ifRenamed)
 	}
-	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.effect())
+	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.effectText())
 }
 
 func consentNeedsHost() diag.Diagnostic {

@@ -5,7 +5,8 @@ import "slices"
 // Reason is why two claims conflict. The zero Reason means that they do not.
 type Reason int
 
-// The reasons, in order of precedence. The same rules hold for both kinds of key material.
+// The reasons, in order of precedence. A reason holds for both kinds of key material, unless its
+// comment names an authority.
 const (
 	// DeletesKept means that the first instance deletes an object that the second instance keeps or
 	// creates, or that the first instance deletes on destroy and is replaced at the same object.

@@ -27,7 +27,7 @@ func (in instance) agentsUnchecked(err error) diag.Diagnostic {
 	case is[*agentsRefusal](err):
 		return errorAt(agentsAttribute, "Antrea agents cannot be checked",
 			"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
-				"heartbeats. %s%s\n\nSteps: %s", in.subject(), outcome(err), whyUnchecked(err),
+				"heartbeats. %s%s\n\nSteps: %s", in.subject(), writtenSentence(err), whyUnchecked(err),
 			advice.Section("key-rotation.md#grant-access-to-the-heartbeats"))
 	}
 	return nil

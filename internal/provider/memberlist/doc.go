@@ -17,9 +17,9 @@
 //	ConnectionFailed    null                        reads through a changed connection, or fails
 //	ConnectionUnknown   null                        leaves the checks to apply
 //
-// If no refresh ran, the first row confirms an empty or refused plan through the resource's own
-// connection. The configuration overrides the table in two cases: the plan reads through new
-// write-only credentials, and leaves the checks to apply if the connection is unknown.
+// Under Refreshed, if no refresh ran, a read through the resource's own connection confirms an
+// empty or refused plan. The configuration overrides the table in two cases: the plan reads through
+// new write-only credentials, and leaves the checks to apply if the connection is unknown.
 //
 // # Restores and replacements
 //

@@ -67,8 +67,7 @@ func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s %s\n\nCause: %s\n\nSteps: %s",
 		a, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
-		connection.NewClusterRemedy,
-		request, report.GrantSection)
+		connection.NewClusterRemedy, request, report.GrantSection)
 }
 
 // diagnostics explains an error about the Secret.
@@ -96,7 +95,7 @@ func failureDiagnostic(a subject, err error) diag.Diagnostic {
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
 			return identityDenied(a, request)
 		}
-		return connection.Denied(request, outcome(err), a.roleManifest(request))
+		return connection.Denied(request, writtenSentence(err), a.roleManifest(request))
 	case requested:
 		return requestFailed(a, err, request)
 	case errors.Is(err, errWaiting):
@@ -104,11 +103,11 @@ func failureDiagnostic(a subject, err error) diag.Diagnostic {
 	case errors.Is(err, keys.ErrRace):
 		return errorf("Secret keeps changing",
 			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
-				"again.\n\nCause: %s\n\nSteps: %s", a, outcome(err), err, planAgainSection)
+				"again.\n\nCause: %s\n\nSteps: %s", a, writtenSentence(err), err, planAgainSection)
 	}
 	return errorf("Secret operation failed",
 		"The operation on %s did not complete. %s Plan again.\n\nCause: %s\n\nSteps: %s",
-		a, outcome(err), err, planAgainSection)
+		a, writtenSentence(err), err, planAgainSection)
 }
 
 func errorf(summary, format string, values ...any) diag.Diagnostic {
@@ -119,8 +118,8 @@ func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
 	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
 }
 
-// outcome says whether the failed call wrote anything.
-func outcome(err error) string {
+// writtenSentence says whether the failed call wrote anything.
+func writtenSentence(err error) string {
 	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
 }
 
@@ -161,7 +160,8 @@ func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagno
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s%s",
-		a, report.Cause(err, "the API server"), outcome(err), next, request, connection.IfNewCluster(err))
+		a, report.Cause(err, "the API server"), writtenSentence(err), next, request,
+		connection.IfNewCluster(err))
 }
 
 func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {
@@ -173,7 +173,7 @@ func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagno
 		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", a)
 	}
 	return report.Refusal(summary, advice.Message{
-		Finding: outcome(err),
+		Finding: writtenSentence(err),
 		Facts: []advice.Fact{
 			row("Cause", doubt.WriteErr.Error()), row("The follow-up read failed", doubt.ReadErr.Error())},
 		First: advice.Option{Text: remedy}, Section: planAgainSection})

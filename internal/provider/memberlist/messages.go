@@ -47,7 +47,7 @@ const (
 // refusal. An undo never comes first, because the last writer may have replaced a leaked key.
 func (f facts) message() diag.Diagnostic {
 	type option = advice.Option
-	secret, written, checkCluster := f.String(), outcome(f.err), ""
+	secret, written, checkCluster := f.String(), writtenSentence(f.err), ""
 	if f.place != confirmed {
 		checkCluster = " First check the context and the workspace."
 	}

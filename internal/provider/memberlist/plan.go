@@ -81,7 +81,8 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 	}
 
 	var p proposal
-	switch unknown := op.connections.UnknownCluster(op.config.Kubernetes); {
+	unknown := op.connections.UnknownCluster(op.config.Kubernetes)
+	switch {
 	case op.inNewCluster():
 		p, err = op.planNewCluster(ctx)
 	case op.refresh() == lifecycle.ConnectionUnknown, len(unknown) > 0:

@@ -35,7 +35,7 @@ func (op *operation) decideCreate(
 		return nil, op.registerCreate(unknownCreateClaim(op.plan.ID.ValueString()))
 	}
 
-	replaces := op.continuesReplacement() // claimSecret clears that mark
+	replaces := op.continuesReplacement() // asked first, because claimSecret clears PlannedLocation
 	found, err := op.claimSecret(ctx, to)
 	if err != nil {
 		return nil, err
@@ -46,8 +46,8 @@ func (op *operation) decideCreate(
 		decided, err = op.planReplacingCreate(ctx, found)
 	case found.prior.Accepted != "":
 		decided, err = op.planTaintedCreate(ctx, found)
-	default:
-		decided, err = op.planFreshCreate(ctx, found)
+	default: // a fresh create has no predecessor to consider
+		decided, err = op.planFromClaimed(ctx, found)
 	}
 	return decided, op.deferIfDestroyed(err)
 }
@@ -58,14 +58,14 @@ func (op *operation) planReplacingCreate(
 ) (*change, error) {
 	if op.mayChangeCluster() {
 		// This apply may rebuild the cluster without changing the connection, so the key is unknown.
-		decided, err := op.planFreshCreate(ctx, found)
+		decided, err := op.planFromClaimed(ctx, found)
 		op.plan = op.withPrimary("")
 		return decided, err
 	}
 	if found.readErr == nil && skipsRotation(found.prior, op.plan, found.live.Primary()) {
 		return nil, refusal{rotationInReplacement}
 	}
-	return op.planFreshCreate(ctx, found)
+	return op.planFromClaimed(ctx, found)
 }
 
 // planTaintedCreate plans the successor of a tainted instance. Terraform does not mark such a plan,
@@ -73,11 +73,11 @@ func (op *operation) planReplacingCreate(
 // second resource and a replacement's plan during apply look the same, and also take this path.
 func (op *operation) planTaintedCreate(ctx context.Context, found claimedSecret) (*change, error) {
 	op.instance = op.forDeleteOfTainted(found.prior)
-	return op.planFreshCreate(ctx, found)
+	return op.planFromClaimed(ctx, found)
 }
 
-// planFreshCreate plans from the live Secret. The other two paths end with this step.
-func (op *operation) planFreshCreate(ctx context.Context, found claimedSecret) (*change, error) {
+// planFromClaimed sets the plan from what claimSecret has read. All three paths share this step.
+func (op *operation) planFromClaimed(ctx context.Context, found claimedSecret) (*change, error) {
 	if found.readErr != nil {
 		return nil, found.readErr
 	}

@@ -114,8 +114,8 @@ func (in instance) asFirstApply() instance {
 	return in
 }
 
-// beforeCreate starts the plan of a new instance. The plan may not find a tainted predecessor, so
-// the configuration supplies a default for the value that forDeleteOfTainted sets.
+// beforeCreate starts the plan of a new instance. Refresh comes from the configuration, in case the
+// plan does not find a tainted predecessor; forDeleteOfTainted says why that value matters.
 func (in instance) beforeCreate(to destination) instance {
 	in.stateSecret = to.from
 	if !in.continuesReplacement() {
