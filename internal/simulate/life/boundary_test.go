@@ -280,6 +280,14 @@ var boundaryScripts = map[string]string{
 		a rename secret
 		a set secret namespace ?kube-system
 		a apply`,
+	"write-only credentials: renaming a lost Secret with an unknown namespace causes an error": `
+		a add secret
+		a connect token
+		a apply
+		east/kube-system delete
+		a rename secret
+		a set secret namespace ?kube-system
+		a apply`,
 	"a renamed resource finds a foreign authority after the host was reinstalled": `
 		a add authority
 		a apply

@@ -174,6 +174,10 @@ func (env *environment) checkProvided(r *run, at int, used, primary string) *Fai
 			r.hasUnknowns() && (r.options.SkipRefresh || !r.undisturbed())) {
 			return nil // the provider sees only one half of the rename, or sees the old instance too late
 		}
+		if o.address != block.Address && r.hasUnknowns() && o.usesToken() &&
+			r.diags.HasError("Accepted key was replaced during apply") {
+			return nil // a documented limit: no plan can read either half of the rename, so the apply must fail
+		}
 		if r.tainted(o.address) && block.CreateBeforeDestroy &&
 			(r.options.SkipRefresh || r.hasUnknowns() && (!r.undisturbed() || r.diags.HasErrors())) {
 			return nil // Terraform has not shown the provider the old instance yet
