@@ -14,11 +14,14 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
-func TestReadme_TrialIsSameInExamples(t *testing.T) {
+func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
 	t.Parallel()
-	_, example, _ := strings.Cut(acctest.ExampleText(t, "trial/main.tf"), "\n") // the README gives the comment as prose
-	if got := manual.Read(t, "README.md").CodeWith(`"trial"`, "terraform"); got != example {
-		t.Errorf("the README differs from examples/trial:\n%s", got)
+	example := acctest.ExampleText(t, "trial/main.tf")
+	_, resource, _ := strings.Cut(example, "\n") // the README gives the example's comment as prose
+	for page, want := range map[string]string{"README.md": resource, "docs/resources/wire_authority.md": example} {
+		if got := manual.Read(t, page).CodeWith(`"trial"`, "terraform"); got != want {
+			t.Errorf("%s differs from examples/trial:\n%s", page, got)
+		}
 	}
 }
 
