@@ -98,7 +98,7 @@ test-steps: build-for-checks lint-python lint-go lint-ansible
 	@$(call provide-optional,terraform-provider-helm ansible-core)
 	$(MAKE) --no-print-directory -j --keep-going test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
 	@echo "These took longest:" && \
-		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed 5q
+		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed -n 1,5p
 	@echo "These targets run separately: test-compat, test-billet, test-playbook-failures, testacc-aws, simulate."
 
 test-product: build-for-checks
