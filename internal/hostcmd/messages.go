@@ -144,8 +144,10 @@ func warningText(w wireshare.Warning, stateDir string) string {
 	case wireshare.WarnCopySkipped:
 		return "A copy was not searched: " + w.Other
 	case wireshare.WarnStateDirOfRoot:
-		return names + " belongs to root. If billet runs as the user billet, run:" +
-			w.Command(stateDir)
+		return names + " belongs to root. If billet runs as the user billet, and only billet uses that " +
+			"directory, run:" + w.Command(stateDir)
+	case wireshare.WarnStateDirUnrelated:
+		return w.UnrelatedDirectoryText()
 	case wireshare.WarnStoreExposed:
 		return "Other users can access the private keys in the store. " + safefile.BeforeChmod + w.Command(stateDir)
 	case wireshare.WarnStandingConsent:

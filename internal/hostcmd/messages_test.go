@@ -24,6 +24,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStateDirOfRoot, Names: []string{dir}},
+		{Kind: wireshare.WarnStateDirUnrelated, Names: []string{"/var/lib"}},
 		{Kind: wireshare.WarnStoreExposed, Names: []string{"/mnt/share/ca.json"}},
 		{Kind: wireshare.WarnCopySkipped, Other: "/mnt/share/ca.json.superseded-20310301T120000Z: the file is empty"},
 	} {

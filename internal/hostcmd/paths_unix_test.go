@@ -3,6 +3,7 @@
 package hostcmd_test
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -99,5 +101,28 @@ func TestPrintedChown_FollowsALinkedStateDirectory(t *testing.T) {
 		output = exitsWith(t, 2, h.command("status", link))
 		must(t, exec.Command("sh", "-ec", harness.Pasted(t, output, "chown --reference")).Run())
 		exitsWith(t, 0, h.command("status", link))
+	}
+}
+
+func TestMistypedStateDirectory_GetsNoChown(t *testing.T) {
+	programs.RequireRoot(t)
+	f := harness.NewFleet(t)
+	_, published := f.Publisher()
+	h := &hosts{t: t, store: "file=" + f.Store}
+	for command, flags := range map[string][]string{"adopt": nil, "restore": target(published, "none")} {
+		varLib, link := t.TempDir(), filepath.Join(t.TempDir(), "link")
+		right := filepath.Join(varLib, "billet", "server")
+		must(t, errors.Join(os.MkdirAll(right, 0o700), os.Symlink(varLib, link), os.Lchown(link, billetID, billetID)))
+		before := exitsWith(t, 2, h.command("status", link))
+		harness.Wants(t, before, "server.state_dir?")
+		harness.WantsNot(t, before, "Private keys were written")
+
+		output := exitsWith(t, 0, h.command(command, varLib, flags...))
+		harness.Wants(t, output, "Is "+varLib+" billet's server.state_dir?", "Private keys were written there")
+		harness.WantsNot(t, before+output, "chown")
+
+		undo := manual.Guide(t, "permissions").CodeWith("ca.superseded-mistyped", "shell")
+		shellIn(t, varLib, strings.Replace(undo, "WRONG_DIRECTORY", varLib, 1))
+		harness.Wants(t, exitsWith(t, 0, h.command(command, right, flags...)), "chown -R billet: "+right+"/")
 	}
 }

@@ -40,6 +40,7 @@ const (
 	idName      = "deployment-id"
 	idTemp      = idName + ".installing"
 	markerTemp  = MarkerName + ".new"
+	overlapName = "authority-overlap" // written by the playbooks
 	asideInfix  = ".superseded-"
 	asideTime   = "20060102T150405Z"
 	keyMode     = 0o600

@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -33,6 +34,19 @@ func (e *WrongDirectoryError) Unwrap() error { return ErrWrongDirectory }
 
 // lostAndFound exists at the root of a file system, and only root can read it.
 const lostAndFound = "lost+found"
+
+// MayBeUnrelated reports whether stateDir has no deployment-id, and holds entries that this project did
+// not write, as /var/lib does. A directory that cannot be listed may hold anything.
+func MayBeUnrelated(stateDir string) bool {
+	if _, err := os.Lstat(filepath.Join(stateDir, idName)); err == nil {
+		return false
+	}
+	expected := []string{dirName, StagingName, lockName, idTemp, MarkerName, markerTemp, overlapName, lostAndFound}
+	entries, err := os.ReadDir(filepath.Clean(stateDir))
+	return ignoreAbsent(err) != nil || slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
+		return !slices.Contains(expected, entry.Name()) && !strings.HasPrefix(entry.Name(), dirName+asideInfix)
+	})
+}
 
 // findNearbyStateDir returns the nearest ancestor or direct subdirectory of stateDir that holds
 // billet's state, or "". If stateDir is a link, its target's ancestors count too. A marker is

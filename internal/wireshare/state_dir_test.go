@@ -6,12 +6,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
@@ -69,6 +71,39 @@ func TestPublish_WarnsOnceOfRootOwnedStateDirectory(t *testing.T) {
 	must(t, os.Chown(dir, 64321, 64321))
 	if _, warned := applyAndCheckWarning(dir, store, ""); warned {
 		t.Error("said of a directory of another user")
+	}
+}
+
+func TestRootOwnerWarning_DoubtsADirectoryWithOtherFilesAndNoDeploymentID(t *testing.T) {
+	for entries, want := range map[string]wireshare.WarningKind{
+		"":                        wireshare.WarnStateDirOfRoot,
+		"deployment-id billet.db": wireshare.WarnStateDirOfRoot,
+		"lost+found ca ca.lock ca.installing ca.superseded-found":                            wireshare.WarnStateDirOfRoot,
+		"authority-created authority-created.new authority-overlap deployment-id.installing": wireshare.WarnStateDirOfRoot,
+		"dpkg":            wireshare.WarnStateDirUnrelated,
+		"ca ca.lock .ssh": wireshare.WarnStateDirUnrelated,
+		"ca-certificates": wireshare.WarnStateDirUnrelated,
+	} {
+		dir := t.TempDir()
+		for name := range strings.FieldsSeq(entries) {
+			must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
+		}
+		if got := wireshare.RootOwnerWarning(dir).Kind; got != want {
+			t.Errorf("with %q: got %s, want %s", entries, got, want)
+		}
+	}
+}
+
+func TestPublish_DoubtsTheDirectoryAfterAFailureThatLeftDeploymentID(t *testing.T) {
+	programs.RequireRoot(t)
+	dir := t.TempDir()
+	must(t, os.Mkdir(filepath.Join(dir, "dpkg"), 0o700))
+	ctx := safefile.WithStep(t.Context(), func(step string) error { return map[string]error{"put": os.ErrPermission}[step] })
+	result, err := wireshare.Publish(ctx, &memory{}, dir, deployment, wireshare.Plan{Settings: mintSettings()})
+	if !errors.Is(err, os.ErrPermission) || !slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool {
+		return w.Kind == wireshare.WarnStateDirUnrelated && w.Fingerprint == ""
+	}) {
+		t.Errorf("got %v with the warnings %v", err, result.Decision.Warnings)
 	}
 }
 

@@ -64,9 +64,6 @@ func (t *transfer) run(ctx context.Context, write writeFunc) (Result, error) {
 // locked calls do under the host's lock, and adds every write to the result and the error.
 func (t *transfer) locked(ctx context.Context, do func() (Result, error)) (Result, error) {
 	result, err := t.withLock(ctx, do)
-	if t.stateDir != "" && (result.Outcome == OutcomeMinted || result.Outcome == OutcomeAdopted) {
-		result.Installed = result.Fingerprint
-	}
 	if err != nil { // the unlock can fail after a success
 		result.Outcome, result.Fingerprint = "", ""
 	}
@@ -79,7 +76,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 	if t.stateDir == "" {
 		return locked()
 	}
-	wasMissing := isMissing(t.stateDir)
+	wasMissing, rootWarning := isMissing(t.stateDir), RootOwnerWarning(t.stateDir)
 	lock, err := wirecert.Lock(ctx, t.stateDir, t.lockWait)
 	_, statErr := os.Stat(t.stateDir)
 	created := wasMissing && statErr == nil // even if the lock inside the directory failed
@@ -90,7 +87,14 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 		defer func() { err = errors.Join(err, lock.Release()) }()
 		result, err = locked()
 	}
-	result.Decision.warn(ownerWarnings(t.stateDir, created, result.Outcome)...)
+	if result.Outcome == OutcomeMinted || result.Outcome == OutcomeAdopted {
+		result.Installed = result.Fingerprint
+	}
+	if created {
+		result.Decision.warn(Warning{Kind: WarnStateDirCreated, Names: []string{t.stateDir}})
+	} else {
+		result.warnIfRootOwns(t.stateDir, rootWarning)
+	}
 	return result, err
 }
 

@@ -1,13 +1,11 @@
 package wireshare
 
 import (
-	"os"
 	"strings"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
 // WarningKind identifies a finding that is reported but does not stop the action.
@@ -59,6 +57,9 @@ const (
 	// WarnStateDirOfRoot: an authority was installed in the state directory Names[0], which root
 	// owns. A service that runs as a different user cannot read it.
 	WarnStateDirOfRoot WarningKind = "state_dir_of_root"
+	// WarnStateDirUnrelated replaces WarnStateDirOfRoot if Names[0] may not be a state directory at all,
+	// because chown -R would then break other programs. Fingerprint is the installed authority, or "".
+	WarnStateDirUnrelated WarningKind = "state_dir_unrelated"
 	// WarnCopySkipped: Restore could not search a copy. Other is the reason, which names the copy.
 	WarnCopySkipped WarningKind = "copy_skipped"
 	// WarnStoreExposed: users other than its owner can access the store's file, Names[0].
@@ -218,18 +219,4 @@ func standingConsentWarnings(o Observation, d Decision, given consents) []Warnin
 		}
 	}
 	return list
-}
-
-// ownerWarnings warn that billet, running as a different user, cannot read what was written. A state
-// directory that root owns may come from an earlier run that was killed before it could warn.
-func ownerWarnings(stateDir string, created bool, outcome Outcome) []Warning {
-	if created {
-		return []Warning{{Kind: WarnStateDirCreated, Names: []string{stateDir}}}
-	}
-	installed := outcome == OutcomeMinted || outcome == OutcomeAdopted || outcome == OutcomeRestored
-	if uid, _, err := safefile.Owner(stateDir); !installed || err != nil || uid != 0 ||
-		os.Geteuid() != 0 {
-		return nil
-	}
-	return []Warning{{Kind: WarnStateDirOfRoot, Names: []string{stateDir}}}
 }

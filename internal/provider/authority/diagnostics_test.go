@@ -191,7 +191,9 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	staging.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
 	op.warnOfUnknown(target{}, []string{"store"})
+	unrelated := wireshare.Warning{Kind: wireshare.WarnStateDirUnrelated, Fingerprint: newPrint, Names: []string{"/var/lib"}}
 	golden.Check(t, "authority_warnings", slices.Concat(
+		applyWarnings(host, wireshare.Result{Decision: wireshare.Decision{Warnings: []wireshare.Warning{unrelated}}}, nil),
 		choiceWarnings(host, destination{storeID: file}, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
 		choiceWarnings(storeOnly, destination{storeID: secret, encryption: describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
 		choiceWarnings(storeOnly, destination{storeID: inAccount, encryption: describeEncryption(store{keyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),

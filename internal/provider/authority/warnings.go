@@ -151,7 +151,9 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"ran Terraform. If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnStateDirOfRoot:
 		return "State directory belongs to root", "Only root can read the keys that were written to " +
-			dir + ". If billet runs as the user billet, run:" + w.Command(dir)
+			dir + ". If billet runs as the user billet, and only billet uses that directory, run:" + w.Command(dir)
+	case wireshare.WarnStateDirUnrelated:
+		return "State directory holds other files", w.UnrelatedDirectoryText()
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
 			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin +
@@ -362,7 +364,8 @@ func decisionDeferred(m model, undecided []string, choices []choice) diag.Diagno
 // applyWarnings reports what an apply installed and replaced, even if the apply then failed.
 func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diagnostics) {
 	for _, warning := range result.Decision.Warnings {
-		if warning.Kind == wireshare.WarnStateDirCreated || warning.Kind == wireshare.WarnStateDirOfRoot {
+		switch warning.Kind {
+		case wireshare.WarnStateDirCreated, wireshare.WarnStateDirOfRoot, wireshare.WarnStateDirUnrelated:
 			diags.AddWarning(warningText(m, destination{}, warning))
 		}
 	}
