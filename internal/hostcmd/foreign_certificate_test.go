@@ -18,10 +18,11 @@ func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument
 		t.Run(pair, func(t *testing.T) {
 			f := harness.NewFleet(t)
 			dir, _ := f.Publisher()
-			_, current := f.Rotate(dir)
+			previous, current := f.Rotate(dir)
 			h := &hosts{t: t, store: "file=" + f.Store}
 			h.run(changed, "publish", dir)
-			before := document(t, f)
+			before, standby := document(t, f), t.TempDir()
+			h.run(changed, "adopt", standby)
 			shellIn(t, dir, "openssl req -x509 -new -config /dev/null -key ca/"+pair+".key -out ca/"+pair+".crt -days 999 "+
 				"-subj '/O="+wirecerttest.Deployment+"/CN=billet node wire CA' "+
 				"-addext basicConstraints=critical,CA:TRUE,pathlen:0")
@@ -38,6 +39,14 @@ func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument
 			must(t, json.Unmarshal([]byte(h.run(changed, "publish", dir, "--allow-replacing-published", current)), &report))
 			if kept, err := os.ReadFile(report.Replaced.Copy + report.Dropped.Copy); string(kept) != string(before) {
 				t.Errorf("the replaced document was not kept: %v", err)
+			}
+
+			// The standby has the last copy in use of the older certificate, and loses its key.
+			shellIn(t, standby, "rm ca/"+pair+".key")
+			flags, _ := h.withConsent(standby, target(current, previous)...)
+			harness.Wants(t, h.text(0, standby, flags...), "kept its own certificate", "#if-one-key-has-two-certificates")
+			if command, _ := consentFlags(t, exitsWith(t, 2, h.command("status", standby))); command != "publish" {
+				t.Error("the first option does not keep the standby's older certificate")
 			}
 		})
 	}

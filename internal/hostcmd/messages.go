@@ -82,6 +82,9 @@ func (c *invocation) explain(r *report, err error) {
 		r.Error += "\n\n" + situation.ExplainRestore(refusal, c.describeRun(err, r)).String()
 		r.refused = true
 	}
+	if failed, ok := errors.AsType[*wireshare.HostStepError](err); ok {
+		r.Error += "\n\n" + hostStepText(failed)
+	}
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
 	case !refused, timedOut(err), errors.Is(err, context.Canceled):
@@ -143,6 +146,10 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return "Leftover files may hold private keys. Check each before removing it: " + names
 	case wireshare.WarnCopySkipped:
 		return "A copy was not searched: " + w.Other
+	case wireshare.WarnCertificateKept:
+		return "This host kept its own certificate of " + w.Fingerprint + ", and the store's certificate differs. " +
+			"Before you restart billet-server, run status, which offers a consent for each certificate: " +
+			situation.TwoCertificates.String()
 	case wireshare.WarnStateDirOfRoot:
 		return names + " belongs to root. If billet runs as the user billet, and only billet uses that " +
 			"directory, run:" + w.Command(stateDir)

@@ -21,7 +21,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	var diags diag.Diagnostics
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
-		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
+		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent}, {Kind: wireshare.WarnCertificateKept},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStateDirOfRoot, Names: []string{dir}},
 		{Kind: wireshare.WarnStateDirUnrelated, Names: []string{"/var/lib"}},
@@ -43,6 +43,13 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		_, err := parse([]string{publish, flag})
 		diags.AddError("(host command)", errorText(err))
 	}
+	for _, err := range []error{&wireshare.HostStepError{Err: wirecert.ErrReadBack},
+		&wireshare.HostStepError{Err: wirecert.ErrChangedSinceCheck, StoreWritten: true},
+	} {
+		var r report
+		new(invocation).explain(&r, err)
+		diags.AddError("(host command)", r.Error)
+	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
 	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,
 		messageStoreCreated + messageCreatedInAWS, messagePublished, restoredMessage(wireshare.Result{Installed: "NEW", MovedAside: []string{"ca"}}), warningDefaultKey} {
@@ -61,6 +68,7 @@ func TestGolden_RefusalsOfRestoreAreUnchanged(t *testing.T) {
 			{Attribute: wireshare.AllowReplacingLocal, Value: local}}
 	}
 	overlap, undo := wireshare.Target{Current: latest, Previous: old}, wireshare.Target{Current: old}
+	empty := wireshare.Side{State: wireshare.Absent}
 	foreign := wireshare.Side{State: wireshare.Unreadable,
 		Other: wireshare.OtherAuthority{Deployment: strings.Repeat("f", 32), Fingerprint: other}}
 	c := &invocation{region: "eu-west-1", options: options{command: restore, stateDir: dir,
@@ -75,8 +83,12 @@ func TestGolden_RefusalsOfRestoreAreUnchanged(t *testing.T) {
 			Observed: wireshare.Observation{Local: holding(old, ""), Published: wireshare.Side{State: wireshare.Unreadable, Invalid: true}}},
 		{Err: wireshare.ErrConsentNeeded, Target: undo, Consents: both("", latest)[1:],
 			Observed: wireshare.Observation{Local: holding(latest, old), Published: foreign}},
+		{Err: wireshare.ErrConsentNeeded, Target: undo, Consents: both("", latest)[1:],
+			Observed: wireshare.Observation{Local: holding(latest, old), Published: empty}},
 		{Err: wireshare.ErrOtherDeployment, Target: undo, Observed: wireshare.Observation{Published: foreign}},
-		{Err: wireshare.ErrPairMissing, Target: overlap,
+		{Err: wireshare.ErrPairMissing, Target: overlap, Missing: []string{latest, old},
+			Observed: wireshare.Observation{Local: wireshare.Side{State: wireshare.Unreadable, Damage: &wirecert.Damage{}}, Published: empty}},
+		{Err: wireshare.ErrPairMissing, Target: overlap, Missing: []string{old},
 			Found: []wireshare.Origin{{Fingerprint: latest, Place: dir + "/ca"}, {Fingerprint: other, Place: wireshare.PlaceStore}}},
 		{Err: wireshare.ErrSwapped, Target: wireshare.Target{Current: old, Previous: latest}},
 		{Err: wireshare.ErrTargetExpired, Target: overlap,

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
@@ -72,8 +73,26 @@ func (c *invocation) readBackupFile(ctx context.Context) (backup *stdinStore, er
 // backupError is a failure to read --from, which says nothing about the host or the store.
 type backupError struct{ error }
 
-func (e backupError) Error() string { return "--from: " + e.error.Error() }
+// Error rewords the checks that a backup shares with the store's document. Those checks quote no content,
+// so the word can only be their own.
+func (e backupError) Error() string {
+	return "--from: " + strings.NewReplacer("the published ", "the ", "published ", "its ").Replace(e.error.Error())
+}
+
 func (e backupError) Unwrap() error { return e.error }
+
+// hostStepText says what became of the store, after a failure on the host.
+func hostStepText(failed *wireshare.HostStepError) string {
+	text := "The store already held the target, and was not written."
+	if failed.StoreWritten {
+		text = "The store was written, and holds the target."
+	}
+	if errors.Is(failed, wirecert.ErrChangedSinceCheck) {
+		text += " billet may have minted, rotated or retired an authority on this host, so run status, and " +
+			"choose the target again before you repeat this command."
+	}
+	return text
+}
 
 // restoredMessage says whether this host needs a restart, which the outcome alone does not show.
 func restoredMessage(result wireshare.Result) string {

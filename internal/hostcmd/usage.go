@@ -132,8 +132,10 @@ version that keeps the old document.`,
 		description: `Make the store, and then this host, hold the target: the current and the previous
 authority that you name. restore writes only a side that differs, keeps whatever
 it replaces, and never restarts billet. It finds each key pair on this host, in
-the store, in the copies beside them, or in a backup. Without a consent, it says
-what would change, and writes nothing.`,
+the store, in the copies beside them, or in a backup. If a consent is missing, it
+says what would change, and writes nothing. An empty side needs no consent, so a
+mistyped --store or --region creates a second store, with the private keys. Nor
+do damaged host files that have no legible fingerprint need a consent.`,
 		flags: []flagSpec{
 			{name: "deployment", value: "ID", required: true,
 				help: "The deployment ID, from the Terraform configuration."},

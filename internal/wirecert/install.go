@@ -97,6 +97,9 @@ func (w *Writer) exchange() (bool, error) {
 		return false, err
 	}
 	err = w.change("exchange ca", func() error {
+		if err := w.beforeMovingCA(); err != nil {
+			return err
+		}
 		return safefile.Exchange(aside, w.path(dirName))
 	})
 	if err == nil {

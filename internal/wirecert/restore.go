@@ -1,19 +1,24 @@
 package wirecert
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 )
 
-// Restore installs a over whatever the host holds, damaged files too, and keeps ca/ and an unfinished
-// installation under superseded names. The marker comes first, so that billet cannot mint after a crash.
-func (w *Writer) Restore(a *Authority) error {
-	found, err := restorable(w.stateDir, w.deployment)
+// Restore installs a over the files that the caller has checked, damaged files too, and keeps ca/ and an
+// unfinished installation under superseded names. The marker comes first, so that billet cannot mint after
+// a crash. If the host holds any other files, Restore leaves ca/ alone and returns ErrChangedSinceCheck.
+func (w *Writer) Restore(a *Authority, checked Contents) error {
+	err := cmp.Or(checked.CheckRestorable(), checked.CheckUnchanged())
 	if err != nil {
 		return err
 	}
+	// Staging waits for the disk several times, which gives billet time to write.
+	w.beforeMovingCA = checked.checkCAUnchanged
+	found := checked.found
 	_, hasMarker := found.files[MarkerName]
 	if !found.hasID {
 		err = w.writeID()
@@ -27,28 +32,15 @@ func (w *Writer) Restore(a *Authority) error {
 	if err != nil {
 		return err
 	}
-	delete(found.files, MarkerName)
-	if len(found.files) == 0 {
-		return w.stageIntoEmpty(a, hasMarker)
+	if len(checked.caFiles()) == 0 {
+		err = w.stageIntoEmpty(a, hasMarker)
+	} else {
+		err = w.stageAndSwap(a)
 	}
-	return w.stageAndSwap(a)
-}
-
-// CheckRestorable returns the error with which Restore would fail before its first write.
-func CheckRestorable(stateDir, deployment string) error {
-	_, err := restorable(stateDir, deployment)
+	if errors.Is(err, ErrChangedSinceCheck) {
+		return errors.Join(err, w.clearStaging(a))
+	}
 	return err
-}
-
-func restorable(stateDir, deployment string) (snapshot, error) {
-	found := readSnapshot(stateDir)
-	if _, err := found.validate(stateDir, deployment); err != nil && !errors.As(err, new(*DamageError)) {
-		return found, err
-	}
-	if found.Elsewhere != "" {
-		return found, &WrongDirectoryError{StateDir: stateDir, Found: found.Elsewhere}
-	}
-	return found, found.Obstacle
 }
 
 // Pairs holds the whole key pairs of one directory or document, each as an authority without a previous

@@ -18,6 +18,8 @@ type Writer struct {
 	now        func() time.Time
 	step       safefile.Step
 	moved      []string
+	// beforeMovingCA runs just before ca/ is exchanged or moved aside. An error prevents that step.
+	beforeMovingCA func() error
 }
 
 // Option adjusts a Writer.
@@ -32,7 +34,8 @@ func WithSteps(step safefile.Step) Option { return func(w *Writer) { w.step = st
 
 // NewWriter returns a writer for the state directory of a deployment.
 func NewWriter(stateDir, deployment string, options ...Option) *Writer {
-	w := &Writer{stateDir: filepath.Clean(stateDir), deployment: deployment, now: time.Now}
+	w := &Writer{stateDir: filepath.Clean(stateDir), deployment: deployment, now: time.Now,
+		beforeMovingCA: func() error { return nil }}
 	for _, option := range options {
 		option(w)
 	}
@@ -57,6 +60,11 @@ func (w *Writer) rename(name string) (string, error) {
 	base := w.path(dirName + asideInfix + w.now().UTC().Format(asideTime))
 	target := base
 	err := w.change("move "+name+" aside", func() error {
+		if name == dirName {
+			if err := w.beforeMovingCA(); err != nil {
+				return err
+			}
+		}
 		err := safefile.RenameNew(w.path(name), target)
 		for i := 2; errors.Is(err, fs.ErrExist) && i < 1000; i++ {
 			target = fmt.Sprintf("%s-%d", base, i)

@@ -15,7 +15,8 @@ import (
 
 // Restore makes the store, and then the host, hold the target. It writes only a side that differs, and
 // keeps whatever it replaces. The outcome is OutcomeRestored or OutcomeAlreadyHeld. A decision to write
-// nothing is a *RestoreRefusal, or a *Refusal as from Publish.
+// nothing is a *RestoreRefusal, or a *Refusal as from Publish. A failure after the store's step is a
+// *HostStepError.
 func Restore(ctx context.Context, store Store, stateDir, deployment string, r Restoration) (Result, error) {
 	t := newTransfer("", store, stateDir, deployment, nil)
 	if err := wirecert.CheckDeployment(deployment); err != nil {
@@ -77,8 +78,9 @@ type RestoreRefusal struct {
 	Err      error
 	Target   Target
 	Observed Observation
-	// Found lists every whole key pair, for ErrPairMissing.
-	Found []Origin
+	// Missing lists the target's fingerprints that have no pair, and Found every whole pair, for ErrPairMissing.
+	Missing []string
+	Found   []Origin
 	// Consents lists the consents to add, for ErrConsentNeeded.
 	Consents []Consent
 	// Detail describes the expiry, for ErrTargetExpired.
@@ -88,14 +90,25 @@ type RestoreRefusal struct {
 func (r *RestoreRefusal) Error() string { return r.Err.Error() }
 func (r *RestoreRefusal) Unwrap() error { return r.Err }
 
+// HostStepError says that the store holds the target, and that the host may not.
+type HostStepError struct {
+	Err error
+	// StoreWritten is false if the store already held the target.
+	StoreWritten bool
+}
+
+func (e *HostStepError) Error() string { return e.Err.Error() }
+func (e *HostStepError) Unwrap() error { return e.Err }
+
 // restorePlan is what one read of both sides calls for.
 type restorePlan struct {
 	snapshot
-	target    Target
-	authority *wirecert.Authority
-	origins   []Origin
-	warnings  []Warning
-	outcome   Outcome
+	target Target
+	// forStore and forHost differ only if the store and a damaged host have different certificates of one key.
+	forStore, forHost *wirecert.Authority
+	origins           []Origin
+	warnings          []Warning
+	outcome           Outcome
 	// installed is the target's current fingerprint, once the host's files have changed.
 	installed string
 }
@@ -119,7 +132,7 @@ func (t *transfer) planRestore(ctx context.Context, r Restoration) (p restorePla
 		return p, err
 	}
 	if !r.Target.isHeldBy(p.Local) {
-		if err := wirecert.CheckRestorable(t.stateDir, t.deployment); err != nil {
+		if err := p.host.CheckRestorable(); err != nil {
 			return p, err
 		}
 	}
@@ -188,34 +201,49 @@ func (t *transfer) valueConsent(ctx context.Context, storeName string, read Vers
 }
 
 // restore writes the store first, so that a crash on the host leaves the target's keys in the store.
-func (t *transfer) restore(ctx context.Context, p *restorePlan) (err error) {
-	outcome, fills := OutcomeRestored, p.Published.State == Absent
-	writesStore, writesHost := !p.target.isHeldBy(p.Published), !p.target.isHeldBy(p.Local)
+func (t *transfer) restore(ctx context.Context, p *restorePlan) error {
+	fills, writesStore := p.Published.State == Absent, !p.target.isHeldBy(p.Published)
 	if writesStore {
-		if err := t.writeStore(ctx, &p.snapshot, p.authority, keepAlways); err != nil {
+		if err := t.writeStore(ctx, &p.snapshot, p.forStore, keepAlways); err != nil {
 			return err
 		}
 	}
-	write := (*wirecert.Writer).Identify
-	if writesHost {
-		write = func(w *wirecert.Writer) error { return w.Restore(p.authority) }
-	} else if !writesStore {
-		outcome = OutcomeAlreadyHeld
+	if err := t.restoreHost(ctx, p); err != nil {
+		return &HostStepError{Err: err, StoreWritten: writesStore}
 	}
-	if err := t.writeHost(ctx, write); err != nil {
-		return err
+	p.outcome = OutcomeAlreadyHeld
+	if writesStore || p.installed != "" {
+		p.outcome = OutcomeRestored
 	}
-	if writesHost {
-		p.installed = p.target.Current
-	}
-	result, err := t.resultAfterWrite(p.snapshot, outcome)
-	if err != nil {
-		return err
-	}
-	p.outcome, p.Observation = outcome, result.Observation
 	p.warnings = append(p.warnings, observationWarnings(p.Observation, Decision{Action: ActionHold}, t.now())...)
+	for _, reissue := range wirecert.FindReissues(p.Local.Info, p.Published.Info) {
+		p.warnings = append(p.warnings, Warning{Kind: WarnCertificateKept, Fingerprint: reissue.Fingerprint})
+	}
 	if fills {
 		p.warnings = append(p.warnings, Warning{Kind: WarnStoreEmpty})
 	}
 	return nil
+}
+
+// restoreHost writes the host, and reads it again, so that the result never shows files that have changed.
+func (t *transfer) restoreHost(ctx context.Context, p *restorePlan) error {
+	writeErr := t.writeHost(ctx, func(w *wirecert.Writer) error {
+		if p.target.isHeldBy(p.Local) {
+			if err := p.host.CheckUnchanged(); err != nil {
+				return err
+			}
+			return w.Identify()
+		}
+		if err := w.Restore(p.forHost, p.host); err != nil {
+			return err
+		}
+		p.installed = p.target.Current
+		return nil
+	})
+	state, readErr := wirecert.Read(t.stateDir, t.deployment)
+	p.Local = localSide(state, t.deployment, readErr)
+	if !p.target.isHeldBy(p.Local) {
+		return cmp.Or(writeErr, readErr, wirecert.ErrChangedSinceCheck)
+	}
+	return writeErr
 }

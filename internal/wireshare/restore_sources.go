@@ -45,7 +45,7 @@ func (s source) holds() Target {
 	return Target{fingerprint(s.Current), fingerprint(s.Previous)}
 }
 
-// findTarget sets the plan's authority. It searches the copies only if the two sides do not suffice, so
+// findTarget sets the plan's authorities. It searches the copies only if the two sides do not suffice, so
 // that an unreadable copy causes no needless warning.
 func (t *transfer) findTarget(ctx context.Context, p *restorePlan, backup *wirecert.Authority) error {
 	sources := slices.Concat(t.sourceOf(filepath.Dir(wirecert.Path(t.stateDir, wirecert.KeyName)), p.local),
@@ -116,7 +116,8 @@ func age(place string) string {
 	return "now"
 }
 
-// choosePairs takes each pair of the target from the first source that has the pair.
+// choosePairs takes each pair of the target from the first source that has the pair. Each side keeps its
+// own certificate of a key, because nodes may depend on either certificate.
 func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 	var found []Origin
 	var pairs []*wirecert.Authority
@@ -128,13 +129,13 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 		}
 	}
 	var origins []Origin
-	var chosen [2]*wirecert.Authority
+	var missing []string
+	var chosen, forHost, forStore [2]*wirecert.Authority
 	for role, fingerprint := range p.target.Fingerprints() {
 		at := slices.IndexFunc(found, func(o Origin) bool { return o.Fingerprint == fingerprint })
 		if at < 0 {
-			refusal := p.refusal(ErrPairMissing)
-			refusal.Found = found
-			return refusal
+			missing = append(missing, fingerprint)
+			continue
 		}
 		if info := pairs[at].Info(); now.After(info.NotAfter) {
 			refusal := p.refusal(ErrTargetExpired)
@@ -142,14 +143,30 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 			return refusal
 		}
 		chosen[role], origins = pairs[at], append(origins, found[at])
+		forHost[role] = p.host.WithOwnCertificate(pairs[at], now)
+		forStore[role] = forHost[role]
+		if found[at].Place == PlaceStore {
+			forStore[role] = pairs[at]
+		}
 	}
-	target := wirecert.Pairs{Current: chosen[0], Previous: chosen[1]}
-	if p.target.isSwapped(target, sources) {
+	if len(missing) > 0 {
+		refusal := p.refusal(ErrPairMissing)
+		refusal.Missing, refusal.Found = missing, found
+		return refusal
+	}
+	if p.target.isSwapped(byRole(chosen), sources) {
 		return p.refusal(ErrSwapped)
 	}
 	p.origins = origins
-	p.authority, err = target.Join(p.Deployment)
+	if p.forStore, err = byRole(forStore).Join(p.Deployment); err != nil {
+		return err
+	}
+	p.forHost, err = byRole(forHost).Join(p.Deployment)
 	return err
+}
+
+func byRole(pairs [2]*wirecert.Authority) wirecert.Pairs {
+	return wirecert.Pairs{Current: pairs[0], Previous: pairs[1]}
 }
 
 // isSwapped reports whether the previous authority came after the current authority. An overlap that

@@ -156,6 +156,52 @@ func TestRestore_MendsAHostThatAWriterLeftHalfDone(t *testing.T) {
 	}
 }
 
+// OLD2 and NEW2 are further certificates of the keys of OLD and NEW.
+func TestRestore_KeepsADamagedHostsValidCertificate(t *testing.T) {
+	keys := newKeyring(t)
+	for _, name := range []string{"OLD", "NEW"} {
+		keys[name+"2"] = newPair(t, wirecerttest.Options{Key: keys[name].Key, NotBefore: keys[name].Certificate.NotBefore})
+	}
+	keys["EXPIRED"] = newPair(t, wirecerttest.Options{Key: keys["OLD"].Key, NotAfter: time.Now().Add(-time.Minute)})
+	keys["FUTURE"] = newPair(t, wirecerttest.Options{Key: keys["OLD"].Key, NotBefore: time.Now().AddDate(0, 0, 1)})
+	for _, test := range []struct{ host, lost, store, wantHost, wantStore string }{
+		{"OLD", "authority-created", "OLD2", "OLD", "OLD2"},
+		{"OLD", "ca/ca.key", "OLD2", "OLD", "OLD2"},
+		{"OLD", "ca/ca.key", "OLD", "OLD", "OLD"},
+		{"OLD", "ca/ca.key", emptySide, "OLD", "OLD"},
+		{"OLD", "ca/ca.key", "NEW+OLD2", overlap, "NEW+OLD2"},
+		{"OLD", "ca/ca.crt", "OLD2", "OLD2", "OLD2"},
+		{overlap, "ca/ca-previous.key", "NEW2+OLD2", overlap, "NEW2+OLD2"},
+		{overlap, "ca/ca.crt", "NEW2+OLD2", "NEW2+OLD", "NEW2+OLD2"},
+		{overlap, "ca/ca.key", "OLD2", overlap, "NEW+OLD2"},
+		{overlap, "ca/ca-previous.key", "NEW2+OLD2", "OLD", "OLD2"},
+		{"EXPIRED", "ca/ca.key", "OLD", "OLD", "OLD"},
+		{"FUTURE", "ca/ca.key", "OLD", "OLD", "OLD"},
+	} {
+		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
+			o := newOutage(t, keys, test.host, test.store, test.wantHost)
+			o.remove("state/" + test.lost)
+			o.request.Backup = keys.authority(t, "NEW2+OLD2")
+			o.consent()
+			result, err := o.restore(t.Context())
+			must(t, err)
+			found, err := wireshare.Observe(t.Context(), o.store(), o.dir(), deployment)
+			must(t, err)
+			if found.Local.Info != keys.authority(t, test.wantHost).Info() {
+				t.Error("the host has different certificates")
+			}
+			if found.Published.Info != keys.authority(t, test.wantStore).Info() {
+				t.Error("the store has different certificates")
+			}
+			if slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool {
+				return w.Kind == wireshare.WarnCertificateKept
+			}) != (test.wantHost != test.wantStore) {
+				t.Errorf("the warnings are %v", result.Decision.Warnings)
+			}
+		})
+	}
+}
+
 func TestRestore_NeedsNoConsentForAHostWithoutALegibleFingerprint(t *testing.T) {
 	o := newOutage(t, newKeyring(t), "OTHER", "OLD", "OLD")
 	o.cut("state/ca/ca.key")
@@ -212,8 +258,9 @@ func TestRestore_ListsWhatItFoundIfAPairIsMissing(t *testing.T) {
 	old, other := keys["OLD"].Fingerprint, keys["OTHER"].Fingerprint
 	want := []wireshare.Origin{{Fingerprint: old, Place: o.path("state/ca")}, {Fingerprint: other, Place: wireshare.PlaceStore},
 		{Fingerprint: other, Place: o.path("state/ca.superseded-found")}, {Fingerprint: old, Place: wireshare.PlaceBackup}}
-	if got := o.refuses(wireshare.ErrPairMissing).Found; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+	if got := o.refuses(wireshare.ErrPairMissing); !slices.Equal(got.Found, want) ||
+		!slices.Equal(got.Missing, []string{keys["NEW"].Fingerprint}) {
+		t.Errorf("found %v and not %v, want %v and not NEW", got.Found, got.Missing, want)
 	}
 }
 

@@ -154,12 +154,15 @@ type snapshot struct {
 	Observation
 	local  *wirecert.Authority
 	stored storeContent
+	// host is the read from which local and Local come.
+	host wirecert.Contents
 }
 
 func (t *transfer) observe(ctx context.Context) (snapshot, error) {
 	found := snapshot{Observation: Observation{Deployment: t.deployment, Local: Side{State: NoHost}}}
 	if t.stateDir != "" {
-		state, err := wirecert.Read(t.stateDir, t.deployment)
+		found.host = wirecert.ReadContents(t.stateDir, t.deployment)
+		state, err := found.host.State()
 		found.Local, found.local = localSide(state, t.deployment, err), state.Authority
 	}
 	found.stored = readPublished(ctx, t.store, t.deployment)

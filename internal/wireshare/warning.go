@@ -62,6 +62,8 @@ const (
 	WarnStateDirUnrelated WarningKind = "state_dir_unrelated"
 	// WarnCopySkipped: Restore could not search a copy. Other is the reason, which names the copy.
 	WarnCopySkipped WarningKind = "copy_skipped"
+	// WarnCertificateKept: Restore kept the host's certificate of Fingerprint, which differs from the store's.
+	WarnCertificateKept WarningKind = "certificate_kept"
 	// WarnStoreExposed: users other than its owner can access the store's file, Names[0].
 	WarnStoreExposed WarningKind = "store_exposed"
 )

@@ -194,7 +194,7 @@ func (i incident) message(situation Situation) advice.Message {
 			finding = "The subjects' bytes differ, so each node works only with the certificate under which it " +
 				"was issued. The first option keeps the older certificate. "
 		}
-		return advice.Message{Finding: finding + written, First: first, Second: second, Section: twoCertificates}
+		return advice.Message{Finding: finding + written, First: first, Second: second, Section: TwoCertificates}
 
 	case StoreLost:
 		return advice.Message{

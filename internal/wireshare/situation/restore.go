@@ -22,6 +22,9 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 	message.Facts = run.Facts()
 	add("Target", r.Target.Current)
 	add("Target previous", r.Target.Previous)
+	add("Missing", r.Missing...)
+	add("This host", emptyOrDamaged(host))
+	add("Published", emptyOrDamaged(store))
 	switch {
 	case errors.Is(r, wireshare.ErrOtherDeployment):
 		add("Store's ID", store.Other.Deployment)
@@ -37,8 +40,9 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 			add("Found", found.Fingerprint+" in "+found.Place)
 		}
 		message.Finding += shared.lagSentence()
-		message.First = say("Check both fingerprints, --deployment and --state-dir. If they are right, begin on a " +
-			"controller that has the missing key, or give a backup or an earlier version of the store in --from.")
+		message.First = say("Check both fingerprints, --deployment and --state-dir." + run.storeCheckSentence() +
+			" If they are right, begin on a controller that has the missing key, or give a backup or an earlier " +
+			"version of the store in --from.")
 		message.More, message.Section = "To find a key", FindKey
 	case errors.Is(r, wireshare.ErrSwapped):
 		message.First = step("If the fingerprints are swapped, repeat the command with these values instead:",
@@ -56,10 +60,10 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 			add("Leaves the "+side.name, without(side.held, r.Target.Fingerprints())...)
 			add("Enters the "+side.name, without(r.Target.Fingerprints(), side.held)...)
 		}
-		if host.Damage != nil {
-			add("This host", "damaged")
-		}
-		if store.State == wireshare.Unreadable && store.Other.Deployment == "" {
+		switch emptyOrDamaged(store) {
+		case sideEmpty:
+			message.First = say("The store is empty, and will be filled." + run.storeCheckSentence())
+		case sideDamaged:
 			message.First = say("The store's value is damaged, or is someone else's secret." + run.storeCheckSentence())
 		}
 		var flags []string
@@ -75,6 +79,19 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 		message.More, message.Section = "Whatever is replaced is kept. To check the target", Repair
 	}
 	return message
+}
+
+const sideEmpty, sideDamaged = "empty", "damaged"
+
+// emptyOrDamaged returns "" for a side that holds an authority. A failed read never leads to a RestoreRefusal.
+func emptyOrDamaged(side wireshare.Side) string {
+	switch {
+	case side.State == wireshare.Absent:
+		return sideEmpty
+	case side.State == wireshare.Unreadable && side.Other.Deployment == "":
+		return sideDamaged
+	}
+	return ""
 }
 
 func without(all, others []string) []string {

@@ -15,7 +15,7 @@ import (
 const (
 	Repair                         = wireshare.Repair
 	FindKey         advice.Section = "ca-repair.md#find-a-missing-key"
-	twoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
+	TwoCertificates advice.Section = "ca-repair.md#if-one-key-has-two-certificates"
 	damagedFile     advice.Section = "ca-repair.md#restore-the-damaged-file"
 	PlanAgain       advice.Section = "ca-repair.md#plan-again"
 	Destroy         advice.Section = "ca-repair.md#if-the-run-was-a-destroy"
@@ -67,7 +67,7 @@ func SectionOf(err error) advice.Section {
 		return deletedSecret
 	case is(wireshare.ErrStoreNotFound):
 		return lostStore
-	case is(wireshare.ErrOverwritten, wireshare.ErrConsent):
+	case is(wireshare.ErrOverwritten, wireshare.ErrConsent, wirecert.ErrChangedSinceCheck):
 		return Repair
 	case is(wireshare.ErrChanged, wireshare.ErrPublishUnknown, wireshare.ErrNotConfirmed):
 		return PlanAgain
