@@ -1,10 +1,10 @@
-"""Describes the controllers and the signers of the nodes. The report gives no verdict."""
+"""Describes the controllers, the signers of the nodes, and the nodes that are cut off. The report chooses no target."""
 
 from collections.abc import Mapping, Sequence
 
 from ..module_utils.errors import Result
 from ..module_utils.manual import GUIDES
-from ..plugin_utils import admissions, renewal
+from ..plugin_utils import admissions, renewal, trust
 from ..plugin_utils.renewal import Progress, State, abbreviate
 from ..plugin_utils.uninspected import Uninspected
 from . import check_nodes
@@ -55,6 +55,10 @@ class ActionModule(check_nodes.FleetCheck):
         ready = {host: results[host]["signers"] for host in progress if progress[host].state is State.READY}
         report += count_signers(ready)
         report += [f"Unknown: {renewal.describe(f'{host} {p.state.value}', p)}" for host, p in unknown.items()]
+        report += trust.describe(
+            {host: trust.read_controller(answer or {}) for host, answer in answers.items()},
+            [node for host in sorted(hosts) for node in trust.read_nodes(host, results[host] or {})],
+        )
         if given_up := [host for host, verdict in progress.items() if verdict.state is State.GIVEN_UP]:
             report.append(f"Given up, and not asked ({len(given_up)}): {abbreviate(given_up)}.")
         warnings = comparison.describe("Their signers are unknown.") + uninspected.warnings()

@@ -5,7 +5,7 @@ from cryptography.x509.oid import NameOID
 from ..module_utils.errors import Result
 from ..plugin_utils.certificates import find_signer, subject_values
 from ..plugin_utils.config import NodeTLS, parse_config
-from ..plugin_utils.renewal import Progress, State, parse_files
+from ..plugin_utils.renewal import NodeFiles, Progress, State, parse_files
 from . import node_info
 
 
@@ -17,6 +17,7 @@ class ActionModule(node_info.NodeAction):
         if self.variables["inventory_hostname"] in abandoned:
             return Progress(State.GIVEN_UP).as_result()
         signers: dict[str, str] = {}
+        parsed: list[NodeFiles] = []
 
         def judge(tls: NodeTLS) -> Progress:
             files = self.read_files(tls)
@@ -24,6 +25,7 @@ class ActionModule(node_info.NodeAction):
             if isinstance(certificates, Progress):
                 return certificates
             leaf, bundle = certificates
+            parsed.append(files)
             read, names = (files.path,), subject_values(leaf, NameOID.COMMON_NAME)
             if not (signer := find_signer(leaf, bundle)):
                 return Progress(State.NO_SIGNER, read=read, names=names)
@@ -41,5 +43,10 @@ class ActionModule(node_info.NodeAction):
         return {
             **progress.as_result(),
             "signers": sorted(set(used.values())),
+            "files": [
+                {"path": files.path, "cert": files.cert, "ca": files.ca}
+                for files in dict.fromkeys(parsed)
+                if files.path in progress.read
+            ],
             "has_pool": any(config.server and config.server.has_pool for config in configs),
         }

@@ -52,15 +52,15 @@ class CommandFailed(Refusal):
         self.report = report
 
 
-def execute(module: AnsibleModule, command: str, flags: Sequence[str]) -> Tuple[int, str, str]:
-    """Returns the command's exit status, standard output and standard error."""
+def execute(module: AnsibleModule, command: str, flags: Sequence[str], store: str = "") -> Tuple[int, str, str]:
+    """Returns the command's exit status, standard output and standard error. store overrides the target's store."""
     target = module.params["target"]
     words = [
         target["binary"],
         command,
         "--deployment=" + target["deployment"],
         "--state-dir=" + target["state_dir"],
-        "--store=" + target["store"],
+        "--store=" + (store or target["store"]),
         "--region=" + target["region"],
         *flags,
     ]

@@ -40,9 +40,18 @@ def find_signer(certificate: x509.Certificate, bundle: list[x509.Certificate]) -
         if authority.subject.public_bytes() == certificate.issuer.public_bytes() and is_issued_by(
             certificate, authority
         ):
-            key = authority.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
-            return "SHA256:" + b64encode(sha256(key).digest()).decode().rstrip("=")
+            return fingerprint(authority)
     return ""
+
+
+def is_same_issuer(first: x509.Certificate, second: x509.Certificate) -> bool:
+    """Go accepts either certificate of one key as a signer, but only if the subjects have the same bytes."""
+    return first.subject.public_bytes() == second.subject.public_bytes() and fingerprint(first) == fingerprint(second)
+
+
+def fingerprint(authority: x509.Certificate) -> str:
+    key = authority.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
+    return "SHA256:" + b64encode(sha256(key).digest()).decode().rstrip("=")
 
 
 def validity(certificate: x509.Certificate) -> tuple[datetime, datetime]:

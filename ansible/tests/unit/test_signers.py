@@ -12,7 +12,9 @@ from hosts import start, write
 from support import DAY, NEW, NOW, OLD, Authority, run_action
 
 from plugins.modules import certificate_info, node_info
+from plugins.plugin_utils.certificates import parse_all
 from plugins.plugin_utils.renewal import State
+from plugins.plugin_utils.trust import Node, read_nodes
 
 pytestmark = pytest.mark.usefixtures("node_host")
 
@@ -69,6 +71,8 @@ def test_the_signer_is_found_by_the_signature_and_the_bytes_of_the_name(certific
     state, signers = (answer, []) if isinstance(answer, State) else (State.READY, [fingerprint(answer)])
     assert (result["state"], result["signers"]) == (state.value, signers)
     assert result["names"] == (["n1"] if state in (State.READY, State.NO_SIGNER) else [])
+    shown = [Node("h", parse_all(certificate)[0], parse_all(bundle))] if result["names"] else []
+    assert read_nodes("h", result) == shown
 
 
 OWN = {PACKAGED: NODE, "own/node.crt": NEW.issue()}
@@ -87,6 +91,7 @@ STALE = {
 def test_a_node_whose_files_disagree_has_no_signer_until_it_runs(files, finding):
     stopped = ask(OWN | files)
     assert (stopped["state"], stopped["signers"], stopped["names"]) == (State.CONFLICT.value, [], ["n1"])
+    assert stopped["files"] == []
     assert finding in stopped["detail"]
     assert f"signed by {fingerprint(NEW)}" in stopped["detail"]
     start("billet", "node", "--config", PACKAGED)
@@ -104,6 +109,7 @@ def test_every_running_node_of_the_deployment_has_its_signer(deployment, signers
     start("billet", "node", "--config", "custom.yaml")
     result = ask(OWN | {"custom.yaml": OTHER_NODE, "other/node.crt": OLD.issue(subject=f"CN=n2,O={deployment}")})
     assert result["signers"] == sorted(map(fingerprint, signers))
+    assert len(result["files"]) == len(signers)
 
 
 @pytest.mark.parametrize(

@@ -1,14 +1,17 @@
 """The report of the playbook status, and what the playbook asks a controller."""
 
+import json
 from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from support import INSTALLED, run_action
+from hosts import write
+from support import INSTALLED, NEW, OLD, run_action
 
 from plugins.action.report_status import CLOSING
 from plugins.module_utils.host_command import TARGET_ARGUMENT
 from plugins.modules import status_info
+from plugins.plugin_utils.certificates import fingerprint, parse
 from plugins.plugin_utils.renewal import Progress, State
 
 pytestmark = pytest.mark.usefixtures("vaults")
@@ -20,13 +23,14 @@ NODE_CONFIG = {"billet_config": {"node": {}}}
 COMPUTED = {"billet_config": "{{ role_config }}"}
 
 
-def controller(admitted=("n1",), **variables):
-    answer = {"exit_status": 0, "output": "Outcome: agree"}
+def controller(admitted=("n1",), authorities=(OLD.pem,), **variables):
+    answer = {"exit_status": 0, "output": "Outcome: agree", "authorities": authorities}
     return {"_status": answer, "_node": SERVER, "_admissions": {"admitted": admitted}, **INSTALLED, **variables}
 
 
-def node(name, *signers, state=State.READY):
-    return {name: {"_node": Progress(state, names=(name,)).as_result() | {"signers": signers}}}
+def node(name, *signers, state=State.READY, bundle=NEW.pem + OLD.pem):
+    files = [{"path": f"{s}.crt", "cert": {"OLD": OLD, "NEW": NEW}[s].issue(), "ca": bundle} for s in signers]
+    return {name: {"_node": Progress(state, names=(name,)).as_result() | {"signers": signers, "files": files}}}
 
 
 def status(hosts, abandoned=(), **variables):
@@ -40,6 +44,14 @@ def status(hosts, abandoned=(), **variables):
     return run_action("report_status", variables, controllers=controllers, abandoned=abandoned, **candidates)
 
 
+def checked(what):
+    return f"Checked the signer and ca.crt of {what}, but not expiry, revocation or node.key."
+
+
+def cut_off(controllers, finding):
+    return f"Cannot connect to {controllers} after billet's next start, because {finding}."
+
+
 def lines(result, start):
     return [line for line in result["report"] if line.startswith(start)]
 
@@ -48,7 +60,9 @@ def test_the_report_has_each_controllers_output_and_each_signers_nodes():
     nodes = node("n1", "NEW") | node("n2", "NEW", "OLD") | node("n3")
     for number in range(10, 17):
         nodes |= node(f"n{number}", "OLD")
-    damaged = controller(_status={"exit_status": 1, "output": "Error: damaged\n\n  Published: NEW"})
+    damaged = controller(
+        _status={"exit_status": 1, "output": "Error: damaged\n\n  Published: NEW", "unchecked": "REASON"}
+    )
     result = status(nodes | {"a": controller(list(nodes)), "b": damaged}, authority_fingerprint="OLD\n")
     assert result["report"] == [
         "Controller a, exit status 0:",
@@ -60,6 +74,9 @@ def test_the_report_has_each_controllers_output_and_each_signers_nodes():
         "Signed by OLD (8): n10, n11, n12, n13, n14 and 3 more.",
         "Signed by NEW (2): n1, n2.",
         "Without need of a certificate (1): n3.",
+        checked("10 nodes against a"),
+        cut_off("a", "the controller lacks the node's signer (2): n1, n2 (NEW.crt)"),
+        "No node was checked against b, because REASON.",
         *CLOSING,
     ]
     assert result["unknown"] == []
@@ -67,7 +84,32 @@ def test_the_report_has_each_controllers_output_and_each_signers_nodes():
 
 def test_a_deployment_may_have_no_node():
     result = status({"a": controller([]), "n1": {"_node": SERVER}})
-    assert (result["report"][2:], result["unknown"]) == (["No node was found.", *CLOSING], [])
+    assert (result["report"][2:], result["unknown"]) == (
+        ["No node was found.", checked("0 nodes against a"), *CLOSING],
+        [],
+    )
+
+
+def test_without_a_finding_the_report_says_only_what_was_checked():
+    assert status({"b": controller()})["report"][5:] == [checked("1 node against a, b"), *CLOSING]
+
+
+def test_controllers_that_agree_share_a_finding_which_names_every_node():
+    hosts = dict.fromkeys("ab", controller(authorities=[NEW.pem, OLD.pem]))
+    for number in range(2, 8):
+        hosts |= node(f"n{number}", "NEW", bundle=NEW.pem)
+    result = status(hosts)
+    cause = f"the node's ca.crt lacks the controller's certificate of {fingerprint(parse(OLD.pem))}"
+    assert lines(result, "Cannot") == [cut_off("a, b", f"{cause} (6): n2, n3, n4, n5, n6, n7")]
+    assert result["unknown"] == []
+
+
+def test_a_certificate_that_cannot_be_parsed_leaves_the_nodes_unchecked():
+    result = status({"a": controller(authorities=["not a certificate"])})
+    unchecked = (
+        "No node was checked against a, because Ansible cannot parse a certificate of the controller or of a node."
+    )
+    assert (result["report"][3:], result["unknown"]) == ([unchecked, *CLOSING], [])
 
 
 SILENT = {
@@ -82,11 +124,13 @@ SILENT = {
 @pytest.mark.parametrize(("a", "variables", "reason"), SILENT.values(), ids=SILENT)
 def test_a_silent_controller_is_unknown_and_hides_no_other_host(a, variables, reason):
     result = status({"a": a, "b": controller()}, **variables)
-    assert result["report"][:4] == [
+    assert result["report"][:6] == [
         "Controller b, exit status 0:",
         "    Outcome: agree",
         "Signed by OLD (1): n1.",
         f"Unknown: a {reason}",
+        checked("1 node against b"),
+        "No node was checked against a, because the controller did not answer.",
     ]
     assert result["unknown"] == ["a"]
 
@@ -157,12 +201,46 @@ def test_nodes_outside_the_inventory_only_warn(a, text):
 )
 def test_billet_lists_its_nodes_only_beside_a_running_server_with_its_files(tmp_path, unit, file, may_list_nodes):
     Path(tmp_path, file).touch()
-    module = SimpleNamespace(
-        params={
-            "target": dict.fromkeys(TARGET_ARGUMENT["options"], "a") | {"state_dir": str(tmp_path)},
-            "unit": {"name": "billet-server.service", "settle_seconds": 0, "start_seconds": 0},
-        },
-        get_bin_path=str,
-        run_command=lambda words, **_: (0, unit, "") if words[0] == "systemctl" else (1, "", "Error: damaged\n"),
-    )
-    assert status_info.read(module) == {"exit_status": 1, "output": "Error: damaged", "may_list_nodes": may_list_nodes}
+    result = ask_controller(tmp_path, unit=unit)
+    assert (result["exit_status"], result["output"], result["may_list_nodes"]) == (1, "Error: damaged", may_list_nodes)
+
+
+def ask_controller(state_dir, unit="", report=""):
+    def run_command(words, **_):
+        return (
+            (0, unit, "") if words[0] == "systemctl" else (1, report if "--json" in words else "", "Error: damaged\n")
+        )
+
+    params = {
+        "target": dict.fromkeys(TARGET_ARGUMENT["options"], "a") | {"state_dir": str(state_dir)},
+        "unit": {"name": "billet-server.service", "settle_seconds": 0, "start_seconds": 0},
+    }
+    return status_info.read(SimpleNamespace(params=params, get_bin_path=str, run_command=run_command))
+
+
+def in_stage(stage):
+    return json.dumps({"local": {"stage": stage}})
+
+
+# The command's report, the content of ca-previous.crt, and the authorities or else the reason.
+STAGES = {
+    "steady": (in_stage("steady"), None, [NEW]),
+    "rotating": (in_stage("rotating"), OLD.pem, [NEW, OLD]),
+    "retired meanwhile": (in_stage("rotating"), None, "could not be read"),
+    "truncated meanwhile": (in_stage("rotating"), "", "could not be read"),
+    "empty": (in_stage("absent"), None, "holds no authority"),
+    "damaged": (in_stage("unreadable"), OLD.pem, "damaged"),
+    "no stage": ('{"outcome": "failed"}', None, "did not read"),
+    "no report": ("", None, "did not read"),
+}
+
+
+@pytest.mark.parametrize(("report", "previous", "answer"), STAGES.values(), ids=STAGES)
+def test_only_a_whole_controller_returns_its_certificates(tmp_path, report, previous, answer):
+    write({tmp_path / "ca/ca.crt": NEW.pem} | ({} if previous is None else {tmp_path / "ca/ca-previous.crt": previous}))
+    result = ask_controller(tmp_path, report=report)
+    if isinstance(answer, str):
+        assert answer in result["unchecked"]
+        assert "authorities" not in result
+    else:
+        assert result["authorities"] == [authority.pem.strip() for authority in answer]
