@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -19,9 +18,18 @@ const repairHeading = "Repair the authority"
 // target holds placeholders, such as OLD. previous is empty outside an overlap.
 type target struct{ current, previous string }
 
-// repair restores the target on each host with the consents that the command prints, and restarts
-// billet. The first host is the active controller. No step may take the last copy of a key from a host.
+// repair restores the target, and restarts billet. The first host is the active controller.
 func (o *operator) repair(to target, hosts ...host) {
+	o.t.Helper()
+	o.restore(to, hosts...)
+	for _, h := range slices.Backward(hosts) {
+		o.run(h, guideBlock(o.t, repairHeading, "restart billet-server"))
+	}
+}
+
+// restore restores the target on each host with the consents that the command prints. No step may take
+// the last copy of a key from a host.
+func (o *operator) restore(to target, hosts ...host) {
 	o.t.Helper()
 	o.values["CURRENT"], o.values["PREVIOUS"] = o.values[to.current], cmp.Or(o.values[to.previous], "none")
 	restore := strings.TrimSpace(guideBlock(o.t, repairHeading, "authority restore"))
@@ -42,9 +50,8 @@ func (o *operator) repair(to target, hosts ...host) {
 	if to.previous != "" {
 		stage = "rotating from " + regexp.QuoteMeta(o.values[to.previous])
 	}
-	for _, h := range slices.Backward(hosts) {
+	for _, h := range hosts {
 		o.find("This host: .*"+stage, o.run(h, "authority status --fingerprint CURRENT"))
-		o.run(h, guideBlock(o.t, repairHeading, "systemctl restart"))
 	}
 }
 
@@ -93,21 +100,41 @@ func TestEarlyRetirement_RepairReconnectsEveryNode(t *testing.T) {
 	s.rotateByHand(idle)
 	renewed.Renew()
 	s.retireByHand(renewed)
-	late := s.controllers[0].Issue("late")
+	// These nodes trust only NEW.
+	late, unmended := s.controllers[0].Issue("late"), s.controllers[0].Issue("unmended")
 	s.wantCutOff(idle)
 
 	s.useAnsible(renewed, idle, late)
-	report := s.run(host{}, guideBlock(t, repairHeading, "billetdev.authority.status"))
+	look := guideBlock(t, repairHeading, "billetdev.authority.status")
+	report := s.run(host{}, look)
 	s.find(regexp.QuoteMeta("Signed by "+s.values["NEW"]+" (2): late, renewed."), report)
 	s.find(regexp.QuoteMeta("Signed by "+s.values["OLD"]+" (1): idle."), report)
+	s.find(`Cannot connect to controller0, controller1 .* lacks the node's signer \(1\): idle\.`, report)
+	s.wantConnected(renewed, late)
 
-	s.repair(target{current: "NEW", previous: "OLD"}, s.hosts...)
-	s.wantConnected(renewed, idle)
-	s.wantCutOff(late) // this node trusts only NEW
-	bundle := manual.Guide(t, "ca-repair").Section(repairHeading).Find("`(cat [^`]+)`")
-	s.run(host{stateDir: s.hosts[0].stateDir, tlsDir: late.TLSDir},
-		"cd /var/lib/billet/server && "+bundle+" >/etc/billet/tls/ca.crt")
+	for _, h := range s.hosts {
+		s.restore(target{current: "NEW", previous: "OLD"}, h)
+		s.wantConnected(renewed, late)
+	}
+	s.find(`Cannot connect to controller0, controller1 .* ca.crt lacks .*`+
+		regexp.QuoteMeta(s.values["OLD"]+" (1): late."), s.run(host{}, look))
+	s.run(s.hosts[0], guideBlock(t, repairHeading, ">target-ca.crt"))
+	// Go cannot read two certificates that meet on one line, so the step must not rely on a final newline.
+	s.run(late.host(), "truncate -s -1 /etc/billet/tls/ca.crt")
+	s.run(late.host(), guideBlock(t, repairHeading, "billet-node"))
+	s.wantConnected(renewed, late)
+	report = s.run(host{}, look)
+	s.find("Checked .* 3 nodes against controller0, controller1,", report)
+	if strings.Contains(report, "Cannot connect") {
+		t.Errorf("the report still has a finding:\n%s", report)
+	}
+
+	for _, h := range slices.Backward(s.hosts) {
+		s.run(h, guideBlock(t, repairHeading, "restart billet-server"))
+		s.wantConnected(renewed, late)
+	}
 	s.wantConnectedToEach(renewed, idle, late)
+	s.wantCutOff(unmended)
 }
 
 // The reader takes the target from the side that is still whole. This test needs no billet binary.
