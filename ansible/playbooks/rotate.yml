@@ -78,6 +78,6 @@
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
           - "Then follow the nodes' renewals:"
-          - "    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true
+          - "    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true ANSIBLE_DISPLAY_OK_HOSTS=true
             ansible-playbook -i INVENTORY -e @authority.json billetdev.authority.retire --check"
       when: inventory_hostname == _plan.active

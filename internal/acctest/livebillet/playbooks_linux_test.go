@@ -70,6 +70,8 @@ func (s *site) useAnsible(nodes ...*Node) {
 	s.env = append(s.env, "HOME="+runner.Home, "LC_ALL=C.UTF-8", "CHECKPOINT_DISABLE=1",
 		"PATH="+filepath.Dir(playbook)+":"+os.Getenv("PATH"),
 		"ANSIBLE_REMOTE_TEMP="+runner.Home, "ANSIBLE_PIPELINING=true")
+	// The guides' commands must show their reports under this common setting.
+	s.run(host{}, "echo 'display_ok_hosts = false' >>~/.ansible.cfg")
 
 	d, inventory := s.deployment, &strings.Builder{}
 	fmt.Fprintf(inventory, `all:

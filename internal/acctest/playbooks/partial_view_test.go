@@ -87,3 +87,17 @@ func TestPartialView_EveryPrintedRetireCommandRequiresTheWholeInventory(t *testi
 		harness.Wants(t, command, "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true")
 	}
 }
+
+func TestPrintedCommands_OverrideDisplayOKHosts(t *testing.T) {
+	t.Parallel()
+	withLineBefore := regexp.MustCompile(`.*\n.*ansible-playbook .*authority\.(status|rotate|retire)`)
+	for _, path := range []string{"docs/guides/ca-repair.md", "docs/guides/ca-rotation.md", "ansible/playbooks/rotate.yml"} {
+		commands := withLineBefore.FindAllString(manual.Read(t, path).Text, -1)
+		if len(commands) == 0 {
+			t.Errorf("%s prints no command", path)
+		}
+		for _, command := range commands {
+			harness.Wants(t, command, "ANSIBLE_DISPLAY_OK_HOSTS=true")
+		}
+	}
+}
