@@ -96,7 +96,11 @@ func TestAccControllersGuide_SetsUpAndRotatesWithStateDir(t *testing.T) {
 
 	a.runWithBillet(rotation.CodeWith("ca retire"), cloud.Retire)
 	cloud.Proxy.Forget()
-	b.run(harness.Refused, check) // B has not retired yet
+	harness.Wants(t, b.run(harness.Refused, check), rotation.Find(`B's plan refuses with "(.+?)"`))
+	bundle := a.run(0, `terraform state pull | grep '"trust_bundle_pem":'`)
+	if count := strings.Count(bundle, "BEGIN CERTIFICATE"); count != 1 {
+		t.Errorf("before the restart, A's bundle has %d certificates, and the guide says that it has only one", count)
+	}
 	b.runWithBillet(rotation.CodeWith("ca retire"), cloud.Retire)
 	cloud.WroteNothing(cloud.Secret())
 	if got := agreed(); got != rotated {
