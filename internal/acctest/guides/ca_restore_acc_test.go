@@ -1,6 +1,7 @@
 package guides_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -64,9 +65,13 @@ func (k keySearch) storeFlags() string {
 // block returns the block that contains text.
 func (k keySearch) block(t *testing.T, text, version string) string {
 	t.Helper()
+	return k.fill(manual.Guide(t, "ca-repair").Section("Find a missing key").CodeWith(text), version)
+}
+
+func (k keySearch) fill(block, version string) string {
 	return strings.NewReplacer("--store secrets_manager=NAME --region REGION", k.storeFlags(), "NAME", k.name,
 		"REGION", harness.TestRegion, "VERSION", version, "DEPLOYMENT_ID", k.id, "CURRENT", k.current, "PREVIOUS", k.previous,
-	).Replace(manual.Guide(t, "ca-repair").Section("Find a missing key").CodeWith(text))
+	).Replace(block)
 }
 
 // pipeline returns the function restore_from and a command that ends with that function. Further flags
@@ -148,6 +153,49 @@ func TestAccRepairGuide_FindsAMissingKey(t *testing.T) {
 			restored := withConsent(t, m.paste, search.fromVersion(t, test.service, versions[0]))
 			harness.WantsNot(t, listed+restored, "LS0tLS1") // a PEM block in a document
 			m.wantOverlap(search)
+		})
+	}
+}
+
+func TestAccRepairGuide_RestoresAStoreWithoutAController(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "aws")
+	for kind, test := range map[string]struct{ shell, service string }{
+		harness.InSecretsManager: {"sh", "aws secretsmanager"}, harness.InParameterStore: {"bash", "aws ssm"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			c, temporary, stranger := harness.NewCloud(t), t.TempDir(), t.TempDir()
+			place, search := c.Secret(), keySearch{store: kind + "=" + c.Name, name: c.Name, id: wirecerttest.Deployment, previous: "none"}
+			if kind == harness.InParameterStore {
+				place, search.store, search.name = c.Parameter(), kind+"="+c.Prefix, c.Prefix+parameterstore.Leaf
+			}
+			s := harness.NewSession(t, c.Provider("")+fmt.Sprintf(`
+resource "billet_wire_authority" "test" {
+  deployment = %q
+  store      = %s
+}`, search.id, place.Object))
+			s.Apply(0)
+			search.current = c.PublishedFingerprint(place)
+			version := "1"
+			if kind == harness.InSecretsManager {
+				version = c.At("AWSCURRENT")
+			}
+			c.Mint(stranger, wirecerttest.Options{})
+			c.PublishTo(place, stranger)
+			arrival := printed.Parse(s.Plan(harness.Refused)).Section(t)
+			page := manual.Guide(t, "ca-repair").At(arrival.Find(`no controller exists, \[.+?\]\(#(.+?)\)`))
+
+			m := newBackupMachine(t, c, recipient{}, t.TempDir())
+			m.shell = test.shell
+			m.variables = append(m.variables, "TMPDIR="+temporary, wirecert.HostRootVariable+"="+t.TempDir())
+			m.paste(0, `mkdir -p CHECKOUT/.cache/bin && ln -s "$BINARY" CHECKOUT/.cache/bin/terraform-provider-billet`)
+			_, pipeline, _ := strings.Cut(strings.TrimSpace(search.block(t, test.service, version)), "\n")
+			harness.Wants(t, withConsent(t, m.paste, search.fill(page.CodeWith("restore_from()"), "")+pipeline),
+				"Published: "+search.current)
+			if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
+				t.Errorf("the refusal and the restore left %v behind (%v)", left, err)
+			}
+			s.Plan(harness.Empty)
 		})
 	}
 }
