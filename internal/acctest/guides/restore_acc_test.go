@@ -8,6 +8,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
@@ -167,6 +168,42 @@ func TestAccRestoreGuide_GivesKeyToOneInstance(t *testing.T) {
 		string(w.SecretNamed("added").Data["keys"]) == harness.KeyLine("a") {
 		t.Error("the key did not go to the named instance alone")
 	}
+}
+
+func TestAccRestoreGuide_KeepsKeyFromAnInstanceWithAPendingRotation(t *testing.T) {
+	t.Parallel()
+	const heading = "If one cluster of several lost its key"
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	config := func(stagingGeneration int, line string) string {
+		return w.Config(fmt.Sprintf(`for_each = { prod = "antrea-memberlist-keys", staging = "staging" }
+  name = each.value
+  rotate_when_changed = { generation = each.key == "staging" ? %d : 1 }
+  %s`, stagingGeneration, line))
+	}
+	s := harness.NewSession(t, config(1, ""), harness.StartedByTerraform)
+	s.Apply(0)
+	stagingKey := string(w.SecretNamed("staging").Data["keys"])
+	w.Remove()
+	s.Write("keys.backup", harness.KeyLine("a"))
+	s.Configure(config(2, ""))
+	harness.Wants(t, s.Plan(harness.Refused), "what to set under for_each")
+
+	page := manual.Guide(t, "key-repair")
+	page.Section(restoreHeading).Find("Confirm only if .one Secret changes")
+	warning := "Warning: " + page.Section(heading).Find(`The warning "(.*?)"`)
+	s.Configure(config(2, guideBlock(t, "key-repair", restoreHeading, "terraform")))
+	harness.Wants(t, s.Plan(harness.Changes), "2 to change", warning)
+
+	s.Configure(config(2, guideBlock(t, "key-repair", heading, "terraform")))
+	harness.WantsNot(t, s.Plan(harness.Changes), warning)
+	apply := strings.ReplaceAll(guideRecipe(t, "key-repair", heading), "ADDRESS", harness.SecretAddress+`["prod"]`)
+	harness.Wants(t, runInSession(s, 0, apply), "1 to change")
+	if string(w.Secret().Data["keys"]) != harness.KeyLine("a") || string(w.SecretNamed("staging").Data["keys"]) != stagingKey {
+		t.Error("the apply did not restore the named instance alone")
+	}
+	s.Configure(config(2, ""))
+	harness.Wants(t, s.Plan(harness.Changes), "1 to change", "Key will be rotated")
 }
 
 func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {

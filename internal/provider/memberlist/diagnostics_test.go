@@ -240,7 +240,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 		movesAndDeletes.secretChanges(destination{read: &readResult{}}, a.target), moves.secretChanges(destination{}, a.target),
 		movesPinned.secretChanges(destination{read: &readResult{}}, a.target),
 		mayIgnorePin.secretChanges(destination{read: &readResult{}}, a.target),
-		rotationWarning(rotates.subject(), supply{known: true, fingerprints: []string{newKey}}),
+		rotationWarning(supplied.subject(), supply{known: true, fingerprints: []string{newKey}}),
 		restoredAfterDelete(a, keys.Result{Observation: both}),
 		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
 	},

@@ -37,6 +37,9 @@ const (
 	supplyBackup = `keys_wo = [file("` + backupFile + `")]`
 	planAgain    = "terraform plan"
 	forget       = "terraform state rm 'ADDRESS'"
+	// stepsWithForEach introduces the link of each message that prints a keys_wo line. Under
+	// for_each, that line would give the key to every instance that the apply creates or rotates.
+	stepsWithForEach = "Steps, and what to set under for_each"
 	// Under for_each, removing the block would destroy every other instance.
 	removeInstance = "remove only this instance from the configuration, and run:"
 )
@@ -78,7 +81,7 @@ func (f facts) message() diag.Diagnostic {
 				"this instance only:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
-			More: "To finish a destroy, add -refresh=false. Steps", Section: restoreSection})
+			More: "To finish a destroy, add -refresh=false. " + stepsWithForEach, Section: restoreSection})
 	case otherClusterIsEmpty:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and this run reaches a different API server than the last " +
@@ -86,8 +89,8 @@ func (f facts) message() diag.Diagnostic {
 			First: option{Text: "Only if this is the same cluster at a different address, leave the " +
 				"agents and antrea-controller running, decrypt your newest backup, and set, for this " +
 				"instance only:", Line: supplyBackup},
-			Second:  option{Text: "Only if the cluster was rebuilt, remove any pin and set:", Line: giveUp},
-			Section: restoreSection})
+			Second: option{Text: "Only if the cluster was rebuilt, remove any pin and set:", Line: giveUp},
+			More:   stepsWithForEach, Section: restoreSection})
 	case secretEmptied:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. " + written + checkCluster,
@@ -96,7 +99,7 @@ func (f facts) message() diag.Diagnostic {
 				"this instance only:", Line: supplyBackup},
 			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove any pin " +
 				"and set:", Line: giveUp},
-			Section: restoreSection})
+			More: stepsWithForEach, Section: restoreSection})
 	case backupLacksLostKey:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and keys_wo does not contain the lost key. " + written +
@@ -119,8 +122,8 @@ func (f facts) message() diag.Diagnostic {
 			Finding: secret + " holds no key, and the pin refuses a new key. " + written + checkCluster,
 			First: option{Text: "If this cluster's agents use the pinned key, decrypt its backup and " +
 				"set, for this instance only:", Line: supplyBackup},
-			Second:  option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove the pin."},
-			Section: restoreSection})
+			Second: option{Text: "Only if no agent uses the key, as in a rebuilt cluster, remove the pin."},
+			More:   stepsWithForEach, Section: restoreSection})
 	case pinNewerThanState:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key. The pin and the state differ. " + written + checkCluster,
@@ -144,14 +147,14 @@ func (f facts) message() diag.Diagnostic {
 				"where agents run:", Line: "kubectl get pods --all-namespaces -l component=antrea-agent"},
 			Second: option{Text: "Only if this Secret held the pinned key, decrypt its backup and " +
 				"set, for this instance only:", Line: supplyBackup},
-			More: "For a new cluster, remove the pin. Steps", Section: restoreSection})
+			More: "For a new cluster, remove the pin. " + stepsWithForEach, Section: restoreSection})
 	case otherSecretIsEmpty:
 		return f.refuseKey(advice.Message{
 			Finding: secret + " holds no key, and the state describes a different Secret. " + written,
 			First:   option{Text: "Correct the namespace, the name, the workspace or the variables."},
 			Second: option{Text: "Only if you mean to move the pinned key here, decrypt its backup and " +
 				"set, for this instance only:", Line: supplyBackup},
-			Section: otherPlaceSection})
+			More: stepsWithForEach, Section: otherPlaceSection})
 	case importIsEmpty:
 		return f.refuse("No key to import", "", advice.Message{
 			Finding: secret + " holds no key. " + written,

@@ -35,6 +35,16 @@ func keyChangeRisk(a subject, key string) string {
 	return partitionRisk + howToCheckAgents
 }
 
+// withKeySource adds to a rotation's summary that the new key comes from keys_wo. Under for_each,
+// keys_wo may be meant for a different instance, and Terraform prints only the first warning of
+// each summary in full.
+func withKeySource(a subject, summary string) string {
+	if a.suppliesKeys {
+		return summary + ", using the key from keys_wo"
+	}
+	return summary
+}
+
 // rotationWarning announces a rotation when the resulting primary key does not depend on any
 // unknown argument.
 func rotationWarning(a subject, offered supply) diag.Diagnostic {
@@ -46,7 +56,7 @@ func rotationWarning(a subject, offered supply) diag.Diagnostic {
 			a.triggerChange, len(offered.fingerprints), a.inCluster(), primary,
 			secondaryRemoval(a, offered))
 	}
-	return warningAt(rotateAttribute, "Key will be rotated",
+	return warningAt(rotateAttribute, withKeySource(a, "Key will be rotated"),
 		"%s, so apply replaces %s\n\n%s", a.triggerChange, rotationEffect(a, offered),
 		offered.afterNewKey())
 }
@@ -65,7 +75,7 @@ func possibleRotation(a subject, unknown ...string) diag.Diagnostic {
 		supplied = "\n\nA rotation uses the value that keys_wo has during apply, which may differ from " +
 			"its value now. If that value has no new key, apply stops."
 	}
-	return warningAt(rotateAttribute, "Key may be rotated", "%s %s%s",
+	return warningAt(rotateAttribute, withKeySource(a, "Key may be rotated"), "%s %s%s",
 		reason, rotationEffect(a, supply{}), supplied)
 }
 
@@ -240,7 +250,7 @@ func spentPromotion(a subject, live keys.Observation) diag.Diagnostic {
 
 func secondaryKeysWarning(a subject, c change) diag.Diagnostic {
 	if c.action == keys.Append {
-		return warningAt(rotateAttribute, "Secondary key will be added",
+		return warningAt(rotateAttribute, withKeySource(a, "Secondary key will be added"),
 			"%s, so apply appends a new key to %s. The primary key stays %s. Agents use only the "+
 				"primary key, so they are not disrupted.", a.triggerChange, a.inCluster(), c.live.Primary())
 	}

@@ -294,6 +294,7 @@ func TestRefusals_PrintOnlyTheStepsThatTheFactsAllow(t *testing.T) {
 			"the script restores no key that a moved pin refuses")
 		require(!prints("keys_wo") && !prints(consentAttribute) || s.live == "", "only an empty place is filled")
 		require(!prints("keys_wo") || strings.Contains(detail, "for this instance only"), "a backup goes to one instance")
+		require(!prints("keys_wo") || strings.Contains(detail, "under for_each: https://"), "the link serves for_each")
 		require(!strings.Contains(detail, "-refresh=false") || s.missing, "a destroy hint needs a missing Secret")
 		if s.accepted != "" && !s.recreated && !s.missing {
 			require(!strings.Contains(detail, "the context"), "a matching UID confirms the cluster")

@@ -88,11 +88,15 @@ func (s supply) decide(live keys.Observation, input keys.Input) (keys.Action, er
 
 // badKeys has no attribute path, because Terraform would print the source line and its key.
 func badKeys(err error) diag.Diagnostic {
-	return report.Refusal("Invalid keys_wo", advice.Message{
+	message := advice.Message{
 		Finding: "keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes.",
 		Facts:   []advice.Fact{row("Problem", err.Error())},
 		First:   as[formError](err).form.remedy(),
-		Section: "key-repair.md#if-the-keys-are-invalid"})
+		Section: "key-repair.md#if-the-keys-are-invalid"}
+	if message.First.Line != "" {
+		message.More = stepsWithForEach
+	}
+	return report.Refusal("Invalid keys_wo", message)
 }
 
 // supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.

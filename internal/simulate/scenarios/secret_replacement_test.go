@@ -81,12 +81,41 @@ func TestSecret_WarningsOfWritesNameTheCluster(t *testing.T) {
 			"keys_wo": suppliedKeys(letter), "keep_previous_key": keep, "promote_key": promote})
 	}
 	apply("Check the target cluster", "1", "a", true, nil)
-	apply("Secondary key will be added", "2", "b", true, harness.Fingerprint("a"))
+	apply("Secondary key will be added, using the key from keys_wo", "2", "b", true, harness.Fingerprint("a"))
 	apply("Key will be promoted", "2", "b", true, harness.Fingerprint("b"))
 	apply("Secondary keys will be removed", "2", "b", false, nil)
-	apply("Key will be rotated", "3", "c", false, nil)
+	apply("Key will be rotated, using the key from keys_wo", "3", "c", false, nil)
 	step("Key may be rotated", terraform.Options{}, map[string]any{"rotate_when_changed": terraform.Unknown{Value: triggerAt("4")}})
 	step("Secret will be deleted", terraform.Options{Destroy: true}, map[string]any{"rotate_when_changed": triggerAt("4")})
+}
+
+func TestSecret_SummaryOfRotationSaysWhetherKeysWOSuppliesTheKey(t *testing.T) {
+	t.Parallel()
+	const fromKeysWO = ", using the key from keys_wo"
+	backup, changed := suppliedKeys("b"), triggerAt("2")
+	for name, test := range map[string]struct {
+		keys, trigger, promote any
+		summary                string
+	}{
+		"generated":                  {nil, changed, nil, "Key will be rotated"},
+		"generated, unknown trigger": {nil, terraform.Unknown{Value: changed}, nil, "Key may be rotated"},
+		"generated, staged":          {nil, changed, harness.Fingerprint("a"), "Secondary key will be added"},
+		"supplied":                   {backup, changed, nil, "Key will be rotated" + fromKeysWO},
+		"supplied, unknown trigger":  {backup, terraform.Unknown{Value: changed}, nil, "Key may be rotated" + fromKeysWO},
+		"supplied, staged":           {backup, changed, harness.Fingerprint("a"), "Secondary key will be added" + fromKeysWO},
+		"unknown keys_wo":            {terraform.Unknown{Value: backup}, changed, nil, "Key may be rotated" + fromKeysWO},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env, path := newEnvironment(t, ""), kubeconfigOfOther(t)
+			state, _ := env.mustApply(env.secretViaKubeconfig(path,
+				map[string]any{"keys_wo": suppliedKeys("a"), "rotate_when_changed": triggerAt("1")}), terraform.State{})
+			_, diags := env.core.Plan(t.Context(), env.secretViaKubeconfig(path, map[string]any{"keys_wo": test.keys,
+				"rotate_when_changed": test.trigger, "keep_previous_key": true, "promote_key": test.promote}), state, terraform.Options{})
+			if len(diags) != 1 || diags[0].Summary != test.summary {
+				t.Errorf("want only the warning %q, got: %s", test.summary, diags)
+			}
+		})
+	}
 }
 
 // A delete has only the connection in state. If the refresh found that connection broken, the delete
