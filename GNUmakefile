@@ -1,6 +1,7 @@
 # Everything that is built or fetched goes under .cache/. No target rewrites a go.mod.
+# macOS has GNU make 3.81, which ignores .SHELLFLAGS. Each recipe therefore joins its commands with &&,
+# and sets pipefail before a pipe.
 SHELL := bash
-.SHELLFLAGS := -o pipefail -ec
 VERSION ?= 0.1.0
 # Without this variable, go test skips every test that starts a program. make test fails instead.
 export TF_ACC := 1
@@ -39,7 +40,7 @@ TEST = $(GO_TEST) -count 1 -timeout 45m -parallel 6
 is_raced = $$0 ~ "$(RACED)"
 is_suite = $$0 ~ "$(SUITES)"
 # $(call test-packages,CONDITION,FLAGS,LOG) tests the packages that meet the condition, if any.
-test-packages = $(WITH_CLI) chosen=$$(go list ./... | awk '$(1)') && \
+test-packages = set -o pipefail && $(WITH_CLI) chosen=$$(go list ./... | awk '$(1)') && \
 	{ [ -z "$$chosen" ] || $(TEST) -p 3 $(2) $$chosen | tee .cache/test-$(3).log; }
 # $(call test-once,CONDITION,LOG) is test-packages, with the race detector only for an explicit RACED.
 test-once = $(if $(EXPLICIT_RACED),$(call test-packages,$(1) && !($(is_raced)),,$(2)) && \
@@ -84,7 +85,7 @@ quick: ## the tests that need only Go
 # go test hides skips, so programs.Missing logs them, and the summary follows even a failure.
 test test-all: export BILLET_TEST_SKIP_LOG := $(CURDIR)/.cache/skipped.log
 with-skip-summary = mkdir -p .cache && rm -f .cache/test-*.log && : >"$$BILLET_TEST_SKIP_LOG" && \
-	trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG"' EXIT && $(MAKE) --no-print-directory
+	trap 'awk -f tools/skipped.awk "$$BILLET_TEST_SKIP_LOG" || exit 1' EXIT && $(MAKE) --no-print-directory
 
 test: ## the provider and the host commands: unit tests, simulation and acceptance tests
 	@$(with-skip-summary) test-product
@@ -97,8 +98,8 @@ test-steps: build-for-checks lint-python lint-go lint-ansible
 	$(MAKE) --no-print-directory test-product
 	@$(call provide-optional,terraform-provider-helm ansible-core)
 	$(MAKE) --no-print-directory -j --keep-going test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
-	@echo "These took longest:" && \
-		sed -n 's/^ok *\t\([^\t]*\)\t\([0-9.]*\)s.*/\2 s \1/p' .cache/test-*.log | sort -rn | sed -n 1,5p
+	@set -o pipefail && echo "These took longest:" && \
+		awk '/^ok / && sub(/s$$/, "", $$3) { print $$3, "s", $$2 }' .cache/test-*.log | sort -rn | sed -n 1,5p
 	@echo "These targets run separately: test-compat, test-billet, test-playbook-failures, testacc-aws, simulate."
 
 test-product: build-for-checks
@@ -205,5 +206,5 @@ bench: build-for-checks ## CPU, memory and requests beside hashicorp/kubernetes;
 	go build -o $(BIN)/bench ./internal/acctest/bench
 	@$(WITH_CLI) $(BIN)/bench $(BENCH)
 
-release-snapshot: ## the files of a release, unsigned, in dist/; SNAPSHOT_VERSION=0.1.0 sets a version that the modules accept
+release-snapshot: ## the files of a release, unsigned, in dist/; SNAPSHOT_VERSION=0.1.1 sets a version that the modules accept
 	tools/goreleaser/release.sh --snapshot
