@@ -62,6 +62,9 @@ func (c *Cluster) start(assets string) error {
 			"--advertise-client-urls="+etcd, "--listen-peer-urls="+peers),
 		exec.Command(filepath.Join(assets, "kube-apiserver"), "--etcd-servers="+etcd,
 			"--bind-address=127.0.0.1", "--secure-port="+ports[2], "--service-cluster-ip-range=10.0.0.0/24",
+			// The default address comes from the default route, which an offline machine lacks. An endpoint
+			// cannot be on loopback, so the service kubernetes gets no endpoints.
+			"--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
 			"--tls-cert-file="+path(serverCertificate), "--tls-private-key-file="+path(serverKey),
 			"--client-ca-file="+path(caCertificate), "--authorization-mode=RBAC", "--allow-privileged",
 			"--service-account-issuer="+host, "--service-account-key-file="+path(serverKey),
