@@ -3,8 +3,6 @@ package acctest
 import (
 	"archive/zip"
 	"bytes"
-	"encoding/base64"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -14,32 +12,15 @@ import (
 	"strings"
 )
 
-// encodings returns the forms in which a key could appear in a file: raw, hexadecimal and base64,
-// and each of these with one or two more layers of base64, at any offset. Two layers are needed
-// because private state holds base64 values in a document that is itself base64.
-func encodings(key []byte) [][]byte {
-	last := [][]byte{key, []byte(hex.EncodeToString(key)),
-		bytes.TrimRight([]byte(base64.StdEncoding.EncodeToString(key)), "=")}
-	all := append([][]byte(nil), last...)
-	for range 2 {
-		var next [][]byte
-		for _, text := range last {
-			for offset := range 3 {
-				// The first and last characters depend on the neighbouring bytes, so they are
-				// dropped.
-				shifted := append(make([]byte, offset), text...)
-				encoded := base64.StdEncoding.EncodeToString(shifted)
-				next = append(next, []byte(encoded[4:len(encoded)-4]))
-			}
-		}
-		all, last = append(all, next...), next
-	}
-	return all
-}
+var errKeyMaterial = errors.New("there is key material")
 
-// Leaks returns an error if a file under the directory contains one of the keys. It unpacks plan
-// files, and returns the number of files read.
-func Leaks(directory string, keys [][]byte) (files int, err error) {
+// Leaks returns an error if a file under the directory contains a whole secret, or twelve consecutive
+// bytes of a gossip key or a private scalar. It unpacks plan files, and returns the number of files read.
+func Leaks(directory string, secrets [][]byte) (files int, err error) {
+	patterns, err := leakPatterns(secrets)
+	if err != nil {
+		return 0, err
+	}
 	err = filepath.WalkDir(directory, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
@@ -49,15 +30,15 @@ func Leaks(directory string, keys [][]byte) (files int, err error) {
 		if err != nil {
 			return err
 		}
-		if err := search(path, content, keys); err != nil || !strings.HasSuffix(path, ".tfplan") {
+		if err := search(path, content, patterns); err != nil || !strings.HasSuffix(path, ".tfplan") {
 			return err
 		}
-		return searchArchive(path, content, keys)
+		return searchArchive(path, content, patterns)
 	})
 	return files, err
 }
 
-func searchArchive(path string, content []byte, keys [][]byte) error {
+func searchArchive(path string, content []byte, patterns *patternSet) error {
 	archive, err := zip.NewReader(bytes.NewReader(content), int64(len(content)))
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
@@ -71,20 +52,16 @@ func searchArchive(path string, content []byte, keys [][]byte) error {
 		if err := errors.Join(err, reader.Close()); err != nil {
 			return err
 		}
-		if err := search(path+"/"+member.Name, text, keys); err != nil {
+		if err := search(path+"/"+member.Name, text, patterns); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func search(path string, content []byte, keys [][]byte) error {
-	for _, key := range keys {
-		for _, encoding := range encodings(key) {
-			if bytes.Contains(content, encoding) {
-				return fmt.Errorf("there is key material in %s", path)
-			}
-		}
+func search(path string, content []byte, patterns *patternSet) error {
+	if patterns.foundIn(content) {
+		return fmt.Errorf("%w in %s", errKeyMaterial, path)
 	}
 	return nil
 }

@@ -64,7 +64,7 @@ func (s *Session) Attributes(address string) map[string]any {
 	return resources[address]
 }
 
-// LeaksNothing fails if a secret appears in Terraform's files or output.
+// LeaksNothing fails if a secret, or a piece of a key, appears in Terraform's files or output.
 func (s *Session) LeaksNothing(secrets ...[]byte) {
 	s.T.Helper()
 	files, err := acctest.Leaks(s.terraform.Directory, secrets)
