@@ -10,7 +10,7 @@ jobs:
     uses: ./.github/workflows/test.yml
   release:
     needs: test
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
       contents: write

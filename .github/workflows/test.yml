@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         terraform: [1.11.4, 1.15.5]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
       - &checkout
@@ -35,7 +35,7 @@ jobs:
       - run: make test-all
   # The job above skips the tests that need root or a namespace. Here a missing prerequisite fails.
   no-skips:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 150
     steps:
       - *checkout
@@ -46,7 +46,7 @@ jobs:
       - run: chmod o+x "$HOME"
       - run: sudo apt-get update && sudo apt-get install -y bindfs zsh
       - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
-  # Only the weekly run uses unpinned versions, so that their release cannot block a change.
+  # Only the weekly run uses unpinned programs and the latest Ubuntu, so that their release cannot block a change.
   latest:
     if: github.event_name == 'schedule'
     strategy:
@@ -81,8 +81,17 @@ jobs:
           micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge python pip
           "$prefix/bin/python" -m pip install ansible-core
           PATH="$prefix/bin:$PATH" make test-playbooks
+  # macOS has GNU make 3.81 and Bash 3.2.
+  quick-macos:
+    if: github.event_name == 'schedule'
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - *checkout
+      - *go
+      - run: make quick
   lint:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - *checkout
@@ -90,7 +99,7 @@ jobs:
       - *micromamba
       - run: make lint
   compat:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
       # A test of the modules upgrades from an earlier commit.
@@ -101,7 +110,7 @@ jobs:
       - *ansible
       - run: make test-compat
   tofu:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
       - *checkout
@@ -111,7 +120,7 @@ jobs:
       - run: make test-cli CLI=opentofu
   # Runs all packages under the race detector, with new and longer random sequences of operations.
   race:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
       - *checkout
@@ -121,7 +130,7 @@ jobs:
       - run: RAPID_SEED=0 RAPID_CHECKS=100 make test-all RACED=internal
   # The simulation must find each fault that is planted in a copy of the provider.
   planted-faults:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
       - *checkout
@@ -148,7 +157,7 @@ jobs:
   # Checks the provider and Go's standard library against today's vulnerability database. make lint
   # uses only the pinned version of the database.
   vulnerabilities:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - *checkout
