@@ -9,7 +9,7 @@ import (
 
 // Antrea may run in any namespace, and a reader who arrives by a link sees no note at the page's top.
 func TestKeyGuides_StepNamesTheNamespaceThatItsCommandAssumes(t *testing.T) {
-	for _, guide := range []string{"backup", "key-repair", "key-rotation"} {
+	for _, guide := range []string{"backup", "key-repair", "key-rotation", "permissions", "teardown"} {
 		pieces := strings.Split(manual.Guide(t, guide).Text, "\n\n```shell\n")
 		checked := 0
 		for i, piece := range pieces[1:] {
