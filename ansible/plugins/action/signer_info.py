@@ -44,7 +44,7 @@ class ActionModule(node_info.NodeAction):
             **progress.as_result(),
             "signers": sorted(set(used.values())),
             "files": [
-                {"path": files.path, "cert": files.cert, "ca": files.ca}
+                {"path": files.path, "cert": files.cert, "ca": files.loadable_ca}
                 for files in dict.fromkeys(parsed)
                 if files.path in progress.read
             ],

@@ -13,7 +13,7 @@ import ssl
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.certificates import read_certificates
+from ..module_utils.certificates import read_certificates, read_loadable_certificates
 from ..module_utils.errors import Result, run_module
 from ..module_utils.process_view import locate
 
@@ -22,7 +22,11 @@ def read(module: AnsibleModule) -> Result:
     root = module.params["root"]
     cert, ca, key = (locate(root, module.params[name]) for name in ("cert", "ca", "key"))
     try:
-        found = {"cert": "\n".join(read_certificates(cert)), "ca": "\n".join(read_certificates(ca))}
+        found = {
+            "cert": "\n".join(read_certificates(cert)),
+            "ca": "\n".join(read_certificates(ca)),
+            "loadable_ca": "\n".join(read_loadable_certificates(ca)),
+        }
     except OSError as error:
         absent = isinstance(error, (FileNotFoundError, NotADirectoryError)) and not os.path.lexists(cert)
         return {"cert_path": cert, "error": f"{error.filename}: {error.strerror}", "absent": absent}

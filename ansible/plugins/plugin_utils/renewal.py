@@ -124,6 +124,8 @@ class NodeFiles:
     # The PEM texts.
     cert: str = ""
     ca: str = ""
+    # The certificates of ca that billet loads. A certificate that billet skips still identifies the signer.
+    loadable_ca: str = ""
     # Why the key is not the certificate's key.
     key_error: str = ""
     # Why cert or ca could not be read, and whether the certificate does not exist.
@@ -132,7 +134,7 @@ class NodeFiles:
 
     @classmethod
     def from_result(cls, result: Result) -> NodeFiles:
-        fields = ("cert", "ca", "key_error", "error", "absent")
+        fields = ("cert", "ca", "loadable_ca", "key_error", "error", "absent")
         return cls(result["cert_path"], **{field: result[field] for field in fields if field in result})
 
 

@@ -423,4 +423,5 @@ def test_the_inventory_says_which_hosts_it_lists_as_nodes(group, billet_config, 
 def test_no_key_leaves_the_host():
     Path("both.pem").write_text(key_pem(NEW.key) + NEW.pem)
     result = certificate_info.read(Module(dict.fromkeys(("cert", "ca", "key"), "both.pem") | {"root": ""}))
-    assert result == {"cert_path": "both.pem", "cert": NEW.pem.strip(), "ca": NEW.pem.strip(), "key_error": ""}
+    pem = NEW.pem.strip()
+    assert result == {"cert_path": "both.pem", "cert": pem, "ca": pem, "loadable_ca": pem, "key_error": ""}

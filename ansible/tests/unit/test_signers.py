@@ -75,6 +75,12 @@ def test_the_signer_is_found_by_the_signature_and_the_bytes_of_the_name(certific
     assert read_nodes("h", result) == shown
 
 
+def test_a_certificate_that_billet_skips_identifies_the_signer_but_is_not_trusted():
+    result = ask({PACKAGED: NODE, "own/node.crt": OLD.issue(), "own/ca.crt": NEW.pem + " " + OLD.pem})
+    assert (result["state"], result["signers"]) == (State.READY.value, [fingerprint(OLD)])
+    assert read_nodes("h", result)[0].bundle == parse_all(NEW.pem)
+
+
 OWN = {PACKAGED: NODE, "own/node.crt": NEW.issue()}
 # A stopped node's further files, and what the answer must say about them.
 STALE = {

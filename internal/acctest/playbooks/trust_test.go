@@ -24,8 +24,15 @@ import (
 )
 
 // reportPlaybook is the last play of status. The inventory holds the hosts' answers, because asking
-// hundreds of hosts would take minutes.
+// hundreds of hosts would take minutes. Only an edited bundle is read from its file.
 const reportPlaybook = `
+- hosts: edited-*
+  connection: local
+  gather_facts: false
+  vars: {ansible_python_interpreter: "{{ ansible_playbook_python }}", ansible_pipelining: true}
+  tasks:
+    - billetdev.authority.certificate_info: {cert: /dev/null, ca: "{{ inventory_hostname }}.crt", key: "", root: ""}
+      register: found
 - hosts: localhost
   gather_facts: false
   tasks:
@@ -117,8 +124,24 @@ func certificatesOfOneKey(t *testing.T, name string) map[string]wirecerttest.Pai
 	return map[string]wirecerttest.Pair{name: original, name + "Reissued": reissued, name + "Renamed": renamed}
 }
 
-// everyPeer returns a controller for each stage, and a node for each signer and each bundle of up to two
-// certificates.
+// editedBundles returns two certificates as an editor, a template or cat may leave them.
+func editedBundles(first, second string) map[string]string {
+	return map[string]string{
+		"crlf":             strings.ReplaceAll(first+second, "\n", "\r\n"),
+		"cr":               strings.ReplaceAll(first+second, "\n", "\r"),
+		"trailing-blanks":  strings.ReplaceAll(first+second, "\n", " \t\n"),
+		"comments":         "\ufeff# first\n" + first + "\nsubject: second\n" + second + "end",
+		"no-final-newline": first + strings.TrimSpace(second),
+		"joined":           strings.TrimSpace(first) + second,
+		"indented":         first + "  " + strings.ReplaceAll(second, "\n", "\n  "),
+		"indented-end":     first + strings.ReplaceAll(second, "-----END", "  -----END"),
+		"folded":           first + strings.ReplaceAll(second, "\n", " "),
+		"byte-order-mark":  "\ufeff" + second + first,
+	}
+}
+
+// everyPeer returns a controller for each stage, a node for each signer and each bundle of up to two
+// certificates, and a node for each edited bundle.
 func everyPeer(t *testing.T) (controllers, nodes map[string]peer) {
 	t.Helper()
 	olds, news := certificatesOfOneKey(t, "old"), certificatesOfOneKey(t, "new")
@@ -141,6 +164,9 @@ func everyPeer(t *testing.T) (controllers, nodes map[string]peer) {
 			}
 		}
 	}
+	for name, bundle := range editedBundles(string(all["new"].CertificatePEM), string(all["old"].CertificatePEM)) {
+		nodes["edited-"+name] = peer{leaf: newPeer(t, all["new"]).leaf, bundle: []string{bundle}}
+	}
 	return controllers, nodes
 }
 
@@ -154,8 +180,13 @@ func reportOn(t *testing.T, runner *ansible.Runner, controllers, nodes map[strin
 	}
 	answers = append(answers, "nodes:\n  hosts:\n"...)
 	for name, n := range nodes {
+		bundle := strings.Join(n.bundle, "")
+		if strings.HasPrefix(name, "edited-") {
+			must(t, os.WriteFile(filepath.Join(runner.Home, name+".crt"), []byte(bundle), 0o644))
+			bundle = "{{ found.loadable_ca }}"
+		}
 		answers = fmt.Appendf(answers, "    %s: {_node: {state: ready, detail: '', read: [], names: [], running: true, "+
-			"signers: [], files: [{path: node.crt, cert: %q, ca: %q}]}}\n", name, n.leaf.CertificatePEM, strings.Join(n.bundle, ""))
+			"signers: [], files: [{path: node.crt, cert: %q, ca: %q}]}}\n", name, n.leaf.CertificatePEM, bundle)
 	}
 	must(t, os.WriteFile(filepath.Join(runner.Home, "answers.yml"), answers, 0o644))
 	must(t, os.WriteFile(filepath.Join(runner.Home, "report.yml"), []byte(reportPlaybook), 0o644))
@@ -191,8 +222,8 @@ func TestStatus_NamesExactlyTheNodesThatTLSRejects(t *testing.T) {
 			if cause == "" {
 				continue
 			}
-			// The guide appends the controller's certificates wherever the report blames ca.crt.
-			client.bundle = slices.Concat(client.bundle, server.bundle)
+			// The guide appends a newline and the controller's certificates wherever the report blames ca.crt.
+			client.bundle = slices.Concat(client.bundle, []string{"\n"}, server.bundle)
 			if err := client.connect(server); (err == nil) != strings.Contains(cause, "ca.crt") {
 				t.Fatalf("%s to %s: with a mended bundle TLS says %v, and the report said %q", n, c, err, cause)
 			}
