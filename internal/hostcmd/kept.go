@@ -43,9 +43,10 @@ func newKeptReport(kept wireshare.Kept) keptReport {
 }
 
 // keptLines returns the rows of the text output, or "" if no authority was dropped.
-func (k keptReport) keptLines(outcome wireshare.Outcome) string {
+func (r *report) keptLines() string {
+	k := r.keptReport
 	replaced, dropped := "Replaced: ", "Dropped:  "
-	if outcome == outcomeFailed {
+	if r.Outcome == outcomeFailed && !r.storeSettled {
 		replaced, dropped = "Possibly replaced:", "Possibly dropped:"
 	}
 	var b strings.Builder

@@ -84,6 +84,7 @@ func (c *invocation) explain(r *report, err error) {
 	}
 	if failed, ok := errors.AsType[*wireshare.HostStepError](err); ok {
 		r.Error += "\n\n" + hostStepText(failed)
+		r.storeSettled = true
 	}
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	switch {
@@ -147,9 +148,7 @@ func warningText(w wireshare.Warning, stateDir string) string {
 	case wireshare.WarnCopySkipped:
 		return "A copy was not searched: " + w.Other
 	case wireshare.WarnCertificateKept:
-		return "This host kept its own certificate of " + w.Fingerprint + ", and the store's certificate differs. " +
-			"Before you restart billet-server, run status, which offers a consent for each certificate: " +
-			situation.TwoCertificates.String()
+		return certificateKeptText(w)
 	case wireshare.WarnStateDirOfRoot:
 		return names + " belongs to root. If billet runs as the user billet, and only billet uses that " +
 			"directory, run:" + w.Command(stateDir)

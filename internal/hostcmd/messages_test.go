@@ -21,7 +21,9 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	var diags diag.Diagnostics
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
-		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent}, {Kind: wireshare.WarnCertificateKept},
+		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
+		{Kind: wireshare.WarnCertificateKept, Other: wireshare.PlaceStore},
+		{Kind: wireshare.WarnCertificateKept, Other: wireshare.PlaceBackup},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStateDirOfRoot, Names: []string{dir}},
 		{Kind: wireshare.WarnStateDirUnrelated, Names: []string{"/var/lib"}},
@@ -43,12 +45,15 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		_, err := parse([]string{publish, flag})
 		diags.AddError("(host command)", errorText(err))
 	}
-	for _, err := range []error{&wireshare.HostStepError{Err: wirecert.ErrReadBack},
-		&wireshare.HostStepError{Err: wirecert.ErrChangedSinceCheck, StoreWritten: true},
+	for _, err := range []*wireshare.HostStepError{{Err: wirecert.ErrReadBack},
+		{Err: wirecert.ErrChangedSinceCheck, StoreWritten: true},
 	} {
-		var r report
+		r := report{Outcome: outcomeFailed, Changed: true}
+		if err.StoreWritten {
+			r.keptReport = newKeptReport(wireshare.Kept{Version: "3", Dropped: wireshare.Dropped{Current: old}})
+		}
 		new(invocation).explain(&r, err)
-		diags.AddError("(host command)", r.Error)
+		diags.AddError("(host command)", r.Error+"\n\n"+r.effect()+"\n"+r.keptLines())
 	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
 	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,

@@ -46,6 +46,8 @@ type report struct {
 
 	// refused means that Error already names the store, and says whether anything was written.
 	refused bool
+	// storeSettled means that the failure came after the store's step, whose outcome Error states.
+	storeSettled bool
 	// steps is the section of the manual for any other failure, except a mistake in the command line.
 	steps advice.Section
 }
@@ -130,7 +132,10 @@ func (r *report) printProblems(w io.Writer) {
 
 // effect says whether a failed command wrote anything.
 func (r *report) effect() string {
-	if r.Changed {
+	switch {
+	case r.Changed && r.storeSettled:
+		return "Check this host with status before starting billet-server."
+	case r.Changed:
 		return "Something may have been written. Run status before starting billet-server."
 	}
 	return failure.NothingWritten
@@ -161,7 +166,7 @@ func (r *report) printText(w io.Writer) error {
 	for _, path := range r.MovedAside {
 		fmt.Fprintln(&b, "Moved aside:", path)
 	}
-	b.WriteString(r.keptLines(r.Outcome))
+	b.WriteString(r.keptLines())
 	if r.Message != "" {
 		fmt.Fprintf(&b, "\n%s\n", r.Message)
 	}

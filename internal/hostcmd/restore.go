@@ -10,6 +10,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
 // noPrevious is the value of --previous for a target outside an overlap.
@@ -76,10 +77,20 @@ type backupError struct{ error }
 // Error rewords the checks that a backup shares with the store's document. Those checks quote no content,
 // so the word can only be their own.
 func (e backupError) Error() string {
-	return "--from: " + strings.NewReplacer("the published ", "the ", "published ", "its ").Replace(e.error.Error())
+	asBackup := strings.NewReplacer("the published ", "the backup's ", "published ", "the backup's ")
+	return "--from: " + asBackup.Replace(e.error.Error())
 }
 
 func (e backupError) Unwrap() error { return e.error }
+
+func certificateKeptText(w wireshare.Warning) string {
+	next := "The store now has this host's certificate. If the nodes need the other certificate: "
+	if w.Other == wireshare.PlaceStore {
+		next = "Before you restart billet-server, run status, which offers a consent for each certificate: "
+	}
+	return "This host kept its own certificate of " + w.Fingerprint + ", and " + w.Other +
+		" has a different certificate. " + next + situation.TwoCertificates.String()
+}
 
 // hostStepText says what became of the store, after a failure on the host.
 func hostStepText(failed *wireshare.HostStepError) string {

@@ -175,7 +175,7 @@ func TestRestore_FillsALostStoreAndAnEmptyHostFromABackupFile(t *testing.T) {
 	r, dir, backup := newRotation(t, "file"), t.TempDir(), filepath.Join(t.TempDir(), "backup.json")
 	must(t, os.Rename(r.cloud.Store, backup))
 	refusal := r.text(1, dir, target(r.latest, r.old)...)
-	harness.Wants(t, refusal, "Missing: "+r.latest, "Missing: "+r.old, "This host: empty", "Published: empty", "Check --store")
+	harness.Wants(t, refusal, "Missing: "+r.latest, "Missing: "+r.old, "This host: empty", "Published: empty", "--state-dir, --store")
 	harness.Wants(t, printed.Parse(refusal).Section(t).Text, "--from")
 	harness.Wants(t, r.text(0, dir, "--help"), "An empty side needs no consent")
 	harness.Wants(t, r.run(changed, "restore", dir, target(r.latest, r.old, "--from", backup)...), `"store_created":true`, `"place":"the backup"`)
@@ -231,9 +231,9 @@ func TestRestore_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {
 		file("cut", whole[:len(whole)/2]): "it ends early",
 		file("encrypted", "age-encryption.org/v1\n\xff"):                                           "not decrypted",
 		file("other", strings.Replace(whole, wirecerttest.Deployment, strings.Repeat("f", 32), 1)): "wrong deployment",
-		file("no ID", strings.Replace(whole, wirecerttest.Deployment, "prod", 1)):                  "its deployment",
+		file("no ID", strings.Replace(whole, wirecerttest.Deployment, "prod", 1)):                  "the backup's deployment",
 		file("newer", strings.Replace(whole, `"ca.key"`, `"ca.crl"`, 1)):                           "unrecognized file",
-		file("garbled", strings.Replace(whole, `"ca.key":"LS0t`, `"ca.key":"AAAA`, 1)):             "its ca.key",
+		file("garbled", strings.Replace(whole, `"ca.key":"LS0t`, `"ca.key":"AAAA`, 1)):             "the backup's ca.key",
 	} {
 		output := r.text(1, dir, target(r.latest, r.old, flag)...)
 		harness.Wants(t, output, "--from:", says, "Nothing was written", "#find-a-missing-key")

@@ -109,6 +109,8 @@ type restorePlan struct {
 	origins           []Origin
 	warnings          []Warning
 	outcome           Outcome
+	// otherCertificates lists the origins whose certificate differs from the certificate that the host keeps.
+	otherCertificates []Origin
 	// installed is the target's current fingerprint, once the host's files have changed.
 	installed string
 }
@@ -216,8 +218,9 @@ func (t *transfer) restore(ctx context.Context, p *restorePlan) error {
 		p.outcome = OutcomeRestored
 	}
 	p.warnings = append(p.warnings, observationWarnings(p.Observation, Decision{Action: ActionHold}, t.now())...)
-	for _, reissue := range wirecert.FindReissues(p.Local.Info, p.Published.Info) {
-		p.warnings = append(p.warnings, Warning{Kind: WarnCertificateKept, Fingerprint: reissue.Fingerprint})
+	for _, unused := range p.otherCertificates {
+		p.warnings = append(p.warnings,
+			Warning{Kind: WarnCertificateKept, Fingerprint: unused.Fingerprint, Other: unused.Place})
 	}
 	if fills {
 		p.warnings = append(p.warnings, Warning{Kind: WarnStoreEmpty})

@@ -128,7 +128,7 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 			}
 		}
 	}
-	var origins []Origin
+	var origins, otherCertificates []Origin
 	var missing []string
 	var chosen, forHost, forStore [2]*wirecert.Authority
 	for role, fingerprint := range p.target.Fingerprints() {
@@ -144,6 +144,9 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 		}
 		chosen[role], origins = pairs[at], append(origins, found[at])
 		forHost[role] = p.host.WithOwnCertificate(pairs[at], now)
+		if forHost[role].Info().CertificateSHA256 != pairs[at].Info().CertificateSHA256 {
+			otherCertificates = append(otherCertificates, found[at])
+		}
 		forStore[role] = forHost[role]
 		if found[at].Place == PlaceStore {
 			forStore[role] = pairs[at]
@@ -157,7 +160,7 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 	if p.target.isSwapped(byRole(chosen), sources) {
 		return p.refusal(ErrSwapped)
 	}
-	p.origins = origins
+	p.origins, p.otherCertificates = origins, otherCertificates
 	if p.forStore, err = byRole(forStore).Join(p.Deployment); err != nil {
 		return err
 	}

@@ -164,19 +164,19 @@ func TestRestore_KeepsADamagedHostsValidCertificate(t *testing.T) {
 	}
 	keys["EXPIRED"] = newPair(t, wirecerttest.Options{Key: keys["OLD"].Key, NotAfter: time.Now().Add(-time.Minute)})
 	keys["FUTURE"] = newPair(t, wirecerttest.Options{Key: keys["OLD"].Key, NotBefore: time.Now().AddDate(0, 0, 1)})
-	for _, test := range []struct{ host, lost, store, wantHost, wantStore string }{
-		{"OLD", "authority-created", "OLD2", "OLD", "OLD2"},
-		{"OLD", "ca/ca.key", "OLD2", "OLD", "OLD2"},
-		{"OLD", "ca/ca.key", "OLD", "OLD", "OLD"},
-		{"OLD", "ca/ca.key", emptySide, "OLD", "OLD"},
-		{"OLD", "ca/ca.key", "NEW+OLD2", overlap, "NEW+OLD2"},
-		{"OLD", "ca/ca.crt", "OLD2", "OLD2", "OLD2"},
-		{overlap, "ca/ca-previous.key", "NEW2+OLD2", overlap, "NEW2+OLD2"},
-		{overlap, "ca/ca.crt", "NEW2+OLD2", "NEW2+OLD", "NEW2+OLD2"},
-		{overlap, "ca/ca.key", "OLD2", overlap, "NEW+OLD2"},
-		{overlap, "ca/ca-previous.key", "NEW2+OLD2", "OLD", "OLD2"},
-		{"EXPIRED", "ca/ca.key", "OLD", "OLD", "OLD"},
-		{"FUTURE", "ca/ca.key", "OLD", "OLD", "OLD"},
+	for _, test := range []struct{ host, lost, store, wantHost, wantStore, warnsOf string }{
+		{"OLD", "authority-created", "OLD2", "OLD", "OLD2", "the store"},
+		{"OLD", "ca/ca.key", "OLD2", "OLD", "OLD2", "the store"},
+		{"OLD", "ca/ca.key", "OLD", "OLD", "OLD", ""},
+		{"OLD", "ca/ca.key", emptySide, "OLD", "OLD", "the backup"},
+		{"OLD", "ca/ca.key", "NEW+OLD2", overlap, "NEW+OLD2", "the store"},
+		{"OLD", "ca/ca.crt", "OLD2", "OLD2", "OLD2", ""},
+		{overlap, "ca/ca-previous.key", "NEW2+OLD2", overlap, "NEW2+OLD2", "the store, the store"},
+		{overlap, "ca/ca.crt", "NEW2+OLD2", "NEW2+OLD", "NEW2+OLD2", "the store"},
+		{overlap, "ca/ca.key", "OLD2", overlap, "NEW+OLD2", "the backup, the store"},
+		{overlap, "ca/ca-previous.key", "NEW2+OLD2", "OLD", "OLD2", "the store"},
+		{"EXPIRED", "ca/ca.key", "OLD", "OLD", "OLD", ""},
+		{"FUTURE", "ca/ca.key", "OLD", "OLD", "OLD", ""},
 	} {
 		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
 			o := newOutage(t, keys, test.host, test.store, test.wantHost)
@@ -193,9 +193,13 @@ func TestRestore_KeepsADamagedHostsValidCertificate(t *testing.T) {
 			if found.Published.Info != keys.authority(t, test.wantStore).Info() {
 				t.Error("the store has different certificates")
 			}
-			if slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool {
-				return w.Kind == wireshare.WarnCertificateKept
-			}) != (test.wantHost != test.wantStore) {
+			var places []string
+			for _, w := range result.Decision.Warnings {
+				if w.Kind == wireshare.WarnCertificateKept {
+					places = append(places, w.Other)
+				}
+			}
+			if strings.Join(places, ", ") != test.warnsOf {
 				t.Errorf("the warnings are %v", result.Decision.Warnings)
 			}
 		})

@@ -74,7 +74,7 @@ func TestPublish_WarnsOnceOfRootOwnedStateDirectory(t *testing.T) {
 	}
 }
 
-func TestRootOwnerWarning_DoubtsADirectoryWithOtherFilesAndNoDeploymentID(t *testing.T) {
+func TestStateDirWarning_DoubtsADirectoryWithOtherFilesAndNoDeploymentID(t *testing.T) {
 	for entries, want := range map[string]wireshare.WarningKind{
 		"":                        wireshare.WarnStateDirOfRoot,
 		"deployment-id billet.db": wireshare.WarnStateDirOfRoot,
@@ -88,22 +88,42 @@ func TestRootOwnerWarning_DoubtsADirectoryWithOtherFilesAndNoDeploymentID(t *tes
 		for name := range strings.FieldsSeq(entries) {
 			must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 		}
-		if got := wireshare.RootOwnerWarning(dir).Kind; got != want {
+		if got := wireshare.StateDirWarning(dir).Kind; got != want {
 			t.Errorf("with %q: got %s, want %s", entries, got, want)
 		}
 	}
 }
 
-func TestPublish_DoubtsTheDirectoryAfterAFailureThatLeftDeploymentID(t *testing.T) {
+func TestPublish_DoubtsADirectoryOnceItHasWrittenThere(t *testing.T) {
 	programs.RequireRoot(t)
-	dir := t.TempDir()
-	must(t, os.Mkdir(filepath.Join(dir, "dpkg"), 0o700))
-	ctx := safefile.WithStep(t.Context(), func(step string) error { return map[string]error{"put": os.ErrPermission}[step] })
-	result, err := wireshare.Publish(ctx, &memory{}, dir, deployment, wireshare.Plan{Settings: mintSettings()})
-	if !errors.Is(err, os.ErrPermission) || !slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool {
-		return w.Kind == wireshare.WarnStateDirUnrelated && w.Fingerprint == ""
-	}) {
-		t.Errorf("got %v with the warnings %v", err, result.Decision.Warnings)
+	const root, billet = 0, 64321
+	for _, test := range []struct {
+		owner             int
+		entry, failsAt    string
+		doubts, namesKeys bool
+	}{
+		{owner: root, entry: "dpkg", doubts: true, namesKeys: true},
+		{owner: root, entry: "dpkg", failsAt: "put", doubts: true},
+		{owner: root, entry: "dpkg", failsAt: "name deployment-id"},
+		{owner: root, entry: "billet.db", doubts: true, namesKeys: true},
+		{owner: billet, entry: "server", doubts: true, namesKeys: true},
+		{owner: billet, entry: "billet.db"},
+	} {
+		dir := t.TempDir()
+		must(t, errors.Join(os.Mkdir(filepath.Join(dir, test.entry), 0o700), os.Chown(dir, test.owner, test.owner)))
+		ctx := safefile.WithStep(t.Context(), func(step string) error { return map[string]error{test.failsAt: os.ErrClosed}[step] })
+		result, err := wireshare.Publish(ctx, &memory{}, dir, deployment, wireshare.Plan{Settings: mintSettings()})
+		var text string
+		for _, w := range result.Decision.Warnings {
+			text += w.Command(dir)
+			if w.Kind == wireshare.WarnStateDirUnrelated {
+				text += w.UnrelatedDirectoryText()
+			}
+		}
+		if (err != nil) != (test.failsAt != "") || (text != "") != test.doubts || strings.Contains(text, "chown") ||
+			strings.Contains(text, "Private keys were written") != test.namesKeys {
+			t.Errorf("%+v: got %v and the warning %q", test, err, text)
+		}
 	}
 }
 

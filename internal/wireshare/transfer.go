@@ -76,7 +76,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 	if t.stateDir == "" {
 		return locked()
 	}
-	wasMissing, rootWarning := isMissing(t.stateDir), RootOwnerWarning(t.stateDir)
+	wasMissing, dirWarning := isMissing(t.stateDir), StateDirWarning(t.stateDir)
 	lock, err := wirecert.Lock(ctx, t.stateDir, t.lockWait)
 	_, statErr := os.Stat(t.stateDir)
 	created := wasMissing && statErr == nil // even if the lock inside the directory failed
@@ -93,7 +93,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 	if created {
 		result.Decision.warn(Warning{Kind: WarnStateDirCreated, Names: []string{t.stateDir}})
 	} else {
-		result.warnIfRootOwns(t.stateDir, rootWarning)
+		result.warnOfDirectory(t.stateDir, dirWarning)
 	}
 	return result, err
 }

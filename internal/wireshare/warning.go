@@ -57,12 +57,13 @@ const (
 	// WarnStateDirOfRoot: an authority was installed in the state directory Names[0], which root
 	// owns. A service that runs as a different user cannot read it.
 	WarnStateDirOfRoot WarningKind = "state_dir_of_root"
-	// WarnStateDirUnrelated replaces WarnStateDirOfRoot if Names[0] may not be a state directory at all,
-	// because chown -R would then break other programs. Fingerprint is the installed authority, or "".
+	// WarnStateDirUnrelated: Names[0] may not be a state directory at all, so chown -R could break other
+	// programs. Fingerprint is the authority that was installed there, or "".
 	WarnStateDirUnrelated WarningKind = "state_dir_unrelated"
 	// WarnCopySkipped: Restore could not search a copy. Other is the reason, which names the copy.
 	WarnCopySkipped WarningKind = "copy_skipped"
-	// WarnCertificateKept: Restore kept the host's certificate of Fingerprint, which differs from the store's.
+	// WarnCertificateKept: Restore kept the host's certificate of Fingerprint, and took only the key from the
+	// place Other, which has a different certificate.
 	WarnCertificateKept WarningKind = "certificate_kept"
 	// WarnStoreExposed: users other than its owner can access the store's file, Names[0].
 	WarnStoreExposed WarningKind = "store_exposed"

@@ -40,8 +40,8 @@ func ExplainRestore(r *wireshare.RestoreRefusal, run Run) advice.Message {
 			add("Found", found.Fingerprint+" in "+found.Place)
 		}
 		message.Finding += shared.lagSentence()
-		message.First = say("Check both fingerprints, --deployment and --state-dir." + run.storeCheckSentence() +
-			" If they are right, begin on a controller that has the missing key, or give a backup or an earlier " +
+		message.First = say("Check these inputs: both fingerprints, --deployment, --state-dir, " + run.stores[run.Medium] +
+			". If they are right, begin on a controller that has the missing key, or give a backup or an earlier " +
 			"version of the store in --from.")
 		message.More, message.Section = "To find a key", FindKey
 	case errors.Is(r, wireshare.ErrSwapped):
