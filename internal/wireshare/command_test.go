@@ -3,6 +3,8 @@ package wireshare_test
 import (
 	"bytes"
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -46,6 +48,11 @@ func TestAdopt_InstallsPublishedRotationOnEmptyHost(t *testing.T) {
 		t.Errorf("again: %s, %v", got, err)
 	}
 	sameTree(t, before, tree(t, dir))
+	must(t, os.Remove(filepath.Join(dir, "deployment-id")))
+	_, err = runAdopt(t, store, dir, false)
+	if id, _ := os.ReadFile(filepath.Join(dir, "deployment-id")); err != nil || string(id) != deployment+"\n" {
+		t.Errorf("after the loss of deployment-id, the file holds %q: %v", id, err)
+	}
 }
 
 func TestPublish_WithoutConsentReplacesOnlyProvenPredecessor(t *testing.T) {
@@ -186,6 +193,9 @@ func TestAdopt_WritesOnlyWhenItInstallsAnAuthority(t *testing.T) {
 				t.Errorf("%s, %v; want %s, %v", got, err, c.want, c.err)
 			}
 			sameTree(t, before, tree(t, dir))
+			if _, err := os.Lstat(wirecert.LockPath(dir)); err == nil && c.want != held {
+				t.Error("a command with nothing to do left a lock file")
+			}
 			if store.puts != 0 || !bytes.Equal(store.body, c.body) {
 				t.Error("the store was written")
 			}

@@ -199,6 +199,14 @@ func rows() map[string]row {
 			settings: allowPublished("O"), action: publish, gone: "O"},
 		"the host rotated, with publish_rotations": {local: ahead, published: holds("O"),
 			settings: settings{PublishRotations: true}, action: publish, gone: "O"},
+		"publish_rotations drops no authority that the host never held": {local: ahead, prior: "O",
+			published: holds("O", previous("P")), settings: settings{PublishRotations: true},
+			refusal: wireshare.ErrLocalAhead, offers: []string{"published O"}},
+		"publish_rotations drops an authority that the host has retired": {local: ahead,
+			published: holds("O", previous("P")), settings: settings{PublishRotations: true, PriorLocalPrevious: fp("P")},
+			action: publish, gone: "O"},
+		"an obstacle to an installation stops no publication": {published: absent(), action: publish,
+			local: side{State: wireshare.Whole, Info: holds("F").Info, Obstacle: "in the way"}},
 		"the host rotated as billet did before it wrote claims": {
 			local: holds("N", previous("O")), published: holds("O"),
 			settings: settings{PublishRotations: true}, action: publish, gone: "O"},
@@ -423,6 +431,9 @@ func TestDecide_RefusesSpentConsentAndOffersNextNumber(t *testing.T) {
 		" " + fp("Y") + "#2\n": true,
 	} {
 		s := settings{AllowReplacingPublished: text, Used: used}
+		if (s.UsedUp() == "") != allowed || (len(s.Standing()) == 1) != allowed {
+			t.Errorf("%q: %q is spent, and %v is not", text, s.UsedUp(), s.Standing())
+		}
 		d, err := wireshare.Decide(o, "", s, now())
 		if (err == nil) != allowed {
 			t.Errorf("%q: %v", text, err)

@@ -91,10 +91,12 @@ func TestDeletePublished_StopsWhenCancelled(t *testing.T) {
 	store := &deletingStore{}
 	store.set(encode(t, a))
 	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	_, err := wireshare.DeletePublished(ctx, store, deployment, a.Info().Fingerprint)
-	if !errors.Is(err, context.Canceled) || store.deletes != 0 {
-		t.Errorf("%d deletions, %v", store.deletes, err)
+	store.beforeRead = func(*memory, int) { cancel() }
+	for _, when := range []string{"during a read that succeeds", "before the read"} {
+		_, err := wireshare.DeletePublished(ctx, store, deployment, a.Info().Fingerprint)
+		if !errors.Is(err, context.Canceled) || store.deletes != 0 {
+			t.Errorf("%s: %d deletions, %v", when, store.deletes, err)
+		}
 	}
 }
 
@@ -130,6 +132,12 @@ func TestDeletePublished_AcceptsOnlyItsOwnPendingDeletion(t *testing.T) {
 		}
 		if store.deletes != 0 || done.Sent.Outcome() != failure.NotSent {
 			t.Errorf("%d deletions, %v", store.deletes, done.Sent)
+		}
+		a, afterRead := newAuthority(t, wirecerttest.Options{}, nil), &deletingStore{err: pending{due, ours}}
+		afterRead.set(encode(t, a))
+		done, err = wireshare.DeletePublished(t.Context(), afterRead, deployment, a.Info().Fingerprint)
+		if ours != done.Scheduled.Equal(due) || (err == nil) != ours {
+			t.Errorf("ours %t, scheduled after the read: %v, %v", ours, done, err)
 		}
 	}
 }

@@ -39,6 +39,9 @@ func TestRestore_NoConsentOverridesAGuard(t *testing.T) {
 		"the host cannot be read": {func(o *outage) {
 			must(o.t, os.Symlink("ca.key", o.path("state/ca/ca-previous.key")))
 		}, wirecert.ErrSymlink},
+		"the host's failed read comes before the store's": {func(o *outage) {
+			must(o.t, errors.Join(os.Chmod(o.path("ca.json"), 0o666), os.Mkdir(o.path("state/ca/ca-previous.key"), 0o700)))
+		}, wireshare.ErrLocalUnreadable},
 		"an exposed key":            {func(o *outage) { must(o.t, os.Chmod(o.path("state/ca/ca.key"), 0o644)) }, wirecert.ErrKeyExposed},
 		"a malformed deployment-id": {func(o *outage) { o.cut("state/deployment-id") }, wirecert.ErrDeployment},
 		"a different deployment's host": {func(o *outage) {

@@ -81,6 +81,11 @@ func (o *outage) checkWrites(host, store, target string) {
 	if (result.Outcome == wireshare.OutcomeAlreadyHeld) != (host == target && store == target) {
 		t.Errorf("the outcome is %s", result.Outcome)
 	}
+	if slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool {
+		return w.Kind == wireshare.WarnStoreEmpty
+	}) != (store == emptySide) {
+		t.Errorf("the warnings are %v", result.Decision.Warnings)
+	}
 	switch {
 	case host == target:
 		sameTree(t, hostBefore, tree(t, o.dir()))
@@ -283,6 +288,9 @@ func TestRestore_SkipsAnUnreadableCopyWithAWarning(t *testing.T) {
 		}) {
 			t.Errorf("no warning names %s: %v", name, warnings)
 		}
+	}
+	if warnings := o.succeeds().Decision.Warnings; len(warnings) > 0 {
+		t.Errorf("a run that needs no copy warns of %v", warnings)
 	}
 }
 

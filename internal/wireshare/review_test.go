@@ -1,9 +1,11 @@
 package wireshare_test
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -94,6 +96,10 @@ func TestReview_RefusesChangesSincePlan(t *testing.T) {
 			} else {
 				refusal(t, err, s.stops, s.laterLocal, s.laterPublished)
 			}
+			if r, _ := errors.AsType[*wireshare.Refusal](err); errors.Is(err, wireshare.ErrPlanChanged) &&
+				request.Reviewed.Fingerprint != "" && !strings.Contains(r.Detail, " for "+request.Reviewed.Fingerprint) {
+				t.Errorf("the refusal does not name the planned authority: %s", r.Detail)
+			}
 			if s.stops != nil || s.outcome == wireshare.OutcomeAlreadyHeld {
 				sameTree(t, before, tree(t, dir))
 			}
@@ -101,6 +107,57 @@ func TestReview_RefusesChangesSincePlan(t *testing.T) {
 				t.Error("the store was written")
 			}
 		})
+	}
+}
+
+// These plans cannot come from an observation of the same host and store.
+func TestReview_HoldsApplyToWhatElseThePlanKnew(t *testing.T) {
+	keys := newKeyring(t)
+	old, latest := keys["OLD"].Fingerprint, keys["NEW"].Fingerprint
+	for name, c := range map[string]struct {
+		dir     string
+		request wireshare.Plan
+		want    error
+	}{
+		"a create showed a different authority": {install(t, keys.authority(t, "OLD")),
+			wireshare.Plan{Reviewed: &wireshare.Reviewed{Fingerprint: latest}}, wireshare.ErrPlanChanged},
+		"a mint without a host finds the accepted authority": {"",
+			wireshare.Plan{Accepted: old, Reviewed: &wireshare.Reviewed{Action: wireshare.ActionMint}}, wireshare.ErrPlanChanged},
+		"the former store was rolled back": {install(t, keys.authority(t, overlap)), wireshare.Plan{
+			Accepted: latest, Settings: settings{NewStore: true, PublishRotations: true},
+			Reviewed: &wireshare.Reviewed{Observation: &wireshare.Observation{Earlier: wirecert.Info{Fingerprint: old}}},
+		}, wireshare.ErrLocalAhead},
+	} {
+		store := &memory{body: encode(t, keys.authority(t, "OLD"))}
+		if _, err := wireshare.Publish(t.Context(), store, c.dir, deployment, c.request); !errors.Is(err, c.want) || store.puts != 0 {
+			t.Errorf("%s: %v after %d writes, want %v", name, err, store.puts, c.want)
+		}
+	}
+}
+
+// A first round would publish over each of the other writer's documents.
+func TestReview_LetsARetryOnlyRepeatTheFirstRoundsDecision(t *testing.T) {
+	keys := newKeyring(t)
+	keys["NEW"] = newPair(t, wirecerttest.Options{Replaces: keys["OLD"].Fingerprint})
+	for name, c := range map[string]struct {
+		host      string
+		firstRead []byte
+		theirs    string
+		want      error
+	}{
+		"filling an empty store does not become an overwrite":      {overlap, nil, "OLD", wireshare.ErrPlanChanged},
+		"a retirement had read a version from before the rotation": {"NEW", encode(t, keys.authority(t, "OLD")), overlap, nil},
+	} {
+		theirs := encode(t, keys.authority(t, c.theirs))
+		store := &memory{body: c.firstRead, beforeSwap: func(m *memory, _ int) {
+			m.beforeSwap = nil
+			m.set(theirs)
+		}}
+		_, err := wireshare.Publish(t.Context(), store, install(t, keys.authority(t, c.host)), deployment,
+			wireshare.Command{Consent: keys["OLD"].Fingerprint})
+		if !errors.Is(err, c.want) || bytes.Equal(store.body, theirs) != (c.want != nil) {
+			t.Errorf("%s: %v after %d writes, want %v", name, err, store.puts, c.want)
+		}
 	}
 }
 
@@ -125,8 +182,9 @@ func TestPublish_RefusesIfHostOrStoreBecameUnreadable(t *testing.T) {
 	dir, store := install(t, f), &memory{}
 	request := plan(t, store, dir, "", settings{})
 	store.body = []byte("{}")
-	_, err := apply(t, store, dir, request)
+	result, err := apply(t, store, dir, request)
 	refusal(t, err, wireshare.ErrPublishedUnreadable, nil, nil)
+	refusal(t, request.Reviewed.Observation.CheckUnchanged(result.Observation), wireshare.ErrPublishedUnreadable, nil, nil)
 	if !errors.Is(err, wireshare.ErrDocument) {
 		t.Errorf("%v does not carry the reader's reason", err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/redact"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -163,4 +164,16 @@ func (i interruptedBy) Err() error {
 		return context.Canceled
 	}
 	return nil
+}
+
+func TestRegisterLocalKeys_RedactsBothKeysOfAnOverlap(t *testing.T) {
+	keys, redactor := newKeyring(t), redact.New()
+	wireshare.RegisterLocalKeys(install(t, keys.authority(t, overlap)), redactor)
+	for name, pair := range keys {
+		// Without its header, only a registered key can be recognized.
+		quoted := strings.Split(string(pair.KeyPEM), "\n")[1][12:36]
+		if shown := strings.Contains(redactor.CleanMessage("rejected "+quoted), quoted); shown != (name == "OTHER") {
+			t.Errorf("a part of %s is shown: %v", name, shown)
+		}
+	}
 }

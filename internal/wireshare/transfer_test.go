@@ -352,6 +352,9 @@ func TestPublish_MovesReplacedLocalAuthorityAside(t *testing.T) {
 	if res.Outcome != wireshare.OutcomeAdopted || !local(t, dir).Files().Equal(theirs.Files()) {
 		t.Errorf("outcome %s, holds %s", res.Outcome, local(t, dir))
 	}
+	if res.Installed != theirs.Info().Fingerprint {
+		t.Errorf("the result names %q as installed", res.Installed)
+	}
 	aside := filepath.Join(dir, "ca.superseded-20261130T225958Z")
 	marker := filepath.Join(dir, "authority-created")
 	if len(res.MovedAside) != 1 || res.MovedAside[0] != aside {
@@ -475,5 +478,23 @@ func TestPublish_ReleasesLockWhenInterrupted(t *testing.T) {
 				t.Errorf("published %d times", store.revision)
 			}
 		})
+	}
+}
+
+func TestRepublish_WritesOnlyTheNamedAuthorityByteForByte(t *testing.T) {
+	keys := newKeyring(t)
+	for name, c := range map[string]struct {
+		body []byte
+		want error
+	}{
+		"the named authority":   {encode(t, keys.authority(t, "OLD")), nil},
+		"a different authority": {encode(t, keys.authority(t, "OTHER")), wireshare.ErrChanged},
+		"an empty store":        {nil, wireshare.ErrChanged},
+	} {
+		store := &memory{body: c.body}
+		err := wireshare.Republish(t.Context(), store, deployment, keys["OLD"].Fingerprint)
+		if !errors.Is(err, c.want) || (store.puts == 1) != (c.want == nil) || !bytes.Equal(store.body, c.body) {
+			t.Errorf("%s: %v after %d writes, want %v", name, err, store.puts, c.want)
+		}
 	}
 }
