@@ -24,9 +24,9 @@ func TestEnsureSecret_ReadsBackAfterDeadline(t *testing.T) {
 		}, false, time.Second, false},
 		"timeout, no answer": {func(c context.Context) (context.Context, context.CancelFunc) {
 			return context.WithTimeout(c, time.Second)
-		}, true, 10 * time.Second, true},
+		}, true, 5 * time.Second, true},
 		"interrupt":            {cancelledAfter(time.Second), false, time.Second, false},
-		"interrupt, no answer": {cancelledAfter(time.Second), true, 3 * time.Second, true},
+		"interrupt, no answer": {cancelledAfter(time.Second), true, 2 * time.Second, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestEnsureSecret_ReadsBackAfterDeadline(t *testing.T) {
 				if errors.As(err, &doubt) != test.inDoubt || !test.inDoubt && (err != nil || result.Change != CreatedSecret) {
 					t.Errorf("%+v, %v", result, err)
 				}
-				if took := time.Since(began) - time.Second; took > test.within {
+				if took := time.Since(began) - time.Second; took > test.within || test.slow && took < test.within {
 					t.Errorf("took %v more", took)
 				}
 			})

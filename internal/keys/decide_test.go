@@ -128,6 +128,14 @@ func TestDecide_KeepsPromotesAndDropsKeys(t *testing.T) {
 	}
 }
 
+// A plan must not refuse a pin that the supplied keys, which are unknown until apply, may satisfy.
+func TestRequiredKeys_SatisfyThePin(t *testing.T) {
+	input := Input{Settings: Settings{Pinned: "SHA256:F"}}
+	if action, err := Decide(Observation{}, input.RequiredKeys(), input); action != Provide || err != nil {
+		t.Errorf("action %d, %v", action, err)
+	}
+}
+
 // list returns a list with the fingerprint, or nil for "".
 func list(fingerprint string) []string {
 	if fingerprint == "" {

@@ -110,6 +110,11 @@ func TestDeleteAccepted_DecidesAgainAfterAConflict(t *testing.T) {
 			t.Errorf("the key: %v", err)
 		}
 		f = newFixture(setup{}, accepted())
+		f.lose("delete", apierrors.NewNotFound(resource, DefaultName), nil)
+		if deleted, err := f.delete(t); err != nil || deleted.Outcome != WasGone || !slices.Equal(f.verbs(), []string{"get", "delete"}) {
+			t.Errorf("a deletion: %+v, %v after %v", deleted, err, f.verbs())
+		}
+		f = newFixture(setup{}, accepted())
 		f.fail("delete", conflict)
 		if _, err := f.delete(t); !errors.Is(err, ErrRace) || len(f.Actions()) != 2*maxAttempts {
 			t.Errorf("for ever: %v after %d", err, len(f.Actions()))
@@ -194,8 +199,35 @@ func TestDeleteAccepted_ReportsTheFinalizersOfATerminatingSecret(t *testing.T) {
 	secret.DeletionTimestamp, secret.Finalizers = &since, []string{"example.com/hold"}
 	f := newFixture(setup{}, secret)
 	deleted, err := f.delete(t)
-	if err != nil || deleted.Outcome != Deleting || !deleted.Since.Equal(since.Time) ||
+	if err != nil || deleted.Outcome != Deleting || !deleted.Since.Equal(since.Time) || deleted.Keys.Primary() != Fingerprint(keyW) ||
 		!slices.Equal(deleted.Finalizers, secret.Finalizers) || !slices.Equal(f.verbs(), []string{"get"}) {
 		t.Errorf("%+v, %v after %v", deleted, err, f.verbs())
+	}
+}
+
+func TestDeleteAccepted_ReadsBackASecretWithFinalizers(t *testing.T) {
+	before, waiting, successor := accepted(), accepted(), accepted()
+	before.Finalizers = []string{"example.com/quick", "example.com/slow"}
+	waiting.DeletionTimestamp, waiting.Finalizers = new(metav1.Now()), []string{"example.com/slow"}
+	successor.UID = "recreated"
+	for name, test := range map[string]struct {
+		found   *corev1.Secret
+		readErr error
+		want    Deleted
+	}{
+		"gone":               {nil, apierrors.NewNotFound(resource, DefaultName), Deleted{Outcome: Gone}},
+		"recreated":          {successor, nil, Deleted{Outcome: Gone, Successor: "recreated"}},
+		"one finalizer left": {waiting, nil, Deleted{Outcome: Deleting, Finalizers: waiting.Finalizers}},
+		"unreadable":         {nil, io.ErrUnexpectedEOF, Deleted{Outcome: Deleting, Finalizers: before.Finalizers}},
+	} {
+		f := newFixture(setup{}, before)
+		f.lose("delete", nil, func() {
+			f.once("get", func() (bool, runtime.Object, error) { return true, test.found, test.readErr })
+		})
+		deleted, err := f.delete(t)
+		if err != nil || deleted.Outcome != test.want.Outcome || deleted.Successor != test.want.Successor ||
+			!slices.Equal(deleted.Finalizers, test.want.Finalizers) {
+			t.Errorf("%s: %+v, %v", name, deleted, err)
+		}
 	}
 }

@@ -78,6 +78,23 @@ func TestHistory_TracksKeyInUse(t *testing.T) {
 	}
 }
 
+func TestHistory_PriorAcceptsAForeignKeyOnlyOnceItIsLost(t *testing.T) {
+	rotated, lost := applyLeaves(Rotate, "B", Settings{Rotate: true}), readFinds("")
+	for name, test := range map[string]struct {
+		events                       []event
+		accepted, previous, lastSeen string
+	}{
+		"accepted key is lost": {[]event{rotated, lost}, "B", "A", ""},
+		"foreign key is found": {[]event{rotated, readFinds("C")}, "B", "A", "C"},
+		"foreign key is lost":  {[]event{rotated, readFinds("C"), lost}, "C", "B", ""},
+	} {
+		got := historyAfter(test.events...).Prior()
+		if got.Accepted != test.accepted || got.Previous != test.previous || got.LastSeen != test.lastSeen {
+			t.Errorf("%s: got %+v, want %+v", name, got, test)
+		}
+	}
+}
+
 func TestHistory_ImportAcceptsFirstKeyFound(t *testing.T) {
 	imported := History{NeverRead: true}
 	if got := imported.AfterRead(Observation{}); !reflect.DeepEqual(got, imported) {
@@ -104,6 +121,7 @@ func TestHistory_KeepsOnlyKeysThatKeepPreviousLeft(t *testing.T) {
 		"undo of an unaccepted key":    {[]event{applyLeaves(Promote, "AB", keep)}, "B"},
 		"drop":                         {[]event{rotated, applyLeaves(Drop, "B", Settings{})}, ""},
 		"kept key became primary":      {[]event{rotated, applyLeaves(Accept, "AB", Settings{})}, ""},
+		"foreign undo while keeping":   {[]event{rotated, applyLeaves(Accept, "AB", keep)}, "A"},
 		"old key is supplied again":    {[]event{rotated, applyLeaves(Rotate, "CA", Settings{Rotate: true})}, ""},
 	} {
 		if got := strings.Join(historyAfter(test.events...).Prior().Drop, ""); got != test.kept {

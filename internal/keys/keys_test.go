@@ -414,3 +414,29 @@ func TestEnsureSecret_StopsWritingWhenCancelled(t *testing.T) {
 		}
 	})
 }
+
+func TestEnsureSecret_DoesNotRetryALostRaceWhenCancelled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := cancelledAfter(firstPause / 2)(t.Context())
+		defer cancel()
+		f := newFixture(setup{})
+		f.fail("create", apierrors.NewAlreadyExists(resource, DefaultName))
+		_, err := f.ensure(ctx, Input{})
+		if !errors.Is(err, context.Canceled) || !apierrors.IsAlreadyExists(err) || !slices.Equal(f.verbs(), []string{"get", "create"}) {
+			t.Errorf("%v after %v", err, f.verbs())
+		}
+	})
+}
+
+func TestEnsureSecret_WritesNothingIfBeforeWriteFails(t *testing.T) {
+	f, refusal := newFixture(setup{}, secretWith(line(keyW))), errors.New("an agent is not ready")
+	var asked PrimaryChange
+	_, err := f.provisioner.EnsureSecret(t.Context(), Request{
+		Input: rotating(), Supplied: NewKeyring([][]byte{keyV}),
+		BeforeWrite: func(change PrimaryChange) error { asked = change; return refusal },
+	})
+	want := PrimaryChange{Rotate, Fingerprint(keyW), Fingerprint(keyV)}
+	if !errors.Is(err, refusal) || asked != want || !slices.Equal(f.verbs(), []string{"get"}) {
+		t.Errorf("%v for %+v after %v", err, asked, f.verbs())
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	kubetesting "k8s.io/client-go/testing"
 
@@ -108,6 +109,23 @@ func TestEnsureSecret_ConfirmsALostResponseWithOneRead(t *testing.T) {
 	}
 }
 
+func TestEnsureSecret_FailsIfTheReadBackFindsTheSecretTerminating(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(setup{})
+		f.lose("create", io.ErrUnexpectedEOF, func() {
+			secret := f.stored(t)
+			secret.DeletionTimestamp = new(metav1.Now())
+			if err := f.tracker.Update(secrets, secret, namespace); err != nil {
+				t.Error(err)
+			}
+		})
+		_, err := f.ensure(t.Context(), Input{})
+		if !errors.As(err, new(*DeletingError)) || failure.WritesOf(err).Outcome() != failure.Written {
+			t.Errorf("%v, sent %v", err, failure.WritesOf(err))
+		}
+	})
+}
+
 // The error must name the request whose outcome is unknown.
 func TestEnsureSecret_ReportsDoubtIfTheReadBackFails(t *testing.T) {
 	denied := apierrors.NewForbidden(resource, DefaultName, errors.New("RBAC"))
@@ -197,7 +215,11 @@ func TestEnsureSecret_RetriesALostRequestButNotAServerError(t *testing.T) {
 		f.once("create", func() (bool, runtime.Object, error) { return true, nil, io.ErrUnexpectedEOF })
 		result, err := f.ensure(t.Context(), Input{})
 		if err != nil || result.Change != CreatedSecret || result.Writes.Outcome() != failure.Written || len(result.Writes) != 2 {
-			t.Errorf("%+v, %v", result, err)
+			t.Fatalf("%+v, %v", result, err)
+		}
+		first := f.Actions()[1].(kubetesting.CreateAction).GetObject().(*corev1.Secret)
+		if !slices.Equal(first.Data["keys"], f.stored(t).Data["keys"]) {
+			t.Error("the retry sent a different key")
 		}
 	})
 }
