@@ -44,10 +44,7 @@ func Arrange(action Action, current, supplied []string, in Input) []string {
 			rest = slices.Delete(rest, at, at+1)
 		}
 		return append([]string{in.Settings.Promote}, rest...)
-	case Drop:
-		if len(current) == 0 {
-			return nil
-		}
+	case Drop: // Decide chooses Drop only for a Secret that holds keys.
 		droppable := Without(in.Prior.Drop, current[:1]) // a second copy of the primary key stays too
 		return append([]string{current[0]}, Without(current[1:], droppable)...)
 	}
