@@ -290,6 +290,19 @@ func TestCheckFiles_RefusesMismatchedOrMissingFiles(t *testing.T) {
 	}
 }
 
+func TestCheckFiles_NamesTheMissingOrUnknownFile(t *testing.T) {
+	for onlyFile, says := range map[string]string{
+		wirecert.KeyName:         "/D/ca.crt: incomplete key pair: it is missing although /D/ca.key exists",
+		wirecert.CertificateName: "/D/ca.key: incomplete key pair: it is missing although /D/ca.crt exists",
+		"ca.pem":                 `unrecognized file: "ca.pem"`,
+		strings.Repeat("A", 43):  "the name is not shown",
+	} {
+		if _, err := check(wirecert.Files{onlyFile: nil}); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%v does not say %q", err, says)
+		}
+	}
+}
+
 func TestCheckFiles_AcceptsP384AndP521(t *testing.T) {
 	for _, curve := range []elliptic.Curve{elliptic.P384(), elliptic.P521()} {
 		key, err := ecdsa.GenerateKey(curve, rand.Reader)

@@ -92,6 +92,36 @@ func TestInstall_NeverReplacesExistingFiles(t *testing.T) {
 	}
 }
 
+// beforeStep runs change just before the Writer's step of that name.
+func beforeStep(t *testing.T, name string, change func() error) wirecert.Option {
+	return wirecert.WithSteps(func(step string) error {
+		if step == name {
+			must(t, change())
+		}
+		return nil
+	})
+}
+
+func TestInstall_ReadsTheFilesBack(t *testing.T) {
+	_, a := rotating(t)
+	for name, lost := range map[string][]string{
+		"every file is lost":        wirecert.Names(),
+		"the previous pair is lost": {wirecert.PreviousKeyName, wirecert.PreviousCertificateName},
+		"the key is lost":           {wirecert.KeyName},
+	} {
+		dir := t.TempDir()
+		lose := beforeStep(t, "name ca", func() (err error) {
+			for _, file := range lost {
+				err = errors.Join(err, os.RemoveAll(filepath.Join(dir, wirecert.StagingName, file)))
+			}
+			return err
+		})
+		if err := wirecert.NewWriter(dir, deployment, lose).Install(a); !errors.Is(err, wirecert.ErrReadBack) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 func TestInstall_KeepsExistingMarker(t *testing.T) {
 	dir := t.TempDir()
 	marker := dir + "/authority-created"
