@@ -246,7 +246,8 @@ func (c *invocation) compare(ctx context.Context, store wireshare.Store) (report
 	}
 	decision, refusal := wireshare.Decide(observation, "", wireshare.Settings{}, time.Now())
 	if wirecert.OnlyLinkChowned(c.stateDir) {
-		decision.Warnings = append(decision.Warnings, wireshare.StateDirWarning(c.stateDir))
+		decision.Warnings = append(decision.Warnings,
+			wireshare.RootOwnerWarning(c.stateDir, wirecert.ListEntries(c.stateDir)))
 	}
 	r := c.newReport(observation, decision.Warnings)
 	r.Outcome = outcomeDiffer

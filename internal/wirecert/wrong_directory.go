@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -35,17 +34,32 @@ func (e *WrongDirectoryError) Unwrap() error { return ErrWrongDirectory }
 // lostAndFound exists at the root of a file system, and only root can read it.
 const lostAndFound = "lost+found"
 
-// MayBeUnrelated reports whether stateDir has no deployment-id, and holds entries that this project did
-// not write, as /var/lib does. A directory that cannot be listed may hold anything.
-func MayBeUnrelated(stateDir string) bool {
-	if _, err := os.Lstat(filepath.Join(stateDir, idName)); err == nil {
-		return false
-	}
-	expected := []string{dirName, StagingName, lockName, idTemp, MarkerName, markerTemp, overlapName, lostAndFound}
+// Entries says what a directory holds, as far as that tells a state directory from a mistyped path.
+type Entries struct {
+	DeploymentID bool
+	// OfBillet is true if billet's database or its lock is there.
+	OfBillet bool
+	// NotOurs is true for any entry that this project did not write, except lost+found. A directory that
+	// cannot be listed may hold anything.
+	NotOurs bool
+}
+
+// ListEntries classifies the entries of stateDir by their names.
+func ListEntries(stateDir string) Entries {
 	entries, err := os.ReadDir(filepath.Clean(stateDir))
-	return ignoreAbsent(err) != nil || slices.ContainsFunc(entries, func(entry fs.DirEntry) bool {
-		return !slices.Contains(expected, entry.Name()) && !strings.HasPrefix(entry.Name(), dirName+asideInfix)
-	})
+	found := Entries{NotOurs: ignoreAbsent(err) != nil}
+	for _, entry := range entries {
+		switch name := entry.Name(); name {
+		case idName:
+			found.DeploymentID = true
+		case "billet.db", "billet.lock":
+			found.OfBillet, found.NotOurs = true, true
+		case dirName, StagingName, lockName, idTemp, MarkerName, markerTemp, overlapName, lostAndFound:
+		default:
+			found.NotOurs = found.NotOurs || !strings.HasPrefix(name, dirName+asideInfix)
+		}
+	}
+	return found
 }
 
 // findNearbyStateDir returns the nearest ancestor or direct subdirectory of stateDir that holds

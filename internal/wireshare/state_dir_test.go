@@ -75,21 +75,24 @@ func TestPublish_WarnsOnceOfRootOwnedStateDirectory(t *testing.T) {
 	}
 }
 
-func TestStateDirWarning_DoubtsADirectoryWithOtherFilesAndNoDeploymentID(t *testing.T) {
+func TestRootOwnerWarning_DoubtsADirectoryWithOtherFilesUnlessBilletHasStartedThere(t *testing.T) {
 	for entries, want := range map[string]wireshare.WarningKind{
 		"":                        wireshare.WarnStateDirOfRoot,
 		"deployment-id billet.db": wireshare.WarnStateDirOfRoot,
 		"lost+found ca ca.lock ca.installing ca.superseded-found":                            wireshare.WarnStateDirOfRoot,
 		"authority-created authority-created.new authority-overlap deployment-id.installing": wireshare.WarnStateDirOfRoot,
-		"dpkg":            wireshare.WarnStateDirUnrelated,
-		"ca ca.lock .ssh": wireshare.WarnStateDirUnrelated,
-		"ca-certificates": wireshare.WarnStateDirUnrelated,
+		"deployment-id billet.lock notes":                                                    wireshare.WarnStateDirOfRoot,
+		"deployment-id ca":                                                                   wireshare.WarnStateDirOfRoot,
+		"deployment-id ca dpkg":                                                              wireshare.WarnStateDirUnrelated,
+		"dpkg":                                                                               wireshare.WarnStateDirUnrelated,
+		"ca ca.lock .ssh":                                                                    wireshare.WarnStateDirUnrelated,
+		"ca-certificates":                                                                    wireshare.WarnStateDirUnrelated,
 	} {
 		dir := t.TempDir()
 		for name := range strings.FieldsSeq(entries) {
 			must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
 		}
-		if got := wireshare.StateDirWarning(dir).Kind; got != want {
+		if got := wireshare.RootOwnerWarning(dir, wirecert.ListEntries(dir)).Kind; got != want {
 			t.Errorf("with %q: got %s, want %s", entries, got, want)
 		}
 	}
@@ -109,6 +112,8 @@ func TestPublish_DoubtsADirectoryOnceItHasWrittenThere(t *testing.T) {
 		{owner: root, entry: "billet.db", doubts: true, namesKeys: true},
 		{owner: billet, entry: "server", doubts: true, namesKeys: true},
 		{owner: billet, entry: "billet.db"},
+		{owner: billet, entry: "billet.lock"},
+		{owner: billet, entry: "lost+found"},
 	} {
 		dir := t.TempDir()
 		must(t, errors.Join(os.Mkdir(filepath.Join(dir, test.entry), 0o700), os.Chown(dir, test.owner, test.owner)))

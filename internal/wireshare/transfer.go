@@ -76,7 +76,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 	if t.stateDir == "" {
 		return locked()
 	}
-	wasMissing, dirWarning := isMissing(t.stateDir), StateDirWarning(t.stateDir)
+	wasMissing, entries := isMissing(t.stateDir), wirecert.ListEntries(t.stateDir)
 	lock, err := wirecert.Lock(ctx, t.stateDir, t.lockWait)
 	_, statErr := os.Stat(t.stateDir)
 	created := wasMissing && statErr == nil // even if the lock inside the directory failed
@@ -93,7 +93,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 	if created {
 		result.Decision.warn(Warning{Kind: WarnStateDirCreated, Names: []string{t.stateDir}})
 	} else {
-		result.warnOfDirectory(t.stateDir, dirWarning)
+		result.warnOfDirectory(t.stateDir, entries)
 	}
 	return result, err
 }
