@@ -99,7 +99,7 @@ func (m movedAuthority) Into(
 		"store": withKMSKey(storeValue(m.kind, m.place, m.region), m.kind, m.kmsKeyID)})
 	private := privateState{Home: awsScope{Account: m.account}}
 	var state model
-	diags.Append(resp.TargetState.Get(ctx, &state)...)
+	diags.Append(attrs.Get(ctx, resp.TargetState, &state)...)
 	state.Outcome = types.StringValue(string(wireshare.OutcomeAlreadyHeld))
 	if side.State == wireshare.Whole {
 		state.Deployment = types.StringValue(deployment)
@@ -107,7 +107,7 @@ func (m movedAuthority) Into(
 		private.AppliedPrevious = &side.Info.PreviousFingerprint
 		state.observe(wireshare.Observation{Published: side})
 	}
-	diags.Append(resp.TargetState.Set(ctx, &state)...)
+	diags.Append(resp.TargetState.Set(ctx, attrs.Whole(ctx, state))...)
 	diags.Append(lifecycle.Identify(ctx, resp.TargetIdentity, state.identity())...)
 	return append(diags, private.Save(ctx, resp.TargetPrivate)...)
 }

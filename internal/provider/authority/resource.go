@@ -143,7 +143,7 @@ func (r *authority) Create(
 	err := op.create(ctx, timeout)
 	if err == nil || !op.state.Fingerprint.IsNull() {
 		op.plan.fillTagsAll(op.settings)
-		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
+		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}
 	op.private.Run = op.claims.EndApply()
@@ -196,7 +196,7 @@ func (r *authority) Update(
 		if onlySettings {
 			op.showApplied(ctx, &op.plan)
 		}
-		resp.Diagnostics.Append(resp.State.Set(ctx, &op.plan)...)
+		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
 	}
 }
