@@ -141,13 +141,13 @@ func (p *billetProvider) Configure(
 	}
 	data := resourceData{
 		connections: connections,
-		secrets:     claims.NewRegistry[memberlist.PriorState](),
-		authorities: claims.NewRegistry[authority.PriorState](),
+		secrets:     claims.NewRegistry[memberlist.PredecessorState](),
+		authorities: claims.NewRegistry[authority.PredecessorState](),
 	}
 	// A plan or an apply validates the provider that it configures for itself. terraform test does
 	// not validate a provider that it configures for several runs.
 	if p.validated.Load() {
-		data.deployments = claims.NewDeployments()
+		data.deployments = claims.NewDeploymentTracker()
 	}
 	resp.ResourceData, resp.ListResourceData = data, data
 	resp.DataSourceData, resp.EphemeralResourceData = connections, connections
@@ -156,20 +156,22 @@ func (p *billetProvider) Configure(
 // resourceData is what the resources of one configured provider share.
 type resourceData struct {
 	connections *connection.Connections
-	secrets     *claims.Registry[memberlist.PriorState]
-	authorities *claims.Registry[authority.PriorState]
-	deployments *claims.Deployments
+	secrets     *claims.Registry[memberlist.PredecessorState]
+	authorities *claims.Registry[authority.PredecessorState]
+	deployments *claims.DeploymentTracker
 }
 
 func (d resourceData) Connections() *connection.Connections { return d.connections }
 
-func (d resourceData) SecretClaims() *claims.Registry[memberlist.PriorState] { return d.secrets }
+func (d resourceData) SecretClaims() *claims.Registry[memberlist.PredecessorState] {
+	return d.secrets
+}
 
-func (d resourceData) AuthorityClaims() *claims.Registry[authority.PriorState] {
+func (d resourceData) AuthorityClaims() *claims.Registry[authority.PredecessorState] {
 	return d.authorities
 }
 
-func (d resourceData) Deployments() *claims.Deployments { return d.deployments }
+func (d resourceData) Deployments() *claims.DeploymentTracker { return d.deployments }
 
 func (p *billetProvider) Resources(context.Context) []func() resource.Resource {
 	return []func() resource.Resource{memberlist.NewResource, authority.NewResource}

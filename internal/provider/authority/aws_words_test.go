@@ -33,22 +33,22 @@ func TestGolden_AdviceForTheWordsOfAWSIsUnchanged(t *testing.T) {
 			Err: &smithy.GenericAPIError{Code: code, Message: message}})
 	}
 	write := func(err error) diag.Diagnostic {
-		return operationFailed(storeOnly, storeOnly, fmt.Errorf("%w: %w", wireshare.ErrNotPublished, err))
+		return operationFailedError(storeOnly, storeOnly, fmt.Errorf("%w: %w", wireshare.ErrNotPublished, err))
 	}
 	diags := []diag.Diagnostic{
-		tagsSuspect(storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1"}, []string{"team"}),
+		tagsMayBeRejectedWarning(storeID{kind: kindSecretsManager, name: "billet/ca", region: "eu-west-1"}, []string{"team"}),
 		write(response("CreateSecret", failure.Rejected, "InvalidRequestException", "Request rejected by the "+
 			"downstream tagging service. Please check that you're only using allowed characters.")),
 		write(response("CreateSecret", failure.Unauthorised, denied, "Access to KMS is not allowed")),
-		operationFailed(storeOnly, storeOnly, &wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable,
+		operationFailedError(storeOnly, storeOnly, &wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable,
 			Cause: response("GetSecretValue", failure.Unauthorised, denied, "The ciphertext refers to a "+
 				"customer master key that does not exist, does not exist in this region, or you are not "+
 				"allowed to access."+fmt.Sprintf(trailer, denied))}),
 	}
 	site.Subject = `parameter "/billet/node-wire-authority" in region eu-west-1`
-	storeOnly.Store = storeValue(ssmParameter, "/billet", types.StringNull())
+	storeOnly.Store = newStoreObject(kindSSMParameter, "/billet", types.StringNull())
 	unknownAlias := response("PutParameter", failure.Rejected, "InvalidKeyId",
 		"Alias arn:aws:kms:eu-west-1:123456789012:alias/bilet is not found."+fmt.Sprintf(trailer, "NotFoundException"))
 	golden.Check(t, "authority_aws_words", append(diags, write(unknownAlias),
-		settingsFailed(storeOnly.store(), &keyChangeError{unknownAlias, "alias/old"})))
+		settingsFailedError(storeOnly.store(), &kmsKeyChangeError{unknownAlias, "alias/old"})))
 }

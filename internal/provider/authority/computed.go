@@ -8,32 +8,34 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// attribute is a computed attribute of the resource, with an accessor for its field in the model.
-type attribute struct {
+// computedAttribute is a computed attribute of the resource, with an accessor for its field in the
+// model.
+type computedAttribute struct {
 	name, description string
-	in                func(*model) *types.String
+	modelField        func(*model) *types.String
 }
 
-// liveNote ends the description of each attribute that reports the last refresh.
-const liveNote = " One of the " + attrs.LiveAttributes + "."
+// liveAttributeNote ends the description of each attribute that reports the last refresh.
+const liveAttributeNote = " One of the " + attrs.LiveAttributes + "."
 
-// computed lists the attributes about the authority. The schema, the plan and the apply use this
-// list.
-var computed = []attribute{
+// computedAttributes lists the attributes about the authority. The schema, the plan and the apply
+// use this list.
+var computedAttributes = []computedAttribute{
 	{"id", "`deployment:state_dir`, or `deployment` alone without `state_dir`.",
 		func(m *model) *types.String { return &m.ID }},
 	{"fingerprint", "Fingerprint of the accepted authority: `SHA256:` and the unpadded base64 of " +
 		"SHA-256 over its public key. Dependent resources and outputs should use this attribute.",
 		func(m *model) *types.String { return &m.Fingerprint }},
-	{"local_fingerprint", "Fingerprint of the host's authority, or null." + liveNote,
+	{"local_fingerprint", "Fingerprint of the host's authority, or null." + liveAttributeNote,
 		func(m *model) *types.String { return &m.LocalFingerprint }},
 	{"local_previous_fingerprint", "Fingerprint of the host's previous authority during a " +
-		"rotation." + liveNote,
+		"rotation." + liveAttributeNote,
 		func(m *model) *types.String { return &m.LocalPreviousFingerprint }},
-	{"published_fingerprint", "Fingerprint of the published authority, or null." + liveNote,
+	{"published_fingerprint", "Fingerprint of the published authority, or null." + liveAttributeNote,
 		func(m *model) *types.String { return &m.PublishedFingerprint }},
 	{"published_previous_fingerprint", "Fingerprint of the published previous authority during a " +
-		"rotation." + liveNote, func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
+		"rotation." + liveAttributeNote,
+		func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
 	{"outcome", "Result of the last change: `minted`, `published`, `adopted` or `already_held`.",
 		func(m *model) *types.String { return &m.Outcome }},
 	{"replaced_fingerprint", "Fingerprint that the last change replaced, or null.",
@@ -44,78 +46,78 @@ var computed = []attribute{
 		func(m *model) *types.String { return &m.TrustBundlePEM }},
 	{"not_after", "Expiry time (RFC 3339, UTC).",
 		func(m *model) *types.String { return &m.NotAfter }},
-	{"published_at", "Time of the last publish (RFC 3339, UTC)." + liveNote,
+	{"published_at", "Time of the last publish (RFC 3339, UTC)." + liveAttributeNote,
 		func(m *model) *types.String { return &m.PublishedAt }},
 }
 
-func computedAttributes() map[string]schema.Attribute {
+func computedAttributeSchemas() map[string]schema.Attribute {
 	all := map[string]schema.Attribute{}
-	for _, a := range computed {
-		all[a.name] = attrs.ComputedText(a.description)
+	for _, attribute := range computedAttributes {
+		all[attribute.name] = attrs.ComputedText(attribute.description)
 	}
 	return all
 }
 
 func (m *model) copyComputed(from model) {
-	for _, a := range computed {
-		*a.in(m) = *a.in(&from)
+	for _, attribute := range computedAttributes {
+		*attribute.modelField(m) = *attribute.modelField(&from)
 	}
 }
 
-// markUnknown leaves every computed attribute to apply, except the id.
-func (m *model) markUnknown() {
-	for _, a := range computed {
-		if value := a.in(m); value != &m.ID {
+// markComputedUnknown leaves every computed attribute to apply, except the id.
+func (m *model) markComputedUnknown() {
+	for _, attribute := range computedAttributes {
+		if value := attribute.modelField(m); value != &m.ID {
 			*value = types.StringUnknown()
 		}
 	}
 }
 
-func (m *model) markStoreUnknown() {
+func (m *model) markPublishedUnknown() {
 	m.PublishedFingerprint, m.PublishedAt = types.StringUnknown(), types.StringUnknown()
 	m.PublishedPreviousFingerprint = types.StringUnknown()
 }
 
-func (m *model) fillUnknown(from model) {
-	for _, a := range computed {
-		attrs.SetIfUnknown(a.in(m), *a.in(&from))
+func (m *model) fillUnknownFrom(from model) {
+	for _, attribute := range computedAttributes {
+		attrs.SetIfUnknown(attribute.modelField(m), *attribute.modelField(&from))
 	}
 }
 
 // setPlannedValues sets what all possible decisions agree on, and marks the rest unknown.
 func (m *model) setPlannedValues(
-	t target, observed wireshare.Observation, decisions []wireshare.Decision,
+	target resolvedTarget, observed wireshare.Observation, decisions []wireshare.Decision,
 ) {
 	before := *m
-	m.setDecidedValues(t, observed, decisions[0])
+	m.setDecidedValues(target, observed, decisions[0])
 	for _, decision := range decisions[1:] {
 		other := before
-		other.setDecidedValues(t, observed, decision)
-		for _, a := range computed {
-			if !a.in(m).Equal(*a.in(&other)) {
-				*a.in(m) = types.StringUnknown()
+		other.setDecidedValues(target, observed, decision)
+		for _, attribute := range computedAttributes {
+			if !attribute.modelField(m).Equal(*attribute.modelField(&other)) {
+				*attribute.modelField(m) = types.StringUnknown()
 			}
 		}
 	}
 	// The second plan reads these stores again, and a different host may have published by then.
-	if t.newStore {
-		m.markStoreUnknown()
-	} else if t.creates {
+	if target.storeChanged {
+		m.markPublishedUnknown()
+	} else if target.isCreate {
 		m.PublishedAt = types.StringUnknown()
 	}
 }
 
 // setDecidedValues sets the computed attributes that one decision determines.
 func (m *model) setDecidedValues(
-	t target, observed wireshare.Observation, decision wireshare.Decision,
+	target resolvedTarget, observed wireshare.Observation, decision wireshare.Decision,
 ) {
 	if decision.Action == wireshare.ActionMint {
-		m.markUnknown()
+		m.markComputedUnknown()
 		return
 	}
-	m.observe(observed)
+	m.setFromObservation(observed)
 	accepted := types.StringValue(decision.Fingerprint)
-	changed := t.newStore || !accepted.Equal(m.Fingerprint)
+	changed := target.storeChanged || !accepted.Equal(m.Fingerprint)
 	m.Fingerprint = accepted
 	m.setCertificates(observed.Source(decision.Action))
 	switch {
@@ -133,14 +135,14 @@ func (m *model) setDecidedValues(
 	}
 	if changed {
 		m.Outcome = types.StringUnknown()
-		m.ReplacedFingerprint = replaced(decision)
+		m.ReplacedFingerprint = replacedFingerprint(decision)
 	}
 }
 
-// replaced returns the fingerprint that the decision replaces, or null. Create receives only the
-// planned values, so this value stops a consent from replacing an authority that appeared after the
-// plan.
-func replaced(d wireshare.Decision) types.String {
+// replacedFingerprint returns the fingerprint that the decision replaces, or null. Create receives
+// only the planned values, so this value stops a consent from replacing an authority that appeared
+// after the plan.
+func replacedFingerprint(d wireshare.Decision) types.String {
 	switch {
 	case d.ReplacesLocal != "":
 		return types.StringValue(d.ReplacesLocal)
@@ -150,10 +152,10 @@ func replaced(d wireshare.Decision) types.String {
 	return types.StringNull()
 }
 
-// setPriorValues plans a create that will fail. The values repeat the destroyed instance, as the
-// reviewed plan did, so that Terraform accepts the plan and calls Create.
-func (m *model) setPriorValues(prior model, accepted string) {
-	m.markUnknown()
+// copyPredecessorValues plans a create that will fail. The values repeat the destroyed instance, as
+// the reviewed plan did, so that Terraform accepts the plan and calls Create.
+func (m *model) copyPredecessorValues(prior model, accepted string) {
+	m.markComputedUnknown()
 	if !prior.Fingerprint.IsNull() {
 		m.copyComputed(prior)
 		m.ID, m.Outcome, m.PublishedAt = m.id(), types.StringUnknown(), types.StringUnknown()
@@ -166,7 +168,7 @@ func (m *model) setPriorValues(prior model, accepted string) {
 func (m *model) setAppliedValues(result wireshare.Result) {
 	actual := model{ID: m.id(), Fingerprint: types.StringValue(result.Fingerprint),
 		Outcome:             types.StringValue(string(result.Outcome)),
-		ReplacedFingerprint: replaced(result.Decision)}
-	actual.observe(result.Observation)
-	m.fillUnknown(actual)
+		ReplacedFingerprint: replacedFingerprint(result.Decision)}
+	actual.setFromObservation(result.Observation)
+	m.fillUnknownFrom(actual)
 }

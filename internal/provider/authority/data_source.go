@@ -22,8 +22,8 @@ func NewDataSource() datasource.DataSource { return &dataSource{} }
 
 type dataSource struct{ connection.DataSource }
 
-type dataModel struct {
-	source
+type dataSourceModel struct {
+	readArguments
 	Exists              types.Bool   `tfsdk:"exists"`
 	Fingerprint         types.String `tfsdk:"fingerprint"`
 	PreviousFingerprint types.String `tfsdk:"previous_fingerprint"`
@@ -44,11 +44,11 @@ func (d *dataSource) Metadata(
 func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
-	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
+	attributes := attrs.With(readArgumentFields(), map[string]attrs.Field{
 		"exists": {Kind: attrs.Flag, Computed: true, Description: "Whether an authority " +
 			"exists. If `false`, all other results except `leftovers` are null."},
-		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
-		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
+		"fingerprint":          attrs.Computed(fingerprintDescription),
+		"previous_fingerprint": attrs.Computed(previousFingerprintDescription),
 		"replaces": attrs.Computed("Fingerprint of the predecessor named in the " +
 			"certificate, or null."),
 		"certificate_pem": attrs.Computed("CA certificate."),
@@ -71,7 +71,7 @@ func (d *dataSource) Schema(
 func (d *dataSource) ValidateConfig(
 	ctx context.Context, req datasource.ValidateConfigRequest, resp *datasource.ValidateConfigResponse,
 ) {
-	var config dataModel
+	var config dataSourceModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	resp.Diagnostics.Append(config.validate()...)
 }
@@ -79,24 +79,26 @@ func (d *dataSource) ValidateConfig(
 func (d *dataSource) Read(
 	ctx context.Context, req datasource.ReadRequest, resp *datasource.ReadResponse,
 ) {
-	var model dataModel
+	var model dataSourceModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &model)...)
-	if unknown := unknownSource(d.Connections, model.source); len(unknown) > 0 {
+	if unknown := unknownSettingsForRead(d.Connections, model.readArguments); len(unknown) > 0 {
 		resp.Diagnostics.Append(connection.CannotReadYet("aws", unknown))
 	}
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	side, err := sideOf(ctx, d.Connections, model.source)
+	side, err := readPublicInfo(ctx, d.Connections, model.readArguments)
 	if err != nil {
-		resp.Diagnostics.Append(readFailed(model.source, err))
+		resp.Diagnostics.Append(readFailedError(model.readArguments, err))
 		return
 	}
-	resp.Diagnostics.Append(model.fillFrom(ctx, side)...)
+	resp.Diagnostics.Append(model.setComputedFrom(ctx, side)...)
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)
 }
 
-func (m *dataModel) fillFrom(ctx context.Context, side wireshare.Side) diag.Diagnostics {
+func (m *dataSourceModel) setComputedFrom(
+	ctx context.Context, side wireshare.Side,
+) diag.Diagnostics {
 	info := side.Info
 	m.Exists = types.BoolValue(side.State == wireshare.Whole)
 	m.Fingerprint = attrs.OrNull(info.Fingerprint)
@@ -106,10 +108,10 @@ func (m *dataModel) fillFrom(ctx context.Context, side wireshare.Side) diag.Diag
 		attrs.OrNull(info.TrustBundlePEM)
 	m.NotAfter, m.PublishedAt = types.StringNull(), types.StringNull()
 	if !info.NotAfter.IsZero() {
-		m.NotAfter = types.StringValue(timestamp(info.NotAfter))
+		m.NotAfter = types.StringValue(formatTimestamp(info.NotAfter))
 	}
 	if !side.PublishedAt.IsZero() {
-		m.PublishedAt = types.StringValue(timestamp(side.PublishedAt))
+		m.PublishedAt = types.StringValue(formatTimestamp(side.PublishedAt))
 	}
 	var diags diag.Diagnostics
 	m.Leftovers, diags = types.ListValueFrom(ctx, types.StringType,

@@ -9,43 +9,47 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// choice is the decision for one combination of values of the unknown arguments.
-type choice struct {
+// possibleDecision is the decision for one combination of values of the unknown arguments.
+type possibleDecision struct {
 	decision wireshare.Decision
 	err      error
 }
 
-// sameAs reports whether two choices have the same effect. All refusals count as the same, because
-// a refusal changes nothing.
-func (c choice) sameAs(other choice) bool {
-	if c.err != nil || other.err != nil {
-		return c.err != nil && other.err != nil
+// hasSameEffect reports whether two candidates have the same effect. All refusals count as the
+// same, because a refusal changes nothing.
+func (candidate possibleDecision) hasSameEffect(other possibleDecision) bool {
+	if candidate.err != nil || other.err != nil {
+		return candidate.err != nil && other.err != nil
 	}
-	a, b := c.decision, other.decision
+	a, b := candidate.decision, other.decision
 	return a.Action == b.Action && a.Fingerprint == b.Fingerprint &&
 		a.ReplacesLocal == b.ReplacesLocal && a.ReplacesPublished == b.ReplacesPublished
 }
 
-// permission is an argument that can allow a write. grant sets its most permissive value.
-type permission struct {
-	name    string
-	unknown bool
-	grant   func(*wireshare.Settings)
+// permittingArgument is an argument that can allow a write. setMostPermissive gives the argument
+// its most permissive value.
+type permittingArgument struct {
+	name              string
+	unknown           bool
+	setMostPermissive func(*wireshare.Settings)
 }
 
-// permissions returns the arguments that a decision can depend on. For a consent argument, only one
-// value can change the decision: the value that the refusal tells the user to set.
-func (t target) permissions(m *model, observed wireshare.Observation) []permission {
+// permittingArguments returns the arguments that a decision can depend on. For a consent argument,
+// only one value can change the decision: the value that the refusal tells the user to set.
+func (target resolvedTarget) permittingArguments(
+	m *model, observed wireshare.Observation,
+) []permittingArgument {
 	offered := map[string]string{}
 	var refusal *wireshare.Refusal
-	_, err := wireshare.Decide(observed, t.accepted, t.settings, time.Now())
+	_, err := wireshare.Decide(observed, target.acceptedFingerprint, target.decisionSettings,
+		time.Now())
 	if errors.As(err, &refusal) {
 		for _, candidate := range refusal.Consents {
 			offered[candidate.Attribute] = candidate.Value
 		}
 	}
-	return []permission{
-		{"mint_if_absent", m.MintIfAbsent.IsUnknown() && t.creates,
+	return []permittingArgument{
+		{"mint_if_absent", m.MintIfAbsent.IsUnknown() && target.isCreate,
 			func(s *wireshare.Settings) { s.MintIfAbsent = true }},
 		{wireshare.PublishRotations, m.PublishRotations.IsUnknown(),
 			func(s *wireshare.Settings) { s.PublishRotations = true }},
@@ -58,71 +62,73 @@ func (t target) permissions(m *model, observed wireshare.Observation) []permissi
 	}
 }
 
-// choose decides for every combination of the unknown arguments. The first choice leaves all of
-// them unset, because unknown can become null. undecided names the arguments that matter.
-func (t target) choose(
+// possibleDecisions decides for every combination of the unknown arguments. The first candidate
+// leaves all of them unset, because unknown can become null. undecided names the arguments that
+// matter.
+func (target resolvedTarget) possibleDecisions(
 	m *model, observed wireshare.Observation, checkStore func(wireshare.Decision) error,
-) (choices []choice, undecided []string) {
-	combinations := []wireshare.Settings{t.settings}
+) (candidates []possibleDecision, undecided []string) {
+	combinations := []wireshare.Settings{target.decisionSettings}
 	var names []string
-	for _, candidate := range t.permissions(m, observed) {
+	for _, candidate := range target.permittingArguments(m, observed) {
 		if !candidate.unknown {
 			continue
 		}
 		names = append(names, candidate.name)
 		for _, settings := range combinations {
-			candidate.grant(&settings)
+			candidate.setMostPermissive(&settings)
 			combinations = append(combinations, settings)
 		}
 	}
 	now := time.Now()
 	for _, settings := range combinations {
-		decision, err := wireshare.Decide(observed, t.accepted, settings, now)
+		decision, err := wireshare.Decide(observed, target.acceptedFingerprint, settings, now)
 		if err == nil {
 			err = checkStore(decision)
 		}
-		choices = append(choices, choice{decision, err})
+		candidates = append(candidates, possibleDecision{decision, err})
 	}
 	for bit, name := range names { // this bit of an index says whether the argument is set
-		for i := range choices {
-			if !choices[i].sameAs(choices[i^1<<bit]) {
+		for i := range candidates {
+			if !candidates[i].hasSameEffect(candidates[i^1<<bit]) {
 				undecided = append(undecided, name)
 				break
 			}
 		}
 	}
-	return choices, undecided
+	return candidates, undecided
 }
 
-// mints reports whether any choice mints an authority.
-func mints(choices []choice) bool {
-	return slices.ContainsFunc(choices, func(candidate choice) bool {
+// anyMints reports whether any candidate mints an authority.
+func anyMints(candidates []possibleDecision) bool {
+	return slices.ContainsFunc(candidates, func(candidate possibleDecision) bool {
 		return candidate.err == nil && candidate.decision.Action == wireshare.ActionMint
 	})
 }
 
-func publishes(decision wireshare.Decision) bool {
+func writesStore(decision wireshare.Decision) bool {
 	return decision.Action == wireshare.ActionPublish || decision.Action == wireshare.ActionMint
 }
 
-// allowed returns the decisions of the choices that are not refused.
-func allowed(choices []choice) (decisions []wireshare.Decision) {
-	for _, c := range choices {
-		if c.err == nil {
-			decisions = append(decisions, c.decision)
+// allowedDecisions returns the decisions of the candidates that are not refused.
+func allowedDecisions(candidates []possibleDecision) (decisions []wireshare.Decision) {
+	for _, candidate := range candidates {
+		if candidate.err == nil {
+			decisions = append(decisions, candidate.decision)
 		}
 	}
 	return decisions
 }
 
 func (op *operation) logDecision(
-	ctx context.Context, step string, t target, observed wireshare.Observation, d wireshare.Decision,
-	err error,
+	ctx context.Context, step string, target resolvedTarget, observed wireshare.Observation,
+	d wireshare.Decision, err error,
 ) {
 	local, published := observed.Local.Info, observed.Published.Info
-	op.connections.Decided(ctx, step, "authority of deployment "+t.deployment+" in "+t.store.String(),
+	op.connections.Decided(ctx, step,
+		"authority of deployment "+target.deployment+" in "+target.store.String(),
 		string(d.Action), err, map[string]string{
-			"accepted": t.accepted, "planned": d.Fingerprint,
+			"accepted": target.acceptedFingerprint, "planned": d.Fingerprint,
 			"local": local.Fingerprint, "local_previous": local.PreviousFingerprint,
 			"published": published.Fingerprint, "published_previous": published.PreviousFingerprint,
 		})

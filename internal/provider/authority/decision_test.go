@@ -31,9 +31,9 @@ func holding(fingerprint, previous string) wireshare.Side {
 }
 
 // describeChoices lists the distinct actions of the choices, with "refused" for an error.
-func describeChoices(choices []choice) string {
+func describeChoices(candidates []possibleDecision) string {
 	text, seen := "", map[string]bool{}
-	for _, one := range choices {
+	for _, one := range candidates {
 		word := string(one.decision.Action)
 		if one.err != nil {
 			word = "refused"
@@ -65,7 +65,7 @@ func TestChoose_TriesEveryValueOfUnknownArguments(t *testing.T) {
 		"mint, but one was accepted": {observed: nothing, model: model{MintIfAbsent: bit},
 			prior: model{Fingerprint: types.StringValue(printA)}, want: "refused []"},
 		"mint, but the state was moved here": {observed: nothing, model: model{MintIfAbsent: bit},
-			prior: model{Store: storeValue(inFile, "/x", types.StringNull())}, want: "refused []"},
+			prior: model{Store: newStoreObject(kindFile, "/x", types.StringNull())}, want: "refused []"},
 		"mint, but both hold one": {
 			observed: wireshare.Observation{Local: holding(printA, ""), Published: holding(printA, "")},
 			model:    model{MintIfAbsent: bit, AllowReplacingLocal: unknown}, want: "hold []"},
@@ -84,8 +84,8 @@ func TestChoose_TriesEveryValueOfUnknownArguments(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkStore := func(wireshare.Decision) error { return nil }
-			choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), test.model, test.prior).choose(&test.model, test.observed, checkStore)
-			if got := fmt.Sprint(describeChoices(choices), " ", undecided); got != test.want {
+			candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), test.model, test.prior).possibleDecisions(&test.model, test.observed, checkStore)
+			if got := fmt.Sprint(describeChoices(candidates), " ", undecided); got != test.want {
 				t.Errorf("%s, want %s", got, test.want)
 			}
 		})
@@ -95,39 +95,39 @@ func TestChoose_TriesEveryValueOfUnknownArguments(t *testing.T) {
 func TestChoose_RefusesWhatStoreCheckRejects(t *testing.T) {
 	absent := wireshare.Side{State: wireshare.Absent}
 	m := model{MintIfAbsent: types.BoolUnknown()}
-	choices, undecided := (&operation{authority: &authority{}}).resolve(context.Background(), m, model{}).choose(&m, wireshare.Observation{Local: absent, Published: absent},
+	candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), m, model{}).possibleDecisions(&m, wireshare.Observation{Local: absent, Published: absent},
 		func(wireshare.Decision) error { return errors.New("too large") })
-	if got := describeChoices(choices); got != "refused" || undecided != nil {
+	if got := describeChoices(candidates); got != "refused" || undecided != nil {
 		t.Errorf("%s %v", got, undecided)
 	}
 }
 
 func TestSetPlannedValues_KeepsOnlyValuesCommonToAllChoices(t *testing.T) {
 	observed := wireshare.Observation{Local: holding(printA, ""), Published: holding(printB, "")}
-	publish := choice{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: printA}}
-	adopt := choice{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: printB}}
-	refused := choice{err: wireshare.ErrDiffer}
+	publish := possibleDecision{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: printA}}
+	adopt := possibleDecision{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: printB}}
+	refused := possibleDecision{err: wireshare.ErrDiffer}
 	var one, both model
-	one.setPlannedValues(target{}, observed, allowed([]choice{refused, publish}))
+	one.setPlannedValues(resolvedTarget{}, observed, allowedDecisions([]possibleDecision{refused, publish}))
 	if one.Fingerprint.ValueString() != printA || !one.Outcome.IsUnknown() {
 		t.Errorf("publish: %v %v", one.Fingerprint, one.Outcome)
 	}
-	both.setPlannedValues(target{}, observed, allowed([]choice{refused, publish, adopt}))
+	both.setPlannedValues(resolvedTarget{}, observed, allowedDecisions([]possibleDecision{refused, publish, adopt}))
 	if !both.Fingerprint.IsUnknown() || !both.PublishedFingerprint.IsUnknown() ||
 		!both.LocalPreviousFingerprint.IsNull() {
 		t.Errorf("both: %v %v", both.Fingerprint, both.LocalPreviousFingerprint)
 	}
-	if len(allowed([]choice{refused})) > 0 {
+	if len(allowedDecisions([]possibleDecision{refused})) > 0 {
 		t.Error("a refusal was planned")
 	}
 }
 
 func TestResolve_DetectsNewStore(t *testing.T) {
-	prior := model{Store: storeValue(inFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
+	prior := model{Store: newStoreObject(kindFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
 		Outcome: types.StringValue(string(wireshare.OutcomePublished))}
-	same := (&operation{authority: &authority{}}).resolve(context.Background(), prior, prior)
-	other := (&operation{authority: &authority{}}).resolve(context.Background(), model{Store: storeValue(inFile, "/b", types.StringNull())}, prior)
-	if same.newStore || !other.newStore || !other.settings.NewStore {
+	same := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), prior, prior)
+	other := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), model{Store: newStoreObject(kindFile, "/b", types.StringNull())}, prior)
+	if same.storeChanged || !other.storeChanged || !other.decisionSettings.NewStore {
 		t.Errorf("%+v\n%+v", same, other)
 	}
 }
@@ -136,13 +136,13 @@ func TestResolve_DetectsNewStore(t *testing.T) {
 func TestComputed_ListsEveryComputedAttributeOnce(t *testing.T) {
 	var m model
 	seen := map[*types.String]string{}
-	for _, a := range computed {
-		if other := seen[a.in(&m)]; other != "" {
-			t.Errorf("%s and %s are one", a.name, other)
+	for _, attribute := range computedAttributes {
+		if other := seen[attribute.modelField(&m)]; other != "" {
+			t.Errorf("%s and %s are one", attribute.name, other)
 		}
-		seen[a.in(&m)] = a.name
+		seen[attribute.modelField(&m)] = attribute.name
 	}
-	if len(seen) != len(computedAttributes()) || len(seen) != 12 {
+	if len(seen) != len(computedAttributeSchemas()) || len(seen) != 12 {
 		t.Errorf("%d attributes", len(seen))
 	}
 }
@@ -151,12 +151,12 @@ func TestComputed_ListsEveryComputedAttributeOnce(t *testing.T) {
 func TestReplacementDetail_ReportsDroppedPreviousAuthority(t *testing.T) {
 	along := wireshare.Warning{Kind: wireshare.WarnReplaces, Fingerprint: "M", Other: "N", Carried: true,
 		Names: []string{"local"}, Along: "OLD"}
-	text := replacementDetail("/d", destination{}, along)
+	text := replacementDetail("/d", publishDestination{}, along)
 	if !strings.Contains(text, "OLD is dropped too") || strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 	along.Along = ""
-	if text = replacementDetail("/d", destination{}, along); !strings.Contains(text, "No node is cut off") {
+	if text = replacementDetail("/d", publishDestination{}, along); !strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 }

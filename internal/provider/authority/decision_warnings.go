@@ -11,8 +11,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// statesOutcome reports whether a warning says what apply does, rather than what the plan found.
-func statesOutcome(kind wireshare.WarningKind) bool {
+// describesApplyOutcome reports whether a warning says what apply does, rather than what the plan
+// found.
+func describesApplyOutcome(kind wireshare.WarningKind) bool {
 	return slices.Contains([]wireshare.WarningKind{
 		wireshare.WarnMint, wireshare.WarnCopyGone, wireshare.WarnReplaces, wireshare.WarnDirectoryGone,
 		wireshare.WarnAcceptedChanged, wireshare.WarnRotated,
@@ -20,22 +21,22 @@ func statesOutcome(kind wireshare.WarningKind) bool {
 	}, kind)
 }
 
-// choiceWarnings returns the findings of the first choice, and the outcomes of every choice that
-// is allowed. An outcome is conditional if any argument in unknown can change it.
-func choiceWarnings(
-	m model, at destination, choices []choice, unknown []string,
+// decisionWarnings returns the findings of the first candidate, and the outcomes of every candidate
+// that is allowed. An outcome is conditional if any argument in unknown can change it.
+func decisionWarnings(
+	m model, destination publishDestination, candidates []possibleDecision, unknown []string,
 ) (diags diag.Diagnostics) {
-	for i, candidate := range choices {
+	for i, candidate := range candidates {
 		for _, warning := range candidate.decision.Warnings {
-			summary, detail := warningText(m, at, warning)
+			summary, detail := warningText(m, destination, warning)
 			if warning.Kind == wireshare.WarnMint {
-				detail = firstRunNote(candidate.decision) + detail
+				detail = billetHasNotRunSentence(candidate.decision) + detail
 			}
 			text := diag.NewWarningDiagnostic(summary, detail)
-			switch outcome := statesOutcome(warning.Kind); {
-			case warning.Kind == wireshare.WarnFirstRun: // see firstRunNote and firstRunWarning
+			switch outcome := describesApplyOutcome(warning.Kind); {
+			case warning.Kind == wireshare.WarnFirstRun: // reported separately
 			case outcome && candidate.err == nil:
-				diags.Append(lifecycle.Conditional(text, unknown...)) // Append drops duplicates
+				diags.Append(lifecycle.WordAsPossible(text, unknown...)) // Append drops duplicates
 			case !outcome && i == 0:
 				diags.Append(text)
 			}
@@ -44,74 +45,82 @@ func choiceWarnings(
 	return diags
 }
 
-// isFirstRun reports whether the decision installs an authority where billet has not run yet.
-func isFirstRun(d wireshare.Decision) bool {
+// billetHasNotRun reports whether the decision installs an authority where billet has not run yet.
+func billetHasNotRun(d wireshare.Decision) bool {
 	return slices.ContainsFunc(d.Warnings,
 		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnFirstRun })
 }
 
-// firstRunNote begins the warning of a mint or an adoption, so that a first create warns only once.
-func firstRunNote(d wireshare.Decision) string {
-	if !isFirstRun(d) {
+// billetHasNotRunSentence begins the warning of a mint or an adoption, so that a first create warns
+// only once.
+func billetHasNotRunSentence(d wireshare.Decision) string {
+	if !billetHasNotRun(d) {
 		return ""
 	}
 	return "billet has not run on this host yet, so applying creates the file deployment-id. "
 }
 
-// firstRunWarning takes the place of firstRunNote if a replacement or a moved block reaches a new
-// host.
-func firstRunWarning(m model, choices []choice, unknown []string) (diags diag.Diagnostics) {
-	if slices.ContainsFunc(allowed(choices), isFirstRun) {
-		summary, detail := warningText(m, destination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun})
-		diags.Append(lifecycle.Conditional(diag.NewWarningDiagnostic(summary, detail), unknown...))
+// billetHasNotRunWarning takes the place of billetHasNotRunSentence if a replacement or a moved
+// block reaches a new host.
+func billetHasNotRunWarning(
+	m model, candidates []possibleDecision, unknown []string,
+) (diags diag.Diagnostics) {
+	if slices.ContainsFunc(allowedDecisions(candidates), billetHasNotRun) {
+		summary, detail := warningText(m, publishDestination{},
+			wireshare.Warning{Kind: wireshare.WarnFirstRun})
+		diags.Append(lifecycle.WordAsPossible(diag.NewWarningDiagnostic(summary, detail), unknown...))
 	}
 	return diags
 }
 
-// createWarning says which existing authority a new instance will use. accepted is the fingerprint
-// of the replaced instance, if any. A mint has a separate warning.
-func createWarning(
-	m model, at destination, accepted string, choices []choice, unknown []string,
+// existingAuthorityWarnings says which existing authority a new instance will use. accepted is the
+// fingerprint of the replaced instance, if any. A mint has a separate warning.
+func existingAuthorityWarnings(
+	m model, destination publishDestination, accepted string, candidates []possibleDecision,
+	unknown []string,
 ) (diags diag.Diagnostics) {
-	for _, decision := range allowed(choices) {
+	for _, decision := range allowedDecisions(candidates) {
 		var warning diag.Diagnostic
 		deployment := m.Deployment.ValueString()
 		switch {
 		case decision.Action == wireshare.ActionMint:
 			continue
 		case decision.Fingerprint == accepted:
-			warning = authorityStays(deployment, accepted)
+			warning = replacementKeepsAuthorityWarning(deployment, accepted)
 		case decision.Action == wireshare.ActionPublish:
-			warning = hostPublishes(m, at, decision.Fingerprint)
+			warning = hostPublishesWarning(m, destination, decision.Fingerprint)
 		default:
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
 				"%sNothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
 					"that manages this store shares that authority.",
-				firstRunNote(decision), decision.Fingerprint, at))
+				billetHasNotRunSentence(decision), decision.Fingerprint, destination))
 		}
-		diags.Append(lifecycle.Conditional(warning, unknown...))
+		diags.Append(lifecycle.WordAsPossible(warning, unknown...))
 	}
 	return diags
 }
 
-func hostPublishes(m model, to destination, fingerprint string) diag.Diagnostic {
+func hostPublishesWarning(
+	m model, destination publishDestination, fingerprint string,
+) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("This host's authority will be published", fmt.Sprintf(
 		"Nothing is minted. Applying publishes %s from %s at %s.%s",
-		fingerprint, m.dir(), to, to.inEffectSentences()))
+		fingerprint, m.expandedStateDir(), destination, destination.kmsKeyAndAccountSentences()))
 }
 
-// authorityStays warns an operator who replaces the resource to get rid of a leaked key. Terraform
-// drops the warnings of a forced replacement's second plan, so -replace shows this warning only
-// during apply.
-func authorityStays(deployment, fingerprint string) diag.Diagnostic {
+// replacementKeepsAuthorityWarning warns an operator who replaces the resource to get rid of a
+// leaked key. Terraform drops the warnings of a forced replacement's second plan, so -replace shows
+// this warning only during apply.
+func replacementKeepsAuthorityWarning(deployment, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Replacing the resource does not change the authority",
 		fmt.Sprintf("Deployment %s keeps authority %s and its private key. To rotate, run the playbook "+
 			"billetdev.authority.rotate. If the key has leaked: %s", deployment, fingerprint,
 			advice.Guides+"ca-rotation.md#rotate-quickly-after-a-leak"))
 }
 
-// assumedArguments names the unknown arguments for which the plan assumes the value in state.
-func (op *operation) assumedArguments() []string {
+// unknownLocationArguments names the unknown arguments for which the plan assumes the value in
+// state.
+func (op *operation) unknownLocationArguments() []string {
 	_, unknown := op.plan.withKnownLocation(op.state)
 	return unknown
 }

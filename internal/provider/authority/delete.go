@@ -15,47 +15,47 @@ import (
 )
 
 func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
-	defer op.claims.Lock(claims.IDs{op.state.deploymentID()})()
-	prior := op.asPrior()
-	prior.Destroyed = prior.Accepted != ""
-	prior.State.replaced = !op.private.Replacement.IsZero()
-	op.claims.RecordPrior(op.state.priorIDs(), prior)
+	defer op.claims.Lock(claims.ObjectIDs{op.state.deploymentLookupKey()})()
+	predecessor := op.recordForReplacement()
+	predecessor.Destroyed = predecessor.AcceptedFingerprint != ""
+	predecessor.State.deletedForReplacement = !op.private.Replacement.IsZero()
+	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), predecessor)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	claim := op.stateClaim(ctx, claims.Forget)
+	claim := op.claimFromState(ctx, claims.Forget)
 	if err := op.checkReplacement(ctx, claim); err != nil {
 		return err
 	}
-	err := op.steps().BeforeDelete(claim, func() bool {
-		_, observed, err := op.observe(ctx)
+	err := op.sharedSteps().CheckBeforeDelete(claim, func() bool {
+		_, observed, err := op.observeHostAndStore(ctx)
 		return err == nil && observed.Empty()
 	})
-	if err != nil || !op.state.deletesPublished() || op.steps().SkipsDeletion(claim) {
+	if err != nil || !op.state.destroyDeletesPublished() || op.sharedSteps().SkipsDeletion(claim) {
 		return err
 	}
 
-	if metadataOnly(op.connections, op.state.store()) {
-		return errValueNeeded
+	if isMetadataOnly(op.connections, op.state.store()) {
+		return errSecretValueNeeded
 	}
 	// If two hosts both published the same copy, only one of the hosts deletes it.
 	copyID := claim.IDs[0] + " in account " + resolveStoreID(ctx, op.connections,
 		op.state.store()).account
-	if op.claims.Prior(copyID).Accepted == claim.Accepted {
+	if op.claims.Predecessor(copyID).AcceptedFingerprint == claim.AcceptedFingerprint {
 		return nil
 	}
-	store := op.openApplied(ctx)
-	deleted, err := wireshare.DeletePublished(ctx, store, claim.Name, claim.Accepted)
+	store := op.openStoreInState(ctx)
+	deleted, err := wireshare.DeletePublished(ctx, store, claim.Name, claim.AcceptedFingerprint)
 	switch {
 	case err != nil:
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
 		return &deleteError{err}
 	case !deleted.Found:
-		op.diags.Append(nothingToDelete(op.state)...)
+		op.diags.Append(nothingToDeleteWarning(op.state)...)
 	default:
-		op.claims.RecordPrior(claims.IDs{copyID}, prior)
+		op.claims.RecordPredecessor(claims.ObjectIDs{copyID}, predecessor)
 	}
 	if keeper, ok := store.(wireshare.CopyKeeper); ok {
-		op.diags.Append(copiesLeft(keeper.Copies(ctx))...)
+		op.diags.Append(undeletedCopiesWarning(keeper.Copies(ctx))...)
 	}
 	return nil
 }
@@ -63,28 +63,31 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 // checkReplacement keeps the instance in state if the create that follows would be refused, would
 // mint, or would adopt a different authority.
 func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) error {
-	next, decided, planned := op.private.Replacement, op.private.Successor, op.private.Observation
-	sameStore := (next.Name == "" || next.Name == claim.Name) && next.MayManage(claim.IDs)
+	next := op.private.Replacement
+	decided := op.private.ReplacementDecision
+	planned := op.private.Observation
+	sameStore := (next.Name == "" || next.Name == claim.Name) && next.MayManageObject(claim.IDs)
 	switch {
-	case next.IsZero(), claim.Accepted == "":
+	case next.IsZero(), claim.AcceptedFingerprint == "":
 		return nil
-	case op.state.hasSpent(decided.Spends):
+	case op.state.hasSpentConsent(decided.Spends):
 		assignment := fmt.Sprintf("%s = %q", decided.Spends.Attribute, decided.Spends)
-		return refusedError{spentConsent(assignment)}
+		return refusalError{spentConsentError(assignment)}
 	case decided.Deployment == claim.Name && (sameStore || decided.FromHost) &&
-		decided.Succeeds != nil && !slices.Contains(decided.Succeeds, claim.Accepted):
-		return &claims.ConflictError{Reason: claims.AdoptsDifferent, First: claim,
-			Second: claims.Claim{Planned: decided.Fingerprint}}
+		decided.ReplaceableKeys != nil &&
+		!slices.Contains(decided.ReplaceableKeys, claim.AcceptedFingerprint):
+		return &claims.ConflictError{Reason: claims.AdoptsDifferentAuthority, First: claim,
+			Second: claims.Claim{PlannedFingerprint: decided.Fingerprint}}
 	case !sameStore:
 		return nil
 	}
-	_, observed, err := op.observe(ctx)
+	_, observed, err := op.observeHostAndStore(ctx)
 	sameHost := next.Name == claim.Name && next.StateDir == claim.StateDir
 	switch {
 	case err != nil:
 		return err
 	case observed.Empty() && (sameHost || planned == nil || planned.Local.State != wireshare.Whole):
-		return lifecycle.MissingKey(claim)
+		return lifecycle.MissingKeyError(claim)
 	case planned == nil:
 		return nil
 	case !sameHost:
@@ -93,9 +96,9 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	return planned.CheckUnchanged(observed)
 }
 
-// hasSpent reports whether the state shows that the consent allowed the last replacement. Without
-// a refresh, Terraform never passes a tainted instance's private state to the provider.
-func (m *model) hasSpent(use *consent.Use) bool {
+// hasSpentConsent reports whether the state shows that the consent allowed the last replacement.
+// Without a refresh, Terraform never passes a tainted instance's private state to the provider.
+func (m *model) hasSpentConsent(use *consent.Use) bool {
 	if use == nil || !use.Names(attrs.Fingerprint(m.ReplacedFingerprint)) {
 		return false
 	}

@@ -37,11 +37,11 @@ var exampleTime = time.Date(2031, 3, 1, 12, 0, 0, 0, time.UTC)
 func exampleStates() (host, storeOnly, deleting model) {
 	text := types.StringValue
 	storeOnly = model{Deployment: text("0123456789abcdef0123456789abcdef"), ID: text("id"),
-		Store: storeValue(secretsManager, "billet/ca", types.StringNull()), Outcome: text("minted"),
+		Store: newStoreObject(kindSecretsManager, "billet/ca", types.StringNull()), Outcome: text("minted"),
 		Fingerprint: text(oldPrint), PublishedFingerprint: text(otherPrint)}
 	host, deleting = storeOnly, storeOnly
 	host.StateDir = text("/srv/billet state")
-	host.Store = storeValue(inFile, "/mnt/share/ca.json", types.StringNull())
+	host.Store = newStoreObject(kindFile, "/mnt/share/ca.json", types.StringNull())
 	deleting.DeletionPolicy = text(policyDeletePublished)
 	return host, storeOnly, deleting
 }
@@ -49,33 +49,33 @@ func exampleStates() (host, storeOnly, deleting model) {
 func TestGolden_ErrorsAreUnchanged(t *testing.T) {
 	host, storeOnly, deleting := exampleStates()
 	write := func(err error, state failure.Outcome) diag.Diagnostic {
-		return operationFailed(host, host,
+		return operationFailedError(host, host,
 			failure.SetWrites(err, failure.Writes{{What: "publication of the authority", Outcome: state}}))
 	}
-	was := storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1", account: "111111111111"}
-	now := was
-	now.account = "222222222222"
-	from := source{Deployment: storeOnly.Deployment, Store: storeOnly.Store}
+	oldID := storeID{kind: kindSecretsManager, name: "billet/ca", region: "eu-west-1", account: "111111111111"}
+	newID := oldID
+	newID.account = "222222222222"
+	from := readArguments{Deployment: storeOnly.Deployment, Store: storeOnly.Store}
 	_, malformed := wireshare.DeploymentOf([]byte(`{"ca_key": ""}`))
 	golden.Check(t, "authority_errors", []diag.Diagnostic{
 		write(fmt.Errorf("%w: %w", wireshare.ErrNotPublished, syscall.ENOSPC), failure.Refused),
 		write(&wireshare.HalfMinted{Err: wireshare.ErrPublishUnknown}, failure.Unknown),
 		write(wireshare.ErrNotConfirmed, failure.Written), write(wireshare.ErrOverwritten, failure.Written),
-		write(wireshare.ErrChanged, failure.Refused), operationFailed(host, host, wirecert.ErrLockBusy),
-		neverRefreshed(host), unknownSettingsNeedRefresh(storeOnly, []string{"region"}),
-		storeInside(checkPaths("/mnt/share", host.store())), accountChanged(was, now),
-		spentConsent(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), deletesUnaccepted(deleting),
-		deleteFailed(deleting, &deleteError{error: wireshare.ErrChanged}),
-		deleteFailed(deleting, &deleteError{error: context.DeadlineExceeded}),
-		deleteFailed(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
+		write(wireshare.ErrChanged, failure.Refused), operationFailedError(host, host, wirecert.ErrLockBusy),
+		neverRefreshedError(host), unknownSettingsNeedRefreshError(storeOnly, []string{"region"}),
+		storeInsideStateDirError(checkStoreOutsideStateDir("/mnt/share", host.store())), accountChangedError(oldID, newID),
+		spentConsentError(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), unacceptedDeletionError(deleting),
+		deleteFailedError(deleting, &deleteError{error: wireshare.ErrChanged}),
+		deleteFailedError(deleting, &deleteError{error: context.DeadlineExceeded}),
+		deleteFailedError(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
 			failure.Writes{{What: "deletion of the secret", Outcome: failure.Unknown}})}),
-		badImportID(""), badImportIdentity("deployment is missing."),
-		importNeedsRegion(errors.New("provider attribute aws.region: no region is configured")),
-		storeNotMovable("aws_ssm_parameter"),
-		documentNotMovable("aws_secretsmanager_secret_version", malformed),
-		sourceArgumentMissing("state_dir", sourceLocal), sourceArgumentUnused("store", sourceLocal),
-		readFailed(from, from.unreadable(malformed)), noAuthority(from),
-		sourceExpired(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
+		badImportIDError(""), badImportIdentityError("deployment is missing."),
+		importNeedsRegionError(errors.New("provider attribute aws.region: no region is configured")),
+		storeNotMovableError("aws_ssm_parameter"),
+		documentNotMovableError("aws_secretsmanager_secret_version", malformed),
+		sourceArgumentMissingError("state_dir", sourceLocal), sourceArgumentUnusedError("store", sourceLocal),
+		readFailedError(from, from.wrapAsUnreadable(malformed)), noAuthorityError(from),
+		authorityExpiredError(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
 	})
 }
 
@@ -94,7 +94,7 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
 			Cause: wirecert.ErrFingerprint},
 	} {
-		diags = append(diags, operationFailed(host, host, err))
+		diags = append(diags, operationFailedError(host, host, err))
 	}
 	const secret = `secret "billet/ca" in region eu-west-1`
 	replica := &secretsmanagerstore.ReplicaError{Subject: secret, PrimaryRegion: "us-east-1"}
@@ -102,7 +102,7 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&secretsmanagerstore.ScheduledError{Subject: secret, SecretID: "billet/ca",
 			Region: "eu-west-1", Date: exampleTime},
 		&secretsmanagerstore.BinaryError{Subject: secret}, replica,
-		exampleKeyError(awssettings.DifferentKey), errValueNeeded, errNoVersion,
+		exampleKeyError(awssettings.DifferentKey), errSecretValueNeeded, errNoRecordedVersion,
 		&versionChangedError{accepted: secretsmanagerstore.SecretVersion{ID: "3f1c9a"},
 			current: secretsmanagerstore.SecretVersion{ID: "b07e42"}},
 		&secretsmanagerstore.AbsentError{
@@ -121,15 +121,15 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&failure.Error{Cause: failure.Unreachable, Err: &awsclient.CredentialsError{
 			Problem: "cannot validate the credentials: timed out after 1m0s waiting for a connection to STS"}},
 	} {
-		diags = append(diags, operationFailed(storeOnly, storeOnly, err))
+		diags = append(diags, operationFailedError(storeOnly, storeOnly, err))
 	}
 	golden.Check(t, "authority_host_and_aws", append(diags,
-		tagsRejected(store{kind: ssmParameter, place: "/billet"},
-			store{kind: ssmParameter, tags: map[string]string{"team": "R&D"}}.config(nil).CheckTags(nil)),
-		settingsFailed(storeOnly.store(), context.DeadlineExceeded),
-		settingsFailed(storeOnly.store(), &keyChangeError{errPostponed, "alias/old"}),
-		deleteFailed(deleting, &deleteError{error: replica}),
-		deleteFailed(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
+		tagsRejectedError(storeArgument{kind: kindSSMParameter, name: "/billet"},
+			storeArgument{kind: kindSSMParameter, tags: map[string]string{"team": "R&D"}}.config(nil).CheckTags(nil)),
+		settingsFailedError(storeOnly.store(), context.DeadlineExceeded),
+		settingsFailedError(storeOnly.store(), &kmsKeyChangeError{errSettingsPostponed, "alias/old"}),
+		deleteFailedError(deleting, &deleteError{error: replica}),
+		deleteFailedError(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
 			secretsmanagerstore.ErrReplicated, secret)})))
 }
 
@@ -154,14 +154,14 @@ func retiredError(t *testing.T) error {
 
 func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	host, storeOnly, deleting := exampleStates()
-	file := storeID{kind: inFile, name: host.store().place}
-	secret := storeID{kind: secretsManager, name: "billet/ca", region: "eu-west-1"}
+	file := storeID{kind: kindFile, name: host.store().name}
+	secret := storeID{kind: kindSecretsManager, name: "billet/ca", region: "eu-west-1"}
 	list := []wireshare.Warning{
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Names: []string{"local"}, Carried: true},
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Carried: true, Along: otherPrint},
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Drops: true},
 		{Kind: wireshare.WarnExpired},
-		{Kind: wireshare.WarnMisowned, Names: []string{host.dir() + "/ca/ca.key"}},
+		{Kind: wireshare.WarnMisowned, Names: []string{host.expandedStateDir() + "/ca/ca.key"}},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStandingConsent, Other: wireshare.AllowReplacingLocal},
 		{Kind: wireshare.WarnStoreExposed, Names: []string{file.name}},
@@ -173,67 +173,67 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		wireshare.WarnStateDirOfRoot, wireshare.WarnAcceptedChanged, wireshare.WarnExpired,
 		wireshare.WarnExpiresSoon, wireshare.WarnNotYetValid, wireshare.WarnMint,
 	} {
-		list = append(list, wireshare.Warning{Kind: kind, Other: oldPrint, Names: []string{host.dir()}})
+		list = append(list, wireshare.Warning{Kind: kind, Other: oldPrint, Names: []string{host.expandedStateDir()}})
 	}
 	for i := range list {
 		list[i].Fingerprint, list[i].Time = newPrint, exampleTime
 	}
-	mint := []choice{{decision: wireshare.Decision{Action: wireshare.ActionMint,
+	mint := []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionMint,
 		Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
 	inAccount := secret
 	inAccount.account = "123456789012"
-	parameter := storeID{kind: ssmParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
+	parameter := storeID{kind: kindSSMParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
 	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Installed: newPrint,
-		MovedAside: []string{host.dir() + "/ca.superseded-20310301T120000Z"}}
+		MovedAside: []string{host.expandedStateDir() + "/ca.superseded-20310301T120000Z"}}
 	staging, otherHost := storeOnly, host
 	staging.Deployment, otherHost.StateDir = types.StringValue("ffffffffffffffffffffffffffffffff"), types.StringValue("/srv/new")
-	staging.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
+	staging.Store = newStoreObject(kindSecretsManager, "staging/ca", types.StringNull())
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
-	op.warnOfUnknown(target{}, []string{"store"})
+	op.warnOfUnknownArguments(resolvedTarget{}, []string{"store"})
 	unrelated := wireshare.Warning{Kind: wireshare.WarnStateDirUnrelated, Fingerprint: newPrint, Names: []string{"/var/lib"}}
 	golden.Check(t, "authority_warnings", slices.Concat(
 		applyWarnings(host, wireshare.Result{Decision: wireshare.Decision{Warnings: []wireshare.Warning{unrelated}}}, nil),
-		choiceWarnings(host, destination{storeID: file}, []choice{{decision: wireshare.Decision{Warnings: list}}}, nil),
-		choiceWarnings(storeOnly, destination{storeID: secret, encryption: describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
-		choiceWarnings(storeOnly, destination{storeID: inAccount, encryption: describeEncryption(store{keyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
-		notRefreshed(host.dir(), inAccount,
+		decisionWarnings(host, publishDestination{storeID: file}, []possibleDecision{{decision: wireshare.Decision{Warnings: list}}}, nil),
+		decisionWarnings(storeOnly, publishDestination{storeID: secret, kmsKeySentence: describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
+		decisionWarnings(storeOnly, publishDestination{storeID: inAccount, kmsKeySentence: describeEncryption(storeArgument{kmsKeyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
+		notRefreshedWarnings(host.expandedStateDir(), inAccount,
 			wireshare.Observation{Deployment: host.Deployment.ValueString(), Local: unreadable, Published: unreadable}),
 		applyWarnings(host, adopted, nil),
 		applyWarnings(host, wireshare.Result{MovedAside: adopted.MovedAside}, errors.New("disk full")),
-		keyWarning(storeOnly.store(), exampleKeyError(awssettings.DifferentKey)),
-		keyWarning(storeOnly.store(), exampleKeyError(awssettings.IncomparableKey)),
-		keyWarning(storeOnly.store(), context.DeadlineExceeded),
-		createWarning(host, destination{storeID: file}, oldPrint, []choice{
+		kmsKeyCheckWarning(storeOnly.store(), exampleKeyError(awssettings.DifferentKey)),
+		kmsKeyCheckWarning(storeOnly.store(), exampleKeyError(awssettings.IncomparableKey)),
+		kmsKeyCheckWarning(storeOnly.store(), context.DeadlineExceeded),
+		existingAuthorityWarnings(host, publishDestination{storeID: file}, oldPrint, []possibleDecision{
 			{decision: wireshare.Decision{Action: wireshare.ActionHold, Fingerprint: oldPrint}},
 			{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: otherPrint}},
 			{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: otherPrint}},
 		}, nil),
-		nothingToDelete(host), checksDeferred([]string{"region"}), *op.diags,
+		nothingToDeleteWarning(host), checksDeferredWarning([]string{"region"}), *op.diags,
 		diag.Diagnostics{
-			replacementWarning("deployment", destruction{deleting, inAccount}, staging,
-				preview{choices: mint, to: destination{storeID: inAccount}}),
-			replacementWarning("state_dir", destruction{state: host}, otherHost, preview{to: destination{storeID: file},
-				choices: []choice{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
-			sharedAuthority(storeOnly.Deployment.ValueString()),
-			consentNeedsHost(), destroyWarning(storeOnly, inAccount),
-			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtStake(storeOnly),
-			refreshDeferred([]string{"region"}), storeLeftovers([]string{file.name + ".tmp"}),
-			decisionDeferred(storeOnly, []string{"mint_if_absent"},
-				[]choice{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
-			keyStays(target{store: store{kind: ssmParameter}, storeID: parameter}, "alias/old"),
-			keyStays(target{store: store{kind: secretsManager}, storeID: inAccount}, "alias/old"),
-			settingsNotRead(store{kind: secretsManager, place: "billet/authority"}, errors.New("DescribeSecret was denied")),
-			keyChanges(target{store: store{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
-			keyDrifted(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
-			settingsRetried(inAccount), foreignValuesStay(inAccount), tagsRemoved(inAccount, []string{"cost", "team"}),
-			defaultTagsUnknown(inAccount), keyChangePostponed(target{storeID: inAccount}),
-			settingsDenied(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
+			replacementWarning("deployment", plannedDestroy{deleting, inAccount}, staging,
+				createPreview{candidates: mint, destination: publishDestination{storeID: inAccount}}),
+			replacementWarning("state_dir", plannedDestroy{state: host}, otherHost, createPreview{destination: publishDestination{storeID: file},
+				candidates: []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
+			sharedAuthorityWarning(storeOnly.Deployment.ValueString()),
+			consentNeedsStateDirWarning(), destroyWarning(storeOnly, inAccount),
+			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtRiskWarning(storeOnly),
+			refreshDeferredWarning([]string{"region"}), storeLeftoversWarning([]string{file.name + ".tmp"}),
+			decisionDeferredWarning(storeOnly, []string{"mint_if_absent"},
+				[]possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
+			kmsKeyKeptWarning(resolvedTarget{store: storeArgument{kind: kindSSMParameter}, storeID: parameter}, "alias/old"),
+			kmsKeyKeptWarning(resolvedTarget{store: storeArgument{kind: kindSecretsManager}, storeID: inAccount}, "alias/old"),
+			settingsNotReadWarning(storeArgument{kind: kindSecretsManager, name: "billet/authority"}, errors.New("DescribeSecret was denied")),
+			kmsKeyChangeWarning(resolvedTarget{store: storeArgument{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
+			kmsKeyDriftWarning(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
+			settingsRetriedWarning(inAccount), externalSettingsKeptWarning(inAccount), tagsRemovedWarning(inAccount, []string{"cost", "team"}),
+			defaultTagsUnknownWarning(inAccount), kmsKeyChangePostponedWarning(resolvedTarget{storeID: inAccount}),
+			settingsDeniedWarning(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),
-			settingsDenied(storeOnly.store(), []string{"tags"}, &awscall.Error{Call: "UntagResource",
+			settingsDeniedWarning(storeOnly.store(), []string{"tags"}, &awscall.Error{Call: "UntagResource",
 				Subject: `secret "billet/ca"`, Code: "AccessDeniedException", Message: "not authorized",
 				Needs: "secretsmanager:UntagResource on the secret"}),
-			replacementPossible(host, wireshare.AllowReplacingLocal, oldPrint), deletionPending(deleting),
-			storeChanged(file, secret), adoptsFromResource(storeOnly, newPrint),
+			replacementPossibleWarning(host, wireshare.AllowReplacingLocal, oldPrint), deletionPendingWarning(deleting),
+			storeChangedWarning(file, secret), adoptsFromOtherResourceWarning(storeOnly, newPrint),
 		}))
 }

@@ -1,6 +1,8 @@
 // Package authority implements billet_wire_authority (resource, data source and ephemeral
 // resource). Package wireshare decides which authority may be written where.
 //
+// "The Terraform layer" in DESIGN.md defines the terms that this package uses.
+//
 // # Requests to AWS
 //
 // requests_acc_test.go lists the requests of each step, for a resource with state_dir. Three rules

@@ -15,37 +15,37 @@ import (
 )
 
 var (
-	_ ephemeral.EphemeralResourceWithConfigure      = (*files)(nil)
-	_ ephemeral.EphemeralResourceWithValidateConfig = (*files)(nil)
+	_ ephemeral.EphemeralResourceWithConfigure      = (*ephemeralAuthority)(nil)
+	_ ephemeral.EphemeralResourceWithValidateConfig = (*ephemeralAuthority)(nil)
 )
 
-func NewEphemeral() ephemeral.EphemeralResource { return &files{} }
+func NewEphemeral() ephemeral.EphemeralResource { return &ephemeralAuthority{} }
 
-type files struct{ connection.Ephemeral }
+type ephemeralAuthority struct{ connection.Ephemeral }
 
-type filesModel struct {
-	source
+type ephemeralModel struct {
+	readArguments
 	Files               types.Map    `tfsdk:"files"`
 	Fingerprint         types.String `tfsdk:"fingerprint"`
 	PreviousFingerprint types.String `tfsdk:"previous_fingerprint"`
 }
 
-func (e *files) Metadata(
+func (e *ephemeralAuthority) Metadata(
 	_ context.Context, req ephemeral.MetadataRequest, resp *ephemeral.MetadataResponse,
 ) {
 	resp.TypeName = req.ProviderTypeName + "_wire_authority"
 }
 
-func (e *files) Schema(
+func (e *ephemeralAuthority) Schema(
 	_ context.Context, _ ephemeral.SchemaRequest, resp *ephemeral.SchemaResponse,
 ) {
-	attributes := attrs.With(sourceFields(), map[string]attrs.Field{
+	attributes := attrs.With(readArgumentFields(), map[string]attrs.Field{
 		"files": {Kind: attrs.TextMap, Computed: true, Sensitive: true,
 			Description: "File contents by name. `ca.key`, `ca.crt` and, during a rotation, " +
 				"`ca-previous.key` and `ca-previous.crt` belong in the state directory's `ca/`; " +
 				"`authority-created` belongs beside `ca/`."},
-		"fingerprint":          attrs.Computed(fingerprintOfAuthority),
-		"previous_fingerprint": attrs.Computed(fingerprintOfPrevious),
+		"fingerprint":          attrs.Computed(fingerprintDescription),
+		"previous_fingerprint": attrs.Computed(previousFingerprintDescription),
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "Reads a billet certificate authority, including its private keys, " +
@@ -55,46 +55,46 @@ func (e *files) Schema(
 	}
 }
 
-func (e *files) ValidateConfig(
+func (e *ephemeralAuthority) ValidateConfig(
 	ctx context.Context, req ephemeral.ValidateConfigRequest, resp *ephemeral.ValidateConfigResponse,
 ) {
-	var config filesModel
+	var config ephemeralModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	resp.Diagnostics.Append(config.validate()...)
 }
 
 // Open never writes. While a provider setting is unknown, Open returns unknown values and a
 // warning, as billet_memberlist_keys does.
-func (e *files) Open(
+func (e *ephemeralAuthority) Open(
 	ctx context.Context, req ephemeral.OpenRequest, resp *ephemeral.OpenResponse,
 ) {
-	var model filesModel
+	var model ephemeralModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &model)...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	if unknown := unknownSource(e.Connections, model.source); len(unknown) > 0 {
+	if unknown := unknownSettingsForRead(e.Connections, model.readArguments); len(unknown) > 0 {
 		model.Files = types.MapUnknown(types.StringType)
 		model.Fingerprint, model.PreviousFingerprint = types.StringUnknown(), types.StringUnknown()
 		resp.Diagnostics.Append(connection.OpenedAtApply("aws", unknown))
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
 		return
 	}
-	authority, err := readAuthority(ctx, e.Connections, model.source)
+	authority, err := readAuthority(ctx, e.Connections, model.readArguments)
 	switch {
 	case err != nil:
-		resp.Diagnostics.Append(readFailed(model.source, err))
+		resp.Diagnostics.Append(readFailedError(model.readArguments, err))
 	case authority == nil:
-		resp.Diagnostics.Append(noAuthority(model.source))
+		resp.Diagnostics.Append(noAuthorityError(model.readArguments))
 	case time.Now().After(authority.Info().NotAfter):
-		resp.Diagnostics.Append(sourceExpired(model.source, authority.Info()))
+		resp.Diagnostics.Append(authorityExpiredError(model.readArguments, authority.Info()))
 	default:
-		resp.Diagnostics.Append(model.reveal(ctx, authority)...)
+		resp.Diagnostics.Append(model.setFiles(ctx, authority)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
 	}
 }
 
-func (m *filesModel) reveal(
+func (m *ephemeralModel) setFiles(
 	ctx context.Context, authority *wirecert.Authority,
 ) diag.Diagnostics {
 	text := map[string]string{}

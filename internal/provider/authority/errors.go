@@ -26,49 +26,52 @@ import (
 var errNotFound = errors.New("there is no authority to import")
 
 type (
-	// refusedError is a refusal that this package decides itself.
-	refusedError struct{ diag.Diagnostic }
+	// refusalError is a refusal that this package decides itself.
+	refusalError struct{ diag.Diagnostic }
 	deleteError  struct{ error }
 )
 
-func (e refusedError) Error() string { return e.Summary() }
+func (e refusalError) Error() string { return e.Summary() }
 
-// explain turns the error of an operation into diagnostics.
-func (op *operation) explain(err error) diag.Diagnostics {
+// errorDiagnostics turns the error of an operation into diagnostics.
+func (op *operation) errorDiagnostics(err error) diag.Diagnostics {
 	if err == nil {
 		return nil
 	}
-	if e, ok := errors.AsType[refusedError](err); ok {
+	if e, ok := errors.AsType[refusalError](err); ok {
 		return report.One(e.Diagnostic)
 	}
 	if _, ok := errors.AsType[*filestore.InsideError](err); ok {
-		return report.One(storeInside(err))
+		return report.One(storeInsideStateDirError(err))
 	}
 	if e, ok := errors.AsType[*deleteError](err); ok {
-		return report.One(deleteFailed(op.state, e))
+		return report.One(deleteFailedError(op.state, e))
 	}
-	if e, ok := errors.AsType[*settingsError](err); ok {
-		return report.One(settingsFailed(op.plan.store(), e))
+	if e, ok := errors.AsType[*storeSettingsError](err); ok {
+		return report.One(settingsFailedError(op.plan.store(), e))
 	}
 	if shared := lifecycle.Diagnostic(err); shared != nil {
 		return report.One(shared)
 	}
-	if op.assumed.Store.IsNull() { // a read or a delete has no plan
-		op.assumed = op.state
+	if op.planWithKnownLocation.Store.IsNull() { // a read or a delete has no plan
+		op.planWithKnownLocation = op.state
 	}
-	op.assumed.appliedScope = op.plannedScope // a printed command must name the planned region
+	// A printed command must name the planned region.
+	op.planWithKnownLocation.appliedScope = op.plannedScope
 	state := op.state
 	if state.Store.IsNull() { // a tainted instance is planned as a create
-		state = op.prior().State.model
+		state = op.findPredecessor().State.model
 	}
-	if state.Store.IsNull() && op.replacing { // the replaced instance had a different state_dir
-		state = op.claims.Prior(op.plan.deploymentID()).State.model
+	if state.Store.IsNull() && op.isCreateOfReplacement {
+		// The replaced instance had a different state_dir.
+		state = op.claims.Predecessor(op.plan.deploymentLookupKey()).State.model
 	}
-	return report.One(operationFailed(op.assumed, state, op.private.ReadFailure.restore(err)))
+	return report.One(operationFailedError(op.planWithKnownLocation, state,
+		op.private.ReadFailure.attachToRefusal(err)))
 }
 
-// summaries are the constant first lines of refusals.
-var summaries = []struct {
+// errorSummaries are the constant first lines of refusals.
+var errorSummaries = []struct {
 	reason  error
 	summary string
 }{
@@ -118,9 +121,9 @@ func summaryOf(err error) string {
 	switch {
 	case errors.As(err, &recorded):
 		return recorded.Summary
-	case errors.Is(err, errValueNeeded):
+	case errors.Is(err, errSecretValueNeeded):
 		return "aws.metadata_only forbids reading the authority"
-	case errors.Is(err, errNoVersion):
+	case errors.Is(err, errNoRecordedVersion):
 		return "No secret version is recorded in state"
 	case errors.As(err, new(*versionChangedError)):
 		return "Secret version changed since the authority was last read"
@@ -150,7 +153,7 @@ func summaryOf(err error) string {
 	case errors.As(err, new(*awscall.SizeError)): // from the store's CheckPublish
 		return "Authority exceeds the store's size limit"
 	}
-	for _, entry := range summaries {
+	for _, entry := range errorSummaries {
 		if errors.Is(err, entry.reason) {
 			return entry.summary
 		}
@@ -158,16 +161,16 @@ func summaryOf(err error) string {
 	return summaryFallback
 }
 
-// operationFailed explains an error from a plan, create or update.
-func operationFailed(planned, state model, err error) diag.Diagnostic {
+// operationFailedError explains an error from a plan, create or update.
+func operationFailedError(planned, state model, err error) diag.Diagnostic {
 	summary, run := summaryOf(err), describeRun(planned, state)
-	run.Written = report.Sentence(failure.WritesOf(err), howToCheckWrite)
+	run.Written = report.Sentence(failure.WritesOf(err), unknownWriteAdvice)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
-		run.Remedy = causeOf(err) + remedyOf(err)
-		return report.Refusal(summary, run.Failure(quote(err), err))
+		run.Remedy = explainCause(err) + remedyOf(err)
+		return report.Refusal(summary, run.Failure(causeParagraph(err), err))
 	}
-	run.Remedy = causeOf(refusal.Cause)
+	run.Remedy = explainCause(refusal.Cause)
 	if remedy := report.Remedy(refusal); remedy != "" {
 		run.Remedy = strings.TrimLeft(remedy, ".; ") + "."
 	}
@@ -180,10 +183,10 @@ func operationFailed(planned, state model, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summary, message.String())
 }
 
-// quote returns, as a paragraph, the part of an error that the summary does not repeat.
-func quote(err error) string {
+// causeParagraph returns, as a paragraph, the part of an error that the summary does not repeat.
+func causeParagraph(err error) string {
 	text := err.Error()
-	for _, entry := range summaries {
+	for _, entry := range errorSummaries {
 		if text == entry.reason.Error() {
 			return ""
 		}
@@ -192,8 +195,8 @@ func quote(err error) string {
 	return "Cause: " + strings.TrimSpace(text+report.Remedy(err)) + "\n\n"
 }
 
-// causeOf explains a failed request. A timeout while waiting for a lock is not a slow store.
-func causeOf(err error) string {
+// explainCause explains a failed request. A timeout while waiting for a lock is not a slow store.
+func explainCause(err error) string {
 	if recorded, ok := errors.AsType[*readFailure](err); ok {
 		return recorded.Advice
 	}
@@ -230,25 +233,26 @@ func remedyOf(err error) string {
 	return ""
 }
 
-// howToCheckWrite is the text for the remedy failure.InspectStore. It is printed after every write
-// whose outcome is unknown.
-const howToCheckWrite = "The next plan shows what the store holds. " +
+// unknownWriteAdvice is the text for the remedy failure.InspectStore. It is printed after every
+// write whose outcome is unknown.
+const unknownWriteAdvice = "The next plan shows what the store holds. " +
 	"Read that plan before consenting."
 
-func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
+func deleteFailedError(state model, failed *deleteError) diag.Diagnostic {
 	err, record := failed.error, failure.WritesOf(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
-		finding := quote(err) + report.Sentence(record, "")
-		return diag.NewErrorDiagnostic(summaryNotAccepted, notAccepted(state, finding, ""))
+		finding := causeParagraph(err) + report.Sentence(record, "")
+		return diag.NewErrorDiagnostic(unacceptedDeletionSummary,
+			unacceptedDeletionDetail(state, finding, ""))
 	}
 	if errors.Is(err, wireshare.ErrOtherDeployment) {
-		return operationFailed(state, state, err)
+		return operationFailedError(state, state, err)
 	}
 	summary := summaryOf(err)
-	remedy := "If the store is gone for good, " + forgetResource
+	remedy := "If the store is gone for good, " + stateRmAdvice
 	switch {
 	case errors.As(err, new(*secretsmanagerstore.ReplicaError)):
-		summary, remedy = "Refusing to delete a replica", howToForget
+		summary, remedy = "Refusing to delete a replica", keepStoreAdvice
 	case errors.Is(err, secretsmanagerstore.ErrReplicated):
 		remedy = ""
 	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock), // a file store's lock
@@ -261,8 +265,9 @@ func deleteFailed(state model, failed *deleteError) diag.Diagnostic {
 	run := describeRun(state, state)
 	run.Written = report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
 	return diag.NewErrorDiagnostic(summary, advice.Message{
-		Finding: quote(err) + run.Written, Facts: run.Facts(),
-		First: advice.Option{Text: strings.TrimSpace(causeOf(err))}, Second: advice.Option{Text: remedy},
+		Finding: causeParagraph(err) + run.Written, Facts: run.Facts(),
+		First:   advice.Option{Text: strings.TrimSpace(explainCause(err))},
+		Second:  advice.Option{Text: remedy},
 		Section: situation.Destroy,
 	}.String())
 }

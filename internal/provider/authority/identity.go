@@ -21,9 +21,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// identity holds the values that an import needs. An update can change the store, so the identity
-// is mutable.
-type identity struct {
+// resourceIdentity holds the values that an import needs. An update can change the store, so the
+// identity is mutable.
+type resourceIdentity struct {
 	Deployment     types.String `tfsdk:"deployment"`
 	StateDir       types.String `tfsdk:"state_dir"`
 	SecretsManager types.String `tfsdk:"secrets_manager"`
@@ -32,18 +32,18 @@ type identity struct {
 	Region         types.String `tfsdk:"region"`
 }
 
-// stores maps each kind of store to the identity's field for that kind.
-func (i *identity) stores() map[string]*types.String {
+// fieldsByStoreKind maps each kind of store to the identity's field for that kind.
+func (i *resourceIdentity) fieldsByStoreKind() map[string]*types.String {
 	return map[string]*types.String{
-		secretsManager: &i.SecretsManager, ssmParameter: &i.SSMParameter, inFile: &i.File,
+		kindSecretsManager: &i.SecretsManager, kindSSMParameter: &i.SSMParameter, kindFile: &i.File,
 	}
 }
 
-func (m *model) identity() identity {
-	identity := identity{Deployment: m.Deployment, StateDir: m.StateDir}
-	for kind, place := range identity.stores() {
+func (m *model) identity() resourceIdentity {
+	identity := resourceIdentity{Deployment: m.Deployment, StateDir: m.StateDir}
+	for kind, place := range identity.fieldsByStoreKind() {
 		if one, ok := m.Store.Attributes()[kind].(types.Object); ok && !one.IsNull() {
-			*place, _ = one.Attributes()[storePlaces[kind]].(types.String)
+			*place, _ = one.Attributes()[nameAttributeByStoreKind[kind]].(types.String)
 			identity.Region, _ = one.Attributes()["region"].(types.String)
 		}
 	}
@@ -58,7 +58,7 @@ func (m *model) refreshIdentity(
 ) diag.Diagnostics {
 	refreshed := m.identity()
 	if stored != nil && !stored.Raw.IsFullyNull() {
-		var before identity
+		var before resourceIdentity
 		if diags := stored.Get(ctx, &before); diags.HasError() {
 			return diags
 		}
@@ -66,10 +66,10 @@ func (m *model) refreshIdentity(
 			refreshed.Region = before.Region
 		}
 	}
-	return lifecycle.Identify(ctx, stored, refreshed)
+	return lifecycle.SetIdentity(ctx, stored, refreshed)
 }
 
-func (r *authority) IdentitySchema(
+func (r *authorityResource) IdentitySchema(
 	_ context.Context, _ resource.IdentitySchemaRequest, resp *resource.IdentitySchemaResponse,
 ) {
 	optional := func(description string) identityschema.StringAttribute {
@@ -82,56 +82,57 @@ func (r *authority) IdentitySchema(
 		"state_dir": identityschema.StringAttribute{
 			OptionalForImport: true, Description: "billet's state directory, if the resource has one.",
 		},
-		secretsManager: optional("Secret name or full ARN. Set exactly one store."),
-		ssmParameter:   optional("Parameter path prefix."),
-		inFile:         optional("Path of the file."),
-		"region":       optional("Overrides the provider's region."),
+		kindSecretsManager: optional("Secret name or full ARN. Set exactly one store."),
+		kindSSMParameter:   optional("Parameter path prefix."),
+		kindFile:           optional("Path of the file."),
+		"region":           optional("Overrides the provider's region."),
 	}}
 }
 
-var importID = regexp.MustCompile(`^deployment=([^,]*)(?:,state_dir=(.+))??,(` +
-	strings.Join(slices.Sorted(maps.Keys(storePlaces)), "|") + `)=(.*)$`)
+var importIDPattern = regexp.MustCompile(`^deployment=([^,]*)(?:,state_dir=(.+))??,(` +
+	strings.Join(slices.Sorted(maps.Keys(nameAttributeByStoreKind)), "|") + `)=(.*)$`)
 
-// importRegion splits the optional region from the name of an AWS store. Such a name has no comma.
-var importRegion = regexp.MustCompile(`^([^,]*),region=([^,]*)$`)
+// importRegionPattern splits the optional region from the name of an AWS store. Such a name has no
+// comma.
+var importRegionPattern = regexp.MustCompile(`^([^,]*),region=([^,]*)$`)
 
 // ImportState accepts an identity, or an ID such as deployment=ID,state_dir=PATH,file=PATH. The ID
 // of an AWS store ends with the region if that region differs from the provider's region.
-func (r *authority) ImportState(
+func (r *authorityResource) ImportState(
 	ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse,
 ) {
-	var identity identity
-	refusal := badImportID
+	var identity resourceIdentity
+	refusal := badImportIDError
 	if req.ID == "" && req.Identity != nil && !req.Identity.Raw.IsFullyNull() {
-		refusal = badImportIdentity
+		refusal = badImportIdentityError
 		resp.Diagnostics.Append(req.Identity.Get(ctx, &identity)...)
-	} else if parts := importID.FindStringSubmatch(req.ID); parts != nil {
+	} else if parts := importIDPattern.FindStringSubmatch(req.ID); parts != nil {
 		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), attrs.OrNull(parts[2])
 		place := parts[4]
-		if in := importRegion.FindStringSubmatch(place); in != nil && parts[3] != inFile {
+		if in := importRegionPattern.FindStringSubmatch(place); in != nil && parts[3] != kindFile {
 			place, identity.Region = in[1], types.StringValue(in[2])
 		}
-		*identity.stores()[parts[3]] = types.StringValue(place)
+		*identity.fieldsByStoreKind()[parts[3]] = types.StringValue(place)
 	}
-	kind, problems := identity.check(ctx)
+	kind, problems := identity.validate(ctx)
 	for _, problem := range problems {
 		resp.Diagnostics.Append(refusal(problem))
 	}
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, identity)...)
-	resp.Diagnostics.Append(lifecycle.TakeOver(ctx, &resp.State, map[string]any{
+	resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, identity)...)
+	resp.Diagnostics.Append(lifecycle.SetStateWithDefaults(ctx, &resp.State, map[string]any{
 		"deployment": identity.Deployment, "state_dir": identity.StateDir,
-		"store": storeValue(kind, identity.stores()[kind].ValueString(), identity.Region),
+		"store": newStoreObject(kind, identity.fieldsByStoreKind()[kind].ValueString(), identity.Region),
 	})...)
 }
 
-var regionRule = regexp.MustCompile(`^[a-z0-9-]+$`)
+var regionPattern = regexp.MustCompile(`^[a-z0-9-]+$`)
 
-// check validates the identity, and returns the kind of its store and any problems.
-func (i *identity) check(ctx context.Context) (kind string, problems []string) {
-	places := i.stores()
+// validate validates the identity, and returns the kind of its store and any problems.
+func (i *resourceIdentity) validate(ctx context.Context) (kind string, problems []string) {
+	places := i.fieldsByStoreKind()
 	for name, place := range places {
 		if place.IsNull() {
 			continue
@@ -144,7 +145,7 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 	if kind == "" {
 		return "", []string{""}
 	}
-	if !i.Region.IsNull() && (kind == inFile || !regionRule.MatchString(i.Region.ValueString())) {
+	if !i.Region.IsNull() && (kind == kindFile || !regionPattern.MatchString(i.Region.ValueString())) {
 		problems = append(problems, "region: expected a name such as eu-west-1, and an AWS store.")
 	}
 	for _, one := range []struct {
@@ -152,8 +153,9 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 		value types.String
 		valid validator.String
 	}{
-		{"deployment", i.Deployment, isDeployment()}, {"state_dir", i.StateDir, attrs.AbsolutePath()},
-		{kind, *places[kind], isStorePlace(kind)},
+		{"deployment", i.Deployment, deploymentValidator()},
+		{"state_dir", i.StateDir, attrs.AbsolutePath()},
+		{kind, *places[kind], storeNameValidator(kind)},
 	} {
 		if one.value.IsNull() && one.name != "state_dir" {
 			problems = append(problems, one.name+" is missing.")
@@ -167,13 +169,13 @@ func (i *identity) check(ctx context.Context) (kind string, problems []string) {
 	return kind, problems
 }
 
-func badImportIdentity(problem string) diag.Diagnostic {
+func badImportIdentityError(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", strings.TrimSpace(
 		"Set deployment (32 lowercase hex characters) and exactly one of secrets_manager, "+
 			"ssm_parameter and file. state_dir and region are optional. Paths must be absolute. "+problem))
 }
 
-func badImportID(problem string) diag.Diagnostic {
+func badImportIDError(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", "Use one of these forms:"+paste.Block(
 		"deployment=ID,state_dir=PATH,secrets_manager=NAME[,region=REGION]",
 		"deployment=ID,state_dir=PATH,ssm_parameter=PREFIX[,region=REGION]",
@@ -182,14 +184,15 @@ func badImportID(problem string) diag.Diagnostic {
 		"has none. "+problem)
 }
 
-// concernsRegion reports whether the provider's region is missing or invalid.
-func concernsRegion(err error) bool {
+// isRegionError reports whether the provider's region is missing or invalid.
+func isRegionError(err error) bool {
 	invalid, ok := errors.AsType[*setting.Error](err)
 	return ok && invalid.Attribute == "region"
 }
 
-// importNeedsRegion exists because Terraform does not pass the configuration to an import.
-func importNeedsRegion(cause error) diag.Diagnostic {
+// importNeedsRegionError asks for the region in the import ID, because Terraform does not pass the
+// configuration to an import.
+func importNeedsRegionError(cause error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid connection setting",
 		"Nothing was imported. An import cannot see the resource's store argument. If the region is set "+
 			"there, end the import ID with ,region=REGION or add region to the identity."+

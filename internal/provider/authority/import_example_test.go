@@ -15,7 +15,7 @@ import (
 // Every ID in the import example must be valid, and the example must cover every kind of store.
 func TestImportExample_CoversEveryKindOfStore(t *testing.T) {
 	t.Parallel()
-	r := &authority{}
+	r := &authorityResource{}
 	var schema resource.SchemaResponse
 	r.Schema(t.Context(), resource.SchemaRequest{}, &schema)
 	seen := map[string]bool{}
@@ -33,8 +33,8 @@ func TestImportExample_CoversEveryKindOfStore(t *testing.T) {
 		}
 		var model model
 		resp.Diagnostics.Append(resp.State.Get(t.Context(), &model)...)
-		s := storeOf(model.Store)
-		seen[s.kind] = s.locationKnown && strings.Contains(id, s.kind+"="+s.place) &&
+		s := parseStoreArgument(model.Store)
+		seen[s.kind] = s.locationKnown && strings.Contains(id, s.kind+"="+s.name) &&
 			strings.HasSuffix(id, s.region)
 	}
 	if got := fmt.Sprint(seen); got != "map[file:true secrets_manager:true ssm_parameter:true]" {

@@ -20,35 +20,35 @@ import (
 // A version of a secret never changes. Under aws.metadata_only, the record of an earlier read
 // therefore stands in for the value for as long as that version is AWSCURRENT.
 
-// acceptedVersion is the version in which the accepted authority was last read, and the public
-// facts of that read.
-type acceptedVersion struct {
+// acceptedSecretVersion is the version in which the accepted authority was last read, and the
+// public facts of that read.
+type acceptedSecretVersion struct {
 	Version   secretsmanagerstore.SecretVersion `json:"version"`
 	Published wireshare.Side                    `json:"published"`
 }
 
-const withReadingRole = "with a role that may read the value, and without aws.metadata_only or " +
-	"BILLET_AWS_METADATA_ONLY"
+const withReadingRoleClause = "with a role that may read the value, and without " +
+	"aws.metadata_only or BILLET_AWS_METADATA_ONLY"
 
 var (
-	errValueNeeded = metadataError("aws.metadata_only can only check a Secrets Manager resource " +
-		"that is already in state and has no state_dir. A create, an import, a new store, a deletion, " +
-		"state_dir, Parameter Store, the data source and the ephemeral resource all need the value. " +
-		"Run this " + withReadingRole)
-	errNoVersion = metadataError("aws.metadata_only compares versions of the secret, and the state " +
-		"has no version of the accepted authority yet. To record the version, run this once " +
-		withReadingRole + ":" + paste.Block("terraform apply -refresh-only"))
+	errSecretValueNeeded = metadataOnlyError("aws.metadata_only can only check a Secrets Manager " +
+		"resource that is already in state and has no state_dir. A create, an import, a new store, a " +
+		"deletion, state_dir, Parameter Store, the data source and the ephemeral resource all need " +
+		"the value. Run this " + withReadingRoleClause)
+	errNoRecordedVersion = metadataOnlyError("aws.metadata_only compares versions of the secret, " +
+		"and the state has no version of the accepted authority yet. To record the version, run " +
+		"this once " + withReadingRoleClause + ":" + paste.Block("terraform apply -refresh-only"))
 )
 
-const metadataSection advice.Section = "ci.md#without-the-private-keys"
+const metadataOnlySection advice.Section = "ci.md#without-the-private-keys"
 
-// metadataError is a refusal under aws.metadata_only.
-type metadataError string
+// metadataOnlyError is a refusal under aws.metadata_only.
+type metadataOnlyError string
 
-func (e metadataError) Error() string { return string(e) }
+func (e metadataOnlyError) Error() string { return string(e) }
 
-func (metadataError) Section() advice.Section        { return metadataSection }
-func (*versionChangedError) Section() advice.Section { return metadataSection }
+func (metadataOnlyError) Section() advice.Section    { return metadataOnlySection }
+func (*versionChangedError) Section() advice.Section { return metadataOnlySection }
 
 // versionChangedError says that AWSCURRENT has moved to a version that was not read and accepted.
 type versionChangedError struct {
@@ -64,57 +64,62 @@ func (e *versionChangedError) Error() string {
 		"version %s. That may be a rotation, a republished copy, or an overwrite, as with another "+
 		"deployment's authority. To find out, plan %s. Applying that plan records the version, "+
 		"even if the plan is empty",
-		e.accepted.ID, current, withReadingRole)
+		e.accepted.ID, current, withReadingRoleClause)
 }
 
-// ifMetadataOnlyRole precedes the remedy of report.Cause, which has the opposite condition.
-const ifMetadataOnlyRole = " If this run must not read the private keys, grant nothing, and set " +
+// metadataOnlyAdvice precedes the remedy of report.Cause, which has the opposite condition.
+const metadataOnlyAdvice = " If this run must not read the private keys, grant nothing, and set " +
 	"BILLET_AWS_METADATA_ONLY=true or aws.metadata_only."
 
-// metadataOnly reports whether the store's value must not be requested.
-func metadataOnly(c *connection.Connections, s store) bool {
-	return c != nil && c.AWSOptions.MetadataOnly && s.kind != inFile
+// isMetadataOnly reports whether the store's value must not be requested.
+func isMetadataOnly(connections *connection.Connections, s storeArgument) bool {
+	return connections != nil && connections.AWSOptions.MetadataOnly && s.kind != kindFile
 }
 
-// comparesVersions reports whether the version can stand in for the value. A host's files can only
-// be compared with the value, and billet rewrites a parameter at each start.
-func (m *model) comparesVersions() bool {
-	return m.storeOnly() && m.store().kind == secretsManager
+// supportsMetadataOnly reports whether the version can stand in for the value. A host's files can
+// only be compared with the value, and billet rewrites a parameter at each start.
+func (m *model) supportsMetadataOnly() bool {
+	return m.managesStoreOnly() && m.store().kind == kindSecretsManager
 }
 
 // checkMetadataOnly refuses a plan or an update that needs the value of the store.
-func (op *operation) checkMetadataOnly(t target) error {
-	if metadataOnly(op.connections, t.store) &&
-		(t.creates || t.newStore || t.newMode || !op.assumed.comparesVersions()) {
-		return errValueNeeded
+func (op *operation) checkMetadataOnly(target resolvedTarget) error {
+	if isMetadataOnly(op.connections, target.store) &&
+		(target.isCreate || target.storeChanged || target.stateDirAddedOrRemoved ||
+			!op.planWithKnownLocation.supportsMetadataOnly()) {
+		return errSecretValueNeeded
 	}
 	return nil
 }
 
-// recordVersion records the version that was just read, if that version holds the accepted
+// recordAcceptedVersion records the version that was just read, if that version holds the accepted
 // authority. A rotation or a retirement counts only once an apply has accepted it.
-func (op *operation) recordVersion(m model, opened wireshare.Deleter, published wireshare.Side) {
+func (op *operation) recordAcceptedVersion(
+	m model, opened wireshare.Deleter, published wireshare.Side,
+) {
 	secret, isSecret := opened.(*secretsmanagerstore.Store)
-	previous := op.private.AppliedPrevious
+	previous := op.private.PreviousAuthorityAtApply
 	if !isSecret || secret.LastRead().ID == "" || published.State != wireshare.Whole ||
 		published.Info.Fingerprint != attrs.Fingerprint(m.Fingerprint) ||
 		previous == nil || published.Info.PreviousFingerprint != *previous {
 		return
 	}
-	op.private.AcceptedVersion = &acceptedVersion{Version: secret.LastRead(), Published: published}
+	op.private.AcceptedVersion = &acceptedSecretVersion{
+		Version: secret.LastRead(), Published: published,
+	}
 }
 
-// observeVersion observes the store in state with one DescribeSecret. The returned store must not
-// be asked for the value.
-func (op *operation) observeVersion(
+// observeMetadataOnly observes the store in state with one DescribeSecret. The returned store must
+// not be asked for the value.
+func (op *operation) observeMetadataOnly(
 	ctx context.Context,
 ) (wireshare.Deleter, wireshare.Observation, error) {
 	observed := wireshare.Observation{
 		Deployment: op.state.Deployment.ValueString(), Local: wireshare.Side{State: wireshare.NoHost},
 	}
 	var current secretsmanagerstore.SecretVersion
-	store := connect(ctx, op.connections, op.appliedStore(), "")
-	secret, err := asSecret(store)
+	store := openStoreIgnoringMetadataOnly(ctx, op.connections, op.storeInState(), "")
+	secret, err := asSecretsManagerStore(store)
 	if err == nil {
 		current, err = secret.CurrentVersion(ctx)
 	}
@@ -126,7 +131,7 @@ func (op *operation) observeVersion(
 	case err != nil:
 		observed.Published = wireshare.UnreadableSide(err)
 	case accepted == nil:
-		observed.Published = wireshare.UnreadableSide(errNoVersion)
+		observed.Published = wireshare.UnreadableSide(errNoRecordedVersion)
 	case accepted.Version != current:
 		observed.Published = wireshare.UnreadableSide(&versionChangedError{accepted.Version, current})
 	default:
@@ -135,17 +140,18 @@ func (op *operation) observeVersion(
 	return store, observed, nil
 }
 
-// updateWithoutValue applies an update that changes only arguments.
-func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
-	if err := op.checkMetadataOnly(t); err != nil {
+// updateMetadataOnly applies an update that changes only arguments.
+func (op *operation) updateMetadataOnly(ctx context.Context, target resolvedTarget) error {
+	if err := op.checkMetadataOnly(target); err != nil {
 		return err
 	}
-	_, observed, err := op.observeVersion(ctx)
+	_, observed, err := op.observeMetadataOnly(ctx)
 	if err != nil {
 		return err
 	}
 	op.private.ReadFailure = nil // a failure of the refresh must not explain this observation
-	decision, err := wireshare.Decide(observed, t.accepted, t.settings, time.Now())
+	decision, err := wireshare.Decide(observed, target.acceptedFingerprint, target.decisionSettings,
+		time.Now())
 	if err != nil {
 		return err
 	}
@@ -155,14 +161,16 @@ func (op *operation) updateWithoutValue(ctx context.Context, t target) error {
 			return err
 		}
 	}
-	secret, err := asSecret(connect(ctx, op.connections, t.store, ""))
+	secret, err := asSecretsManagerStore(
+		openStoreIgnoringMetadataOnly(ctx, op.connections, target.store, ""))
 	if err != nil {
 		return err
 	}
-	op.steps().AfterApply(op.decisionClaim(t, observed, decision))
+	op.sharedSteps().RecordApply(op.claimFromDecision(target, observed, decision))
 	actual := op.state
-	actual.observe(observed)
-	op.plan.fillUnknown(actual)
-	op.private.Observation, op.private.Owner = &observed, cmp.Or(op.private.Owner, rand.Text())
-	return op.applySettings(ctx, t, secret, awssettings.Keep)
+	actual.setFromObservation(observed)
+	op.plan.fillUnknownFrom(actual)
+	op.private.Observation = &observed
+	op.private.InstanceID = cmp.Or(op.private.InstanceID, rand.Text())
+	return op.applyStoreSettings(ctx, target, secret, awssettings.Keep)
 }

@@ -38,63 +38,65 @@ type model struct {
 	RefreshFailedAt              types.String   `tfsdk:"refresh_failed_at"`
 
 	// These fields are not attributes. They are set only for a state, from its private state.
-	appliedScope    awsScope
-	appliedPrevious *string
+	appliedScope             awsScope
+	previousAuthorityAtApply *string
 }
 
 // store returns the store argument. For a state, the result includes the last applied AWS scope.
-func (m *model) store() store {
-	s := storeOf(m.Store)
+func (m *model) store() storeArgument {
+	s := parseStoreArgument(m.Store)
 	s.appliedScope = m.appliedScope
 	return s
 }
 
 // storeID identifies the store by the model's own AWS scope, and sends no request.
-func (m *model) storeID() storeID { return m.store().idIn(m.appliedScope) }
+func (m *model) storeID() storeID { return m.store().idInScope(m.appliedScope) }
 
 func (m *model) id() types.String {
 	if m.Deployment.IsUnknown() || m.StateDir.IsUnknown() {
 		return types.StringUnknown()
 	}
-	if m.storeOnly() {
+	if m.managesStoreOnly() {
 		return m.Deployment
 	}
 	return types.StringValue(m.Deployment.ValueString() + ":" + m.StateDir.ValueString())
 }
 
-// storeOnly reports whether the resource manages the published authority without a host.
-func (m *model) storeOnly() bool { return m.StateDir.IsNull() }
+// managesStoreOnly reports whether the resource is in store-only mode, in which it manages the
+// published authority without a host.
+func (m *model) managesStoreOnly() bool { return m.StateDir.IsNull() }
 
-// dir returns state_dir with ~ expanded.
-func (m *model) dir() string { return attrs.ExpandHome(m.StateDir.ValueString()) }
+// expandedStateDir returns state_dir with ~ expanded.
+func (m *model) expandedStateDir() string { return attrs.ExpandHome(m.StateDir.ValueString()) }
 
-// heading begins a diagnostic with the deployment, the state directory and the store.
-func (m *model) heading() string {
-	if m.storeOnly() {
-		return "Deployment " + m.Deployment.ValueString() + ", store " + storeOf(m.Store).String()
+// diagnosticHeading begins a diagnostic with the deployment, the state directory and the store.
+func (m *model) diagnosticHeading() string {
+	if m.managesStoreOnly() {
+		return "Deployment " + m.Deployment.ValueString() + ", store " +
+			parseStoreArgument(m.Store).String()
 	}
 	return "Deployment " + m.Deployment.ValueString() + ", state directory " +
-		m.StateDir.ValueString() + ", store " + storeOf(m.Store).String()
+		m.StateDir.ValueString() + ", store " + parseStoreArgument(m.Store).String()
 }
 
-// subject names the authority of the resource, for messages.
-func (m *model) subject() string {
-	if m.storeOnly() {
-		return "deployment " + m.Deployment.ValueString() + " at " + storeOf(m.Store).String()
+// displayName names the authority of the resource, for messages.
+func (m *model) displayName() string {
+	if m.managesStoreOnly() {
+		return "deployment " + m.Deployment.ValueString() + " at " + parseStoreArgument(m.Store).String()
 	}
 	return "deployment " + m.Deployment.ValueString() + " in " + m.StateDir.ValueString() +
-		", published at " + storeOf(m.Store).String()
+		", published at " + parseStoreArgument(m.Store).String()
 }
 
-// published reports whether this resource's last change wrote the store.
-func (m *model) published() bool {
+// lastChangeWroteStore reports whether this resource's last change wrote the store.
+func (m *model) lastChangeWroteStore() bool {
 	return m.Outcome.ValueString() == string(wireshare.OutcomeMinted) ||
 		m.Outcome.ValueString() == string(wireshare.OutcomePublished)
 }
 
-// observe copies the last read of the host and the store into the model. The attributes of an
-// unreadable side keep their values.
-func (m *model) observe(observed wireshare.Observation) {
+// setFromObservation copies the last read of the host and the store into the model. The attributes
+// of an unreadable side keep their values.
+func (m *model) setFromObservation(observed wireshare.Observation) {
 	if observed.Local.State != wireshare.Unreadable {
 		m.LocalFingerprint = attrs.OrNull(observed.Local.Info.Fingerprint)
 		m.LocalPreviousFingerprint = attrs.OrNull(observed.Local.Info.PreviousFingerprint)
@@ -104,23 +106,23 @@ func (m *model) observe(observed wireshare.Observation) {
 		m.PublishedPreviousFingerprint = attrs.OrNull(observed.Published.Info.PreviousFingerprint)
 		m.PublishedAt = types.StringNull()
 		if !observed.Published.PublishedAt.IsZero() {
-			m.PublishedAt = types.StringValue(timestamp(observed.Published.PublishedAt))
+			m.PublishedAt = types.StringValue(formatTimestamp(observed.Published.PublishedAt))
 		}
 	}
 	switch {
 	case observed.Local.State == wireshare.NoHost && !m.CertificatePEM.IsNull():
 		// In store-only mode, keep the accepted certificates, so that the plan shows a rotation or a
 		// retirement as an update.
-	case m.trusts(observed.Local):
+	case m.mayTakeCertificatesFrom(observed.Local):
 		m.setCertificates(observed.Local)
-	case m.trusts(observed.Published):
+	case m.mayTakeCertificatesFrom(observed.Published):
 		m.setCertificates(observed.Published)
 	}
 }
 
-// trusts reports whether a read may take the side's certificates. Readers of the state trust those
-// certificates, and -refresh-only saves a read without the plan's checks.
-func (m *model) trusts(side wireshare.Side) bool {
+// mayTakeCertificatesFrom reports whether a read may take the side's certificates. Readers of the
+// state trust those certificates, and -refresh-only saves a read without the plan's checks.
+func (m *model) mayTakeCertificatesFrom(side wireshare.Side) bool {
 	accepted, info := attrs.Fingerprint(m.Fingerprint), side.Info
 	switch {
 	case side.State != wireshare.Whole:
@@ -137,39 +139,41 @@ func (m *model) trusts(side wireshare.Side) bool {
 func (m *model) setCertificates(side wireshare.Side) {
 	m.CertificatePEM = types.StringValue(side.Info.CertificatePEM)
 	m.TrustBundlePEM = types.StringValue(side.Info.TrustBundlePEM)
-	m.NotAfter = types.StringValue(timestamp(side.Info.NotAfter))
+	m.NotAfter = types.StringValue(formatTimestamp(side.Info.NotAfter))
 }
 
-// deletesPublished reports whether destroy deletes the published copy. An adopted copy is kept.
-func (m *model) deletesPublished() bool {
-	return m.DeletionPolicy.ValueString() == policyDeletePublished && m.published()
+// destroyDeletesPublished reports whether destroy deletes the published copy. An adopted copy is
+// kept.
+func (m *model) destroyDeletesPublished() bool {
+	return m.DeletionPolicy.ValueString() == policyDeletePublished && m.lastChangeWroteStore()
 }
 
 const policyDeletePublished = "delete_published"
 
-func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func formatTimestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// moved reports whether the state came from a moved block and has not been applied since.
-func (m *model) moved() bool { return m.ID.IsNull() && !m.Outcome.IsNull() }
+// isUnappliedMove reports whether the state came from a moved block and has not been applied since.
+func (m *model) isUnappliedMove() bool { return m.ID.IsNull() && !m.Outcome.IsNull() }
 
-// publishedDiffers reports whether the store holds an authority that was not accepted.
-func (m *model) publishedDiffers() bool {
+// storeHoldsUnacceptedAuthority reports whether the store holds an authority that was not accepted.
+func (m *model) storeHoldsUnacceptedAuthority() bool {
 	published := attrs.Fingerprint(m.PublishedFingerprint)
 	return published != "" && published != attrs.Fingerprint(m.Fingerprint)
 }
 
-// resolvedDir is state_dir with symbolic links followed, or "" if state_dir is null or unknown.
-func (m *model) resolvedDir() string {
-	if m.dir() == "" {
+// resolvedStateDir is state_dir with symbolic links followed, or "" if state_dir is null or
+// unknown.
+func (m *model) resolvedStateDir() string {
+	if m.expandedStateDir() == "" {
 		return ""
 	}
-	return wireshare.ResolvePath(m.dir())
+	return wireshare.ResolvePath(m.expandedStateDir())
 }
 
-// location is the text of the arguments that select the host and the store. The store's settings
+// locationKey is the text of the arguments that select the host and the store. The store's settings
 // select nothing.
-func (m *model) location() string {
+func (m *model) locationKey() string {
 	s := m.store()
-	return fmt.Sprintf("%s %s %s %q %q %t", m.Deployment, m.StateDir, s.kind, s.place, s.region,
+	return fmt.Sprintf("%s %s %s %q %q %t", m.Deployment, m.StateDir, s.kind, s.name, s.region,
 		s.locationKnown)
 }

@@ -19,17 +19,17 @@ import (
 )
 
 var (
-	awsSecretVersion = lifecycle.MoveSource{Provider: "hashicorp/aws",
+	awsSecretVersionSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
 		Types: []string{"aws_secretsmanager_secret_version"}}
-	awsParameter = lifecycle.MoveSource{Provider: "hashicorp/aws",
+	awsParameterSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
 		Types: []string{"aws_ssm_parameter"}}
 )
 
 // movedAuthority is the published authority as the state of a moved block's source describes it.
 type movedAuthority struct {
-	kind, place string
-	// region is null if place is an ARN. The source's provider may have used a different region than
-	// this provider.
+	storeKind, storeName string
+	// region is null if storeName is an ARN. The source's provider may have used a different region
+	// than this provider.
 	region types.String
 	// account owns the store. Without this record, credentials for a different account would publish
 	// a second copy there.
@@ -45,75 +45,80 @@ type movedAuthority struct {
 // no state directory, and no deployment if the document was write-only. Those arguments stay null.
 // The first plan takes them from the configuration, compares the host with the store, and changes
 // only the state.
-func (r *authority) MoveState(context.Context) []resource.StateMover {
-	return lifecycle.Movers(
-		lifecycle.Movable[movedAuthority]{MoveSource: awsSecretVersion, Read: authorityOfSecret},
-		lifecycle.Movable[movedAuthority]{MoveSource: awsParameter, Read: authorityOfParameter},
+func (r *authorityResource) MoveState(context.Context) []resource.StateMover {
+	return lifecycle.StateMovers(
+		lifecycle.MoveDecoder[movedAuthority]{
+			MoveSource: awsSecretVersionSource, Decode: decodeSecretVersionState,
+		},
+		lifecycle.MoveDecoder[movedAuthority]{
+			MoveSource: awsParameterSource, Decode: decodeParameterState,
+		},
 	)
 }
 
-func authorityOfSecret(state lifecycle.RawObject) movedAuthority {
-	place, region := state.Text("secret_id"), regionOf(state)
+func decodeSecretVersionState(state lifecycle.RawObject) movedAuthority {
+	place, region := state.StringAttribute("secret_id"), regionOf(state)
 	if arn.IsARN(place) {
 		region = types.StringNull()
 	}
-	return movedAuthority{kind: secretsManager, place: place, region: region,
-		account: sourceOf(state).AccountID, document: state.Text("secret_string")}
+	return movedAuthority{storeKind: kindSecretsManager, storeName: place, region: region,
+		account: arnOf(state).AccountID, document: state.StringAttribute("secret_string")}
 }
 
-func authorityOfParameter(state lifecycle.RawObject) movedAuthority {
-	prefix, ok := strings.CutSuffix(state.Text("name"), parameterstore.Leaf)
+func decodeParameterState(state lifecycle.RawObject) movedAuthority {
+	prefix, ok := strings.CutSuffix(state.StringAttribute("name"), parameterstore.Leaf)
 	if !ok {
 		prefix = ""
 	}
-	return movedAuthority{kind: ssmParameter, place: prefix, region: regionOf(state),
-		account: sourceOf(state).AccountID, document: state.Text("value"),
-		kmsKeyID: strings.TrimPrefix(state.Text("key_id"), "alias/aws/ssm")}
+	return movedAuthority{storeKind: kindSSMParameter, storeName: prefix, region: regionOf(state),
+		account: arnOf(state).AccountID, document: state.StringAttribute("value"),
+		kmsKeyID: strings.TrimPrefix(state.StringAttribute("key_id"), "alias/aws/ssm")}
 }
 
 func regionOf(state lifecycle.RawObject) types.String {
-	return attrs.OrNull(sourceOf(state).Region)
+	return attrs.OrNull(arnOf(state).Region)
 }
 
-// sourceOf returns the ARN of the source resource, or the zero ARN if it is missing or malformed.
-func sourceOf(state lifecycle.RawObject) arn.ARN {
-	parsed, _ := arn.Parse(state.Text("arn"))
+// arnOf returns the ARN of the source resource, or the zero ARN if it is missing or malformed.
+func arnOf(state lifecycle.RawObject) arn.ARN {
+	parsed, _ := arn.Parse(state.StringAttribute("arn"))
 	return parsed
 }
 
-func (m movedAuthority) Into(
+func (m movedAuthority) WriteTargetState(
 	ctx context.Context, source string, resp *resource.MoveStateResponse,
 ) diag.Diagnostics {
 	var found validator.StringResponse
-	isStorePlace(m.kind).ValidateString(ctx, validator.StringRequest{
-		ConfigValue: types.StringValue(m.place),
+	storeNameValidator(m.storeKind).ValidateString(ctx, validator.StringRequest{
+		ConfigValue: types.StringValue(m.storeName),
 	}, &found)
 	if found.Diagnostics.HasError() {
-		return report.One(storeNotMovable(source))
+		return report.One(storeNotMovableError(source))
 	}
-	side, deployment, err := m.published()
+	side, deployment, err := m.decodeDocument()
 	if err != nil {
-		return report.One(documentNotMovable(source, err))
+		return report.One(documentNotMovableError(source, err))
 	}
-	diags := lifecycle.TakeOver(ctx, &resp.TargetState, map[string]any{
-		"store": withKMSKey(storeValue(m.kind, m.place, m.region), m.kind, m.kmsKeyID)})
-	private := privateState{Home: awsScope{Account: m.account}}
+	diags := lifecycle.SetStateWithDefaults(ctx, &resp.TargetState, map[string]any{
+		"store": withKMSKey(newStoreObject(m.storeKind, m.storeName, m.region), m.storeKind, m.kmsKeyID)})
+	private := privateState{AppliedAWSScope: awsScope{Account: m.account}}
 	var state model
 	diags.Append(attrs.Get(ctx, resp.TargetState, &state)...)
 	state.Outcome = types.StringValue(string(wireshare.OutcomeAlreadyHeld))
 	if side.State == wireshare.Whole {
 		state.Deployment = types.StringValue(deployment)
 		state.Fingerprint = types.StringValue(side.Info.Fingerprint)
-		private.AppliedPrevious = &side.Info.PreviousFingerprint
-		state.observe(wireshare.Observation{Published: side})
+		private.PreviousAuthorityAtApply = &side.Info.PreviousFingerprint
+		state.setFromObservation(wireshare.Observation{Published: side})
 	}
 	diags.Append(resp.TargetState.Set(ctx, attrs.Whole(ctx, state))...)
-	diags.Append(lifecycle.Identify(ctx, resp.TargetIdentity, state.identity())...)
+	diags.Append(lifecycle.SetIdentity(ctx, resp.TargetIdentity, state.identity())...)
 	return append(diags, private.Save(ctx, resp.TargetPrivate)...)
 }
 
-// published decodes the document from the source's state. Without a document, the results are zero.
-func (m movedAuthority) published() (side wireshare.Side, deployment string, err error) {
+// decodeDocument decodes the document from the source's state. Without a document, the results are
+// zero.
+func (m movedAuthority) decodeDocument() (side wireshare.Side, deployment string, err error) {
 	if m.document == "" {
 		return side, "", nil
 	}
@@ -129,14 +134,14 @@ func (m movedAuthority) published() (side wireshare.Side, deployment string, err
 	}, deployment, nil
 }
 
-func storeNotMovable(source string) diag.Diagnostic {
+func storeNotMovableError(source string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The state of the moved resource names no store", fmt.Sprintf(
 		"The %s has no usable store name: a secret version needs secret_id, and a parameter must be "+
 			"named PREFIX%s. Nothing was written.\n\nReplace the moved block with a removed block "+
 			"(destroy = false), and import the authority.", source, parameterstore.Leaf))
 }
 
-func documentNotMovable(source string, err error) diag.Diagnostic {
+func documentNotMovableError(source string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The moved resource holds no published authority", fmt.Sprintf(
 		"The value of the %s is not a billet authority document, and the provider never overwrites "+
 			"other formats. Nothing was written.\n\nReplace the moved block with a removed block "+

@@ -14,11 +14,11 @@ func TestMoveState_KeepsRegion(t *testing.T) {
 		moved movedAuthority
 		want  string
 	}{
-		"parameter": {authorityOfParameter(lifecycle.ObjectIn([]byte(
+		"parameter": {decodeParameterState(lifecycle.DecodeObject([]byte(
 			`{"name":"/fleet/node-wire-authority","arn":"arn:aws:ssm:us-east-1:123456789012:parameter/fleet"}`))), "us-east-1"},
-		"secret by name":  {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"fleet","arn":"` + secret + `"}`))), "us-east-1"},
-		"secret by ARN":   {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"` + secret + `","arn":"` + secret + `"}`))), ""},
-		"without any ARN": {authorityOfSecret(lifecycle.ObjectIn([]byte(`{"secret_id":"fleet"}`))), ""},
+		"secret by name":  {decodeSecretVersionState(lifecycle.DecodeObject([]byte(`{"secret_id":"fleet","arn":"` + secret + `"}`))), "us-east-1"},
+		"secret by ARN":   {decodeSecretVersionState(lifecycle.DecodeObject([]byte(`{"secret_id":"` + secret + `","arn":"` + secret + `"}`))), ""},
+		"without any ARN": {decodeSecretVersionState(lifecycle.DecodeObject([]byte(`{"secret_id":"fleet"}`))), ""},
 	} {
 		if got := c.moved.region.ValueString(); got != c.want || c.moved.region.IsNull() != (c.want == "") {
 			t.Errorf("%s: %q", name, got)
@@ -28,7 +28,7 @@ func TestMoveState_KeepsRegion(t *testing.T) {
 
 // Credentials for a different account would find an empty store and publish the private keys there.
 func TestMoveState_KeepsAccount(t *testing.T) {
-	got := authorityOfParameter(lifecycle.ObjectIn([]byte(
+	got := decodeParameterState(lifecycle.DecodeObject([]byte(
 		`{"name":"/fleet/node-wire-authority","arn":"arn:aws:ssm:us-east-1:123456789012:parameter/fleet"}`)))
 	if got.account != "123456789012" {
 		t.Errorf("account %q", got.account)

@@ -18,49 +18,51 @@ import (
 
 // planCreate plans a new instance from what the host and the store hold now.
 func (op *operation) planCreate(ctx context.Context) error {
-	if unknown := op.normalize(ctx); len(unknown) > 0 {
-		op.diags.Append(lifecycle.ChecksDeferred(unknown...))
+	if unknown := op.normalizePlan(ctx); len(unknown) > 0 {
+		op.diags.Append(lifecycle.ChecksDeferredWarning(unknown...))
 	}
-	t := op.resolve(ctx, op.assumed, model{})
-	claim := claimOn(op.assumed, t.storeID, claims.Create)
-	claim.Unknown = t.unknown
-	op.replacing = op.private.PlannedLocation != ""
-	if op.replacing && op.plan.StateDir.IsUnknown() && !op.claims.Refreshed() {
-		return lifecycle.ErrReplacementUnread
+	target := op.resolveTarget(ctx, op.planWithKnownLocation, model{})
+	claim := newClaim(op.planWithKnownLocation, target.storeID, claims.Create)
+	claim.ObjectUnknown = target.unknownUntilApply
+	op.isCreateOfReplacement = op.private.PlannedLocationKey != ""
+	if op.isCreateOfReplacement && op.plan.StateDir.IsUnknown() && !op.claims.AnyInstanceRefreshed() {
+		return lifecycle.ErrReplacementNeedsRefresh
 	}
-	if err := op.steps().PlanCreate(claim, op.config.location(), op.plan.DeletionPolicy); err != nil {
+	locationKey := op.config.locationKey()
+	if err := op.sharedSteps().PlanCreate(claim, locationKey, op.plan.DeletionPolicy); err != nil {
 		return err
 	}
 
-	prior := op.prior()
-	t.accepted, t.settings.Used = prior.Accepted, prior.Consents
-	op.private.Consents.Ledger = op.private.Consents.With(prior.Consents)
-	op.plan.TagsAll = op.plannedTags(t)
-	old := prior.State.model
+	predecessor := op.findPredecessor()
+	target.acceptedFingerprint = predecessor.AcceptedFingerprint
+	target.decisionSettings.Used = predecessor.SpentConsents
+	op.private.Consents.Ledger = op.private.Consents.With(predecessor.SpentConsents)
+	op.plan.TagsAll = op.plannedTags(target)
+	old := predecessor.State.model
 	if !old.Store.IsNull() { // the delete of a tainted instance receives only this private state
-		op.saveSettings(prior.State.settings)
+		op.saveSettings(predecessor.State.settings)
 	}
-	switch was := resolveStoreID(ctx, op.connections, old.store()); {
-	case t.isInOtherAccount(was, old.store()):
-		return refusedError{accountChanged(was, t.storeID)}
-	case old.deletesPublished() && old.publishedDiffers() &&
-		!op.private.Replacement.MayManage(was.ids()):
-		return refusedError{deletesUnaccepted(old)}
-	case t.unknown && t.settings.UsedUp() != "":
-		return refusedError{spentConsent(t.settings.UsedUp())}
-	case t.unknown:
-		op.deferDecision(t)
-		return op.planUnknownCreate(ctx, t, claim, prior)
+	switch oldID := resolveStoreID(ctx, op.connections, old.store()); {
+	case target.isInOtherAccount(oldID, old.store()):
+		return refusalError{accountChangedError(oldID, target.storeID)}
+	case old.destroyDeletesPublished() && old.storeHoldsUnacceptedAuthority() &&
+		!op.private.Replacement.MayManageObject(oldID.objectIDs()):
+		return refusalError{unacceptedDeletionError(old)}
+	case target.unknownUntilApply && target.decisionSettings.UsedUp() != "":
+		return refusalError{spentConsentError(target.decisionSettings.UsedUp())}
+	case target.unknownUntilApply:
+		op.deferDecisionToApply(target)
+		return op.planUnknownCreate(ctx, target, claim, predecessor)
 	}
 
-	if err := op.checkTags(ctx, t); err != nil {
+	if err := op.checkTags(ctx, target); err != nil {
 		return err
 	}
 	op.plan.ID = op.plan.id()
-	err := op.decide(ctx, t, nil)
-	if accepted := op.destroyed(); err != nil && accepted != "" {
+	err := op.decideAndPlan(ctx, target, nil)
+	if accepted := op.destroyedPredecessorFingerprint(); err != nil && accepted != "" {
 		// Only Create can keep the accepted authority in state, so the refusal is left to Create.
-		op.plan.setPriorValues(op.prior().State.model, accepted)
+		op.plan.copyPredecessorValues(op.findPredecessor().State.model, accepted)
 		return nil
 	}
 	return err
@@ -70,28 +72,29 @@ func (op *operation) planCreate(ctx context.Context) error {
 // apply to return the planned value, so apply cannot adopt an authority that appeared after the
 // plan.
 func (op *operation) planUnknownCreate(
-	ctx context.Context, t target, claim claims.Claim, prior priorRecord,
+	ctx context.Context, target resolvedTarget, claim claims.Claim, predecessor predecessorRecord,
 ) error {
-	claim.Name = cmp.Or(claim.Name, prior.State.model.Deployment.ValueString())
-	accepted, held := prior.Accepted, wireshare.Side{State: wireshare.NoHost}
-	for _, other := range op.claims.Planned(claim) {
-		if other.Ends() {
-			accepted = cmp.Or(other.Accepted, accepted)
+	claim.Name = cmp.Or(claim.Name, predecessor.State.model.Deployment.ValueString())
+	accepted, held := predecessor.AcceptedFingerprint, wireshare.Side{State: wireshare.NoHost}
+	for _, other := range op.claims.PlannedChanges(claim) {
+		if other.LeavesState() {
+			accepted = cmp.Or(other.AcceptedFingerprint, accepted)
 		}
 	}
 	if claim.Name != "" {
 		var err error
-		if held, err = wireshare.ObserveLocal(ctx, t.dir, claim.Name); err != nil {
+		if held, err = wireshare.ObserveLocal(ctx, target.stateDir, claim.Name); err != nil {
 			return err
 		}
 	}
-	mayReplace := op.plan.AllowReplacingLocal.IsUnknown() || t.settings.AllowReplacingLocal != ""
+	mayReplace := op.plan.AllowReplacingLocal.IsUnknown() ||
+		target.decisionSettings.AllowReplacingLocal != ""
 	switch {
 	case held.State == wireshare.Unreadable, cmp.Or(held.Info.Fingerprint, accepted) != accepted:
 	case accepted != "" && !op.plan.StateDir.IsUnknown() && !mayReplace:
 		op.plan.Fingerprint = types.StringValue(accepted)
-	case accepted == "" && (t.settings.MintIfAbsent || op.plan.MintIfAbsent.IsUnknown()):
-		claim.Source = claims.MayGenerate
+	case accepted == "" && (target.decisionSettings.MintIfAbsent || op.plan.MintIfAbsent.IsUnknown()):
+		claim.KeySource = claims.MayGenerate
 		return op.claims.Register(claim)
 	}
 	return nil
@@ -99,84 +102,90 @@ func (op *operation) planUnknownCreate(
 
 // planUpdate plans an instance that stays in state, normally from the observation of the refresh.
 func (op *operation) planUpdate(ctx context.Context) error {
-	op.private.PlannedLocation = op.config.location()
-	op.claims.RecordPrior(op.state.priorIDs(), op.asPrior())
+	op.private.PlannedLocationKey = op.config.locationKey()
+	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.recordForReplacement())
 	op.plan.copyComputed(op.state)
 	op.plan.TagsAll = op.state.TagsAll
-	unknown := op.normalize(ctx)
-	t := op.resolve(ctx, op.assumed, op.state)
-	op.warnOfUnknown(t, unknown)
-	if err := op.checkStore(ctx, t); err != nil {
+	unknown := op.normalizePlan(ctx)
+	target := op.resolveTarget(ctx, op.planWithKnownLocation, op.state)
+	op.warnOfUnknownArguments(target, unknown)
+	if err := op.checkStoreChange(ctx, target); err != nil {
 		return err
 	}
-	if op.private.DeletionScheduled && !t.newStore && op.plan.deletesPublished() {
+	if op.private.DeletionScheduled && !target.storeChanged && op.plan.destroyDeletesPublished() {
 		// A destroy begins with this plan, so the plan must pass. An update fails instead.
 		op.plan.PublishedAt = types.StringUnknown()
-		op.diags.Append(deletionPending(op.state))
+		op.diags.Append(deletionPendingWarning(op.state))
 		return nil
 	}
-	claim := op.stateClaim(ctx, claims.Keep)
-	claim.IDs = t.storeID.ids()
-	if t.newStore {
-		claim.Owner = ""
+	claim := op.claimFromState(ctx, claims.Keep)
+	claim.IDs = target.storeID.objectIDs()
+	if target.storeChanged {
+		claim.DeletingInstanceID = ""
 	}
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 
-	if t.newMode || op.state.ID.IsNull() {
-		op.plan.ID = op.assumed.id()
+	if target.stateDirAddedOrRemoved || op.state.ID.IsNull() {
+		op.plan.ID = op.planWithKnownLocation.id()
 	}
 	switch {
-	case t.unknown, op.private.Refresh == lifecycle.ConnectionUnknown && !t.newStore:
-		op.deferDecision(t)
-	case op.private.Observation == nil && !op.state.moved():
-		return refusedError{neverRefreshed(op.assumed)}
+	case target.unknownUntilApply,
+		op.private.RefreshStatus == lifecycle.ConnectionUnknown && !target.storeChanged:
+		op.deferDecisionToApply(target)
+	case op.private.Observation == nil && !op.state.isUnappliedMove():
+		return refusalError{neverRefreshedError(op.planWithKnownLocation)}
 	default:
-		if err := op.decide(ctx, t, op.private.Observation); err != nil {
+		if err := op.decideAndPlan(ctx, target, op.private.Observation); err != nil {
 			return err
 		}
 	}
 	if slices.Contains(unknown, "store") {
-		op.plan.markStoreUnknown() // apply may find a new store and publish there
+		op.plan.markPublishedUnknown() // apply may find a new store and publish there
 		op.plan.Outcome, op.plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
-		op.warnOfStandingConsents(t)
+		op.warnOfUnspentConsents(target)
 	}
-	op.planSettings(ctx, t)
+	op.planStoreSettings(ctx, target)
 	if op.plansNoChange() {
 		return nil
 	}
-	return cmp.Or(op.checkLockable(), op.checkTags(ctx, t))
+	return cmp.Or(op.checkHostLockable(), op.checkTags(ctx, target))
 }
 
-// normalize sets the optional computed arguments and op.assumed, and names the unknown arguments.
-func (op *operation) normalize(ctx context.Context) (unknown []string) {
-	op.plan.keepStateSpelling(ctx, op.connections, op.config, op.state)
-	op.assumed, unknown = op.plan.withKnownLocation(op.state)
+// normalizePlan sets the optional computed arguments and op.planWithKnownLocation, and names the
+// unknown arguments.
+func (op *operation) normalizePlan(ctx context.Context) (unknown []string) {
+	op.plan.suppressEquivalentDiffs(ctx, op.connections, op.config, op.state)
+	op.planWithKnownLocation, unknown = op.plan.withKnownLocation(op.state)
 	return unknown
 }
 
-// checkStore refuses a change of store that the configuration does not show.
-func (op *operation) checkStore(ctx context.Context, t target) error {
+// checkStoreChange refuses a change of store that the configuration does not show.
+func (op *operation) checkStoreChange(ctx context.Context, target resolvedTarget) error {
 	applied := op.state.store()
-	switch was := resolveStoreID(ctx, op.connections, applied); {
-	case op.private.Refresh == lifecycle.Refreshed && !op.state.moved() &&
-		len(unknownSettings(op.connections, applied)) > 0:
-		return refusedError{
-			unknownSettingsNeedRefresh(op.assumed, unknownSettings(op.connections, applied))}
-	case !t.newStore:
-	case op.private.Refresh == lifecycle.ConnectionUnknown && op.plan.store().sameSpelling(applied):
-		return &lifecycle.ChangedError{Argument: "store", From: was.String(), To: t.storeID.String()}
-	case t.isInOtherAccount(was, applied):
-		return refusedError{accountChanged(was, t.storeID)}
+	switch oldID := resolveStoreID(ctx, op.connections, applied); {
+	case op.private.RefreshStatus == lifecycle.Refreshed && !op.state.isUnappliedMove() &&
+		len(unknownProviderSettings(op.connections, applied)) > 0:
+		return refusalError{
+			unknownSettingsNeedRefreshError(op.planWithKnownLocation,
+				unknownProviderSettings(op.connections, applied))}
+	case !target.storeChanged:
+	case op.private.RefreshStatus == lifecycle.ConnectionUnknown &&
+		op.plan.store().hasSameLocationText(applied):
+		return &lifecycle.ObjectChangedError{
+			Argument: "store", From: oldID.String(), To: target.storeID.String(),
+		}
+	case target.isInOtherAccount(oldID, applied):
+		return refusalError{accountChangedError(oldID, target.storeID)}
 	default:
-		op.diags.Append(storeChanged(was, t.storeID))
+		op.diags.Append(storeChangedWarning(oldID, target.storeID))
 	}
 	return nil
 }
 
-// checkLockable refuses an update of a host that cannot be locked. Every update takes the lock.
-func (op *operation) checkLockable() error {
+// checkHostLockable refuses an update of a host that cannot be locked. Every update takes the lock.
+func (op *operation) checkHostLockable() error {
 	observed := op.private.Observation
 	if observed == nil || observed.Local.Unlockable == "" {
 		return nil
@@ -187,98 +196,114 @@ func (op *operation) checkLockable() error {
 
 func (op *operation) plansNoChange() bool {
 	state := op.state
-	state.appliedScope, state.appliedPrevious = op.plan.appliedScope, op.plan.appliedPrevious
+	state.appliedScope = op.plan.appliedScope
+	state.previousAuthorityAtApply = op.plan.previousAuthorityAtApply
 	return reflect.DeepEqual(op.plan, state)
 }
 
-// deferDecision leaves every check to apply.
-func (op *operation) deferDecision(t target) {
-	op.plan.markUnknown()
-	if t.creates || op.private.Refresh == lifecycle.Refreshed {
-		op.diags.Append(checksDeferred(unknownSettings(op.connections, t.store))...)
+// deferDecisionToApply leaves every check to apply.
+func (op *operation) deferDecisionToApply(target resolvedTarget) {
+	op.plan.markComputedUnknown()
+	if target.isCreate || op.private.RefreshStatus == lifecycle.Refreshed {
+		op.diags.Append(checksDeferredWarning(unknownProviderSettings(op.connections, target.store))...)
 	}
-	op.warnOfStandingConsents(t)
+	op.warnOfUnspentConsents(target)
 }
 
-// decide observes, consults the decision table, checks for conflicts and sets the planned values.
-func (op *operation) decide(ctx context.Context, t target, refreshed *wireshare.Observation) error {
-	if err := checkPaths(t.dir, t.store); err != nil {
+// decideAndPlan observes, consults the decision table, checks for conflicts and sets the planned
+// values.
+func (op *operation) decideAndPlan(
+	ctx context.Context, target resolvedTarget, refreshed *wireshare.Observation,
+) error {
+	if err := checkStoreOutsideStateDir(target.stateDir, target.store); err != nil {
 		return err
 	}
-	if err := op.checkMetadataOnly(t); err != nil {
+	if err := op.checkMetadataOnly(target); err != nil {
 		return err
 	}
-	store := op.openTarget(ctx, t)
-	defer op.warnOfRotation(store)
-	observed, err := t.observe(ctx, store, refreshed)
+	store := op.openPlannedStore(ctx, target)
+	defer op.warnOfAutomaticRotation(store)
+	observed, err := target.observe(ctx, store, refreshed)
 	if err != nil {
 		return err
 	}
-	choices, undecided := t.choose(&op.plan, observed, func(d wireshare.Decision) error {
-		if checker, ok := store.(publishChecker); ok && publishes(d) {
-			return checker.CheckPublish(ctx, observed.Local.DocumentSize)
-		}
-		return nil
-	})
-	op.logDecision(ctx, connection.InPlan, t, observed, choices[0].decision, choices[0].err)
-	decisions := allowed(choices)
-	if source, found := op.findSupplier(t, choices); found {
-		op.plan.markUnknown()
+	candidates, undecided := target.possibleDecisions(&op.plan, observed,
+		func(d wireshare.Decision) error {
+			if checker, ok := store.(publishChecker); ok && writesStore(d) {
+				return checker.CheckPublish(ctx, observed.Local.DocumentSize)
+			}
+			return nil
+		})
+	op.logDecision(ctx, connection.InPlan, target, observed, candidates[0].decision, candidates[0].err)
+	decisions := allowedDecisions(candidates)
+	if source, found := op.findResourceSupplyingAuthority(target, candidates); found {
+		op.plan.markComputedUnknown()
 		if len(decisions) > 0 {
-			op.plan.Fingerprint = types.StringValue(source.Planned)
+			op.plan.Fingerprint = types.StringValue(source.PlannedFingerprint)
 		}
-		op.diags.Append(adoptsFromResource(op.assumed, source.Planned))
+		op.diags.Append(adoptsFromOtherResourceWarning(op.planWithKnownLocation,
+			source.PlannedFingerprint))
 		return nil
 	}
-	op.warnOfDecision(ctx, t, store, observed, choices, undecided)
+	op.warnOfDecision(ctx, target, store, observed, candidates, undecided)
 	if len(decisions) == 0 {
-		return choices[0].err
+		return candidates[0].err
 	}
-	claim := op.decisionClaim(t, observed, decisions[0])
+	claim := op.claimFromDecision(target, observed, decisions[0])
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 
-	op.plan.setPlannedValues(t, observed, decisions)
+	op.plan.setPlannedValues(target, observed, decisions)
 	if len(undecided) > 0 {
 		op.plan.Outcome = types.StringUnknown()
-		op.diags.Append(decisionDeferred(op.assumed, undecided, choices))
+		op.diags.Append(decisionDeferredWarning(op.planWithKnownLocation, undecided, candidates))
 	}
 	op.private.Observation = &observed
-	if t.creates {
-		op.private.Successor = successor{Deployment: t.deployment, Fingerprint: claim.Planned,
-			Succeeds: claim.Succeeds, FromHost: claim.Source == claims.Host, Spends: decisions[0].Spends}
+	if target.isCreate {
+		op.private.ReplacementDecision = replacementDecision{
+			Deployment:      target.deployment,
+			Fingerprint:     claim.PlannedFingerprint,
+			ReplaceableKeys: claim.ReplaceableKeys,
+			FromHost:        claim.KeySource == claims.FromHost,
+			Spends:          decisions[0].Spends,
+		}
 	}
 	return nil
 }
 
-// findSupplier returns a resource that will bring an authority to a new instance that found none.
-// The instance needs depends_on, so that Terraform plans and applies that resource first.
-func (op *operation) findSupplier(t target, choices []choice) (source claims.Claim, found bool) {
-	mayMint := mints(choices)
-	if !t.creates || !mayMint && !errors.Is(choices[0].err, wireshare.ErrNothingToAdopt) {
+// findResourceSupplyingAuthority returns a resource that will bring an authority to a new instance
+// that found none. The instance needs depends_on, so that Terraform plans and applies that resource
+// first.
+func (op *operation) findResourceSupplyingAuthority(
+	target resolvedTarget, candidates []possibleDecision,
+) (source claims.Claim, found bool) {
+	mayMint := anyMints(candidates)
+	if !target.isCreate || !mayMint && !errors.Is(candidates[0].err, wireshare.ErrNothingToAdopt) {
 		return source, false
 	}
-	claim := claimOn(op.assumed, t.storeID, claims.Create)
-	for _, other := range op.claims.Planned(claim) {
-		if other.Source != 0 && other.Planned != "" && other.Reaches(&claim) ||
-			other.Source == claims.Generate && !mayMint && other.IDs.Overlap(claim.IDs) {
+	claim := newClaim(op.planWithKnownLocation, target.storeID, claims.Create)
+	for _, other := range op.claims.PlannedChanges(claim) {
+		if other.KeySource != 0 && other.PlannedFingerprint != "" && other.SharesStoreOrHost(&claim) ||
+			other.KeySource == claims.Generate && !mayMint && other.IDs.Overlap(claim.IDs) {
 			return other, true
 		}
 	}
 	return source, false
 }
 
-// identityChange returns the known change of deployment or state directory, or nil.
-func (op *operation) identityChange() *lifecycle.ChangedError {
+// deploymentOrStateDirChange returns the known change of deployment or state directory, or nil.
+func (op *operation) deploymentOrStateDirChange() *lifecycle.ObjectChangedError {
 	argument, from, to := "deployment", op.state.Deployment, op.plan.Deployment
-	if !replaces(from, to) {
+	if !changeRequiresReplace(from, to) {
 		argument, from, to = "state_dir", op.state.StateDir, op.plan.StateDir
 	}
-	if !replaces(from, to) {
+	if !changeRequiresReplace(from, to) {
 		return nil
 	}
-	return &lifecycle.ChangedError{Argument: argument, From: from.ValueString(), To: to.ValueString()}
+	return &lifecycle.ObjectChangedError{
+		Argument: argument, From: from.ValueString(), To: to.ValueString(),
+	}
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
@@ -287,36 +312,39 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 	case err != nil:
 		return err
 	case destroy != nil:
-		op.diags.Append(destroyWarning(destroy.state, destroy.at))
+		op.diags.Append(destroyWarning(destroy.state, destroy.storeID))
 	}
 	return nil
 }
 
 // checkDestroy returns what the destroy does, or nil if a successor is already applied.
-func (op *operation) checkDestroy(ctx context.Context, claim claims.Claim) (*destruction, error) {
-	switch err, applied := op.steps().PlanDestroy(claim), op.claims.Applied(claim); {
+func (op *operation) checkDestroy(
+	ctx context.Context, claim claims.Claim,
+) (*plannedDestroy, error) {
+	switch err, applied := op.sharedSteps().PlanDestroy(claim), op.claims.AppliedChanges(claim); {
 	case err != nil:
 		return nil, err
 	case len(applied) > 0:
 		if slices.ContainsFunc(applied, func(next claims.Claim) bool { // create_before_destroy
 			return next.Intent == claims.Create && next.StateDir == claim.StateDir &&
-				next.Planned == claim.Accepted
+				next.PlannedFingerprint == claim.AcceptedFingerprint
 		}) {
-			op.diags.Append(authorityStays(claim.Name, claim.Accepted))
+			op.diags.Append(replacementKeepsAuthorityWarning(claim.Name, claim.AcceptedFingerprint))
 		}
 		return nil, nil
-	case op.state.deletesPublished() && op.state.publishedDiffers():
-		return nil, refusedError{deletesUnaccepted(op.state)}
+	case op.state.destroyDeletesPublished() && op.state.storeHoldsUnacceptedAuthority():
+		return nil, refusalError{unacceptedDeletionError(op.state)}
 	}
-	var at storeID // a destroy that deletes nothing must send no request
-	if op.state.deletesPublished() {
-		at = resolveStoreID(ctx, op.connections, op.state.store())
-		opened := connect(ctx, op.connections, op.appliedStore(), op.state.dir())
+	var id storeID // a destroy that deletes nothing must send no request
+	if op.state.destroyDeletesPublished() {
+		id = resolveStoreID(ctx, op.connections, op.state.store())
+		opened := openStoreIgnoringMetadataOnly(ctx, op.connections, op.storeInState(),
+			op.state.expandedStateDir())
 		if store, ok := opened.(replicatedStore); ok {
 			if err := store.CheckReplication(ctx); err != nil {
 				return nil, &deleteError{error: err}
 			}
 		}
 	}
-	return &destruction{op.state, at}, nil
+	return &plannedDestroy{op.state, id}, nil
 }

@@ -12,56 +12,58 @@ import (
 
 // privateState holds the data that passes between framework calls and is not in any attribute.
 type privateState struct {
-	lifecycle.Private
+	lifecycle.SharedPrivateState
 	// Observation is what was last read. An update is planned from this record and not from a new
 	// read, so that a saved plan applies as it was reviewed.
 	Observation *wireshare.Observation
 	// ReadFailure is why a side of Observation is unreadable, or nil.
 	ReadFailure *readFailure
-	// AppliedPrevious is the fingerprint of the previous authority at the last apply, or nil if not
-	// recorded. If exactly that authority later disappears, it counts as retired on this host.
-	AppliedPrevious *string
-	// Owner marks this instance's deletions in a store that other hosts share.
-	Owner string
+	// PreviousAuthorityAtApply is the fingerprint of the previous authority at the last apply, or nil
+	// if not recorded. If exactly that authority later disappears, it counts as retired on this host.
+	PreviousAuthorityAtApply *string
+	// InstanceID marks this instance's deletions in a store that other hosts share.
+	InstanceID string
 	// DeletionScheduled means that an interrupted destroy has scheduled the secret for deletion.
-	DeletionScheduled bool
-	Home              awsScope
-	Successor         successor
+	DeletionScheduled   bool
+	AppliedAWSScope     awsScope
+	ReplacementDecision replacementDecision
 	// AcceptedVersion is nil unless the accepted authority was read from Secrets Manager.
-	AcceptedVersion *acceptedVersion
+	AcceptedVersion *acceptedSecretVersion
 	// Settings is nil for a file store, and in a state that predates the record. Such a state keeps
-	// its EarlierSettings until the first drift or update.
-	Settings        *settingsRecord
-	EarlierSettings *earlierSettings
-	// KeyVersion is the last version of a parameter whose KMS key needs no lookup, or empty.
-	KeyVersion wireshare.Version
+	// its LegacySettings until the first drift or update.
+	Settings       *settingsRecord
+	LegacySettings *legacySettingsRecord
+	// VersionWithKnownKMSKey is the last version of a parameter whose KMS key needs no lookup, or
+	// empty.
+	VersionWithKnownKMSKey wireshare.Version
 	// LastRead is nil unless the last refresh could not read a side.
-	LastRead *lastRead
+	LastRead *lastReadValues
 }
 
-// successor passes a create's decision to the delete of the replaced instance. Without a refresh,
-// the create was planned without that instance's accepted authority and spent consents.
-type successor struct {
+// replacementDecision holds the authority that a planned create will use, and the consent that the
+// create spends. The delete of the replaced instance checks both, because without a refresh the
+// create was planned without that instance's accepted authority and spent consents.
+type replacementDecision struct {
 	Deployment, Fingerprint string
-	Succeeds                []string `json:"Instead"`
+	ReplaceableKeys         []string `json:"Instead"`
 	FromHost                bool
 	Spends                  *consent.Use
 }
 
-func (p *privateState) entries() lifecycle.Entries {
+func (p *privateState) entries() lifecycle.PrivateEntries {
 	return append(p.Entries(),
-		lifecycle.Bind("observation", &p.Observation),
-		lifecycle.Bind("read_failure", &p.ReadFailure),
-		lifecycle.Bind("local_previous", &p.AppliedPrevious),
-		lifecycle.Bind("owner", &p.Owner),
-		lifecycle.Bind("scheduled", &p.DeletionScheduled),
-		lifecycle.Bind("home", &p.Home),
-		lifecycle.Bind("takes", &p.Successor),
-		lifecycle.Bind("accepted_version", &p.AcceptedVersion),
-		lifecycle.Bind("settings", &p.Settings),
-		lifecycle.Bind("store_settings", &p.EarlierSettings),
-		lifecycle.Bind("key_version", &p.KeyVersion),
-		lifecycle.Bind("last_read", &p.LastRead),
+		lifecycle.BindEntry("observation", &p.Observation),
+		lifecycle.BindEntry("read_failure", &p.ReadFailure),
+		lifecycle.BindEntry("local_previous", &p.PreviousAuthorityAtApply),
+		lifecycle.BindEntry("owner", &p.InstanceID),
+		lifecycle.BindEntry("scheduled", &p.DeletionScheduled),
+		lifecycle.BindEntry("home", &p.AppliedAWSScope),
+		lifecycle.BindEntry("takes", &p.ReplacementDecision),
+		lifecycle.BindEntry("accepted_version", &p.AcceptedVersion),
+		lifecycle.BindEntry("settings", &p.Settings),
+		lifecycle.BindEntry("store_settings", &p.LegacySettings),
+		lifecycle.BindEntry("key_version", &p.VersionWithKnownKMSKey),
+		lifecycle.BindEntry("last_read", &p.LastRead),
 	)
 }
 

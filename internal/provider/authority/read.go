@@ -17,59 +17,61 @@ import (
 // read refreshes the state and registers the instance. It returns errNotFound if an import finds
 // no authority.
 func (op *operation) read(ctx context.Context) error {
-	switch unknown := unknownSettings(op.connections, op.state.store()); {
-	case op.state.moved(): // only the configuration names the host, so the plan reads
+	switch unknown := unknownProviderSettings(op.connections, op.state.store()); {
+	case op.state.isUnappliedMove(): // only the configuration names the host, so the plan reads
 	case len(unknown) > 0:
-		op.diags.Append(refreshDeferred(unknown))
-		op.private.Refresh = lifecycle.ConnectionUnknown
+		op.diags.Append(refreshDeferredWarning(unknown))
+		op.private.RefreshStatus = lifecycle.ConnectionUnknown
 	default:
 		if err := op.refresh(ctx); err != nil {
 			return err
 		}
 	}
-	claim := op.stateClaim(ctx, claims.Refresh)
-	op.claims.RecordPrior(op.state.priorIDs(), op.asPrior())
+	claim := op.claimFromState(ctx, claims.Refresh)
+	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.recordForReplacement())
 	// Terraform 1.9 to 1.11 plan a delete before the refresh. An error would stop -refresh-only too.
-	if end, _ := op.steps().PlannedEnd(claim); end.Intent == claims.Delete &&
-		op.state.publishedDiffers() {
-		op.diags.Append(report.AsWarning(deletesUnaccepted(op.state)))
+	if destroy, _ := op.sharedSteps().PlannedDestroy(claim); destroy.Intent == claims.Delete &&
+		op.state.storeHoldsUnacceptedAuthority() {
+		op.diags.Append(report.AsWarning(unacceptedDeletionError(op.state)))
 	}
-	return op.steps().Refresh(claim)
+	return op.sharedSteps().RegisterRefresh(claim)
 }
 
-// appliedStore is the store that the state names.
-func (op *operation) appliedStore() store {
+// storeInState is the store that the state names.
+func (op *operation) storeInState() storeArgument {
 	applied := op.state.store()
-	applied.owner = op.private.Owner
+	applied.instanceID = op.private.InstanceID
 	return applied
 }
 
-func (op *operation) openApplied(ctx context.Context) wireshare.Deleter {
-	return open(ctx, op.connections, op.appliedStore(), op.state.dir())
+func (op *operation) openStoreInState(ctx context.Context) wireshare.Deleter {
+	return openStore(ctx, op.connections, op.storeInState(), op.state.expandedStateDir())
 }
 
-// observe reads the host and the store of the instance in state, and returns the opened store.
-func (op *operation) observe(
+// observeHostAndStore reads the host and the store of the instance in state, and returns the opened
+// store.
+func (op *operation) observeHostAndStore(
 	ctx context.Context,
 ) (wireshare.Deleter, wireshare.Observation, error) {
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
-	if metadataOnly(op.connections, op.state.store()) && op.state.comparesVersions() &&
+	if isMetadataOnly(op.connections, op.state.store()) && op.state.supportsMetadataOnly() &&
 		!op.state.ID.IsNull() {
-		return op.observeVersion(ctx)
+		return op.observeMetadataOnly(ctx)
 	}
-	store := op.openApplied(ctx)
-	observed, err := wireshare.Observe(ctx, store, op.state.dir(), op.state.Deployment.ValueString())
+	store := op.openStoreInState(ctx)
+	observed, err := wireshare.Observe(ctx, store, op.state.expandedStateDir(),
+		op.state.Deployment.ValueString())
 	return store, observed, err
 }
 
 // refresh records both sides in state and private state.
 func (op *operation) refresh(ctx context.Context) error {
 	state, private := &op.state, &op.private
-	store, observed, err := op.observe(ctx)
-	defer op.warnOfRotation(store)
+	store, observed, err := op.observeHostAndStore(ctx)
+	defer op.warnOfAutomaticRotation(store)
 	if err == nil && observed.Published.State == wireshare.Whole {
-		if unread := op.refreshSettings(ctx, store); unread != nil {
+		if unread := op.refreshStoreSettings(ctx, store); unread != nil {
 			observed.Published = wireshare.UnreadableSide(unread) // the plan fails, as for any failed read
 		}
 	}
@@ -77,61 +79,63 @@ func (op *operation) refresh(ctx context.Context) error {
 	case err != nil:
 		return err
 	case !imported:
-		op.diags.Append(notRefreshed(state.dir(), resolveStoreID(ctx, op.connections, state.store()),
-			observed)...)
+		op.diags.Append(notRefreshedWarnings(state.expandedStateDir(),
+			resolveStoreID(ctx, op.connections, state.store()), observed)...)
 	case observed.Local.Err() != nil, observed.Published.Err() != nil:
 		_, err := wireshare.Decide(observed, "", wireshare.Settings{}, time.Now())
-		if state.store().ownRegion() == "" && concernsRegion(observed.Published.Err()) {
-			return refusedError{importNeedsRegion(observed.Published.Err())}
+		if state.store().explicitRegion() == "" && isRegionError(observed.Published.Err()) {
+			return refusalError{importNeedsRegionError(observed.Published.Err())}
 		}
 		return err
-	case observed.Empty() && private.Refresh == lifecycle.Refreshed:
+	case observed.Empty() && private.RefreshStatus == lifecycle.Refreshed:
 		return errNotFound
 	default:
 		state.fillImportDefaults(ctx, op.connections)
-		state.acceptImported(observed)
-		state.setTagsAll(op.settings)
+		state.acceptImportedAuthority(observed)
+		state.setTagsAll(op.storeSettings)
 	}
 
-	// Fill in AppliedPrevious and Home, which an import and the first release's state both lack.
+	// Fill in PreviousAuthorityAtApply and AppliedAWSScope, which an import and the first release's
+	// state both lack.
 	wasRotating := !state.LocalPreviousFingerprint.IsNull() ||
 		!state.PublishedPreviousFingerprint.IsNull()
 	switch {
 	case wasRotating && observed.AgreeWithoutPrevious():
-		private.AppliedPrevious = new("")
-	case private.AppliedPrevious != nil:
+		private.PreviousAuthorityAtApply = new("")
+	case private.PreviousAuthorityAtApply != nil:
 	case state.LocalFingerprint.IsNull():
-		private.AppliedPrevious = new(observed.InUse().Info.PreviousFingerprint)
+		private.PreviousAuthorityAtApply = new(observed.InUse().Info.PreviousFingerprint)
 	default:
-		private.AppliedPrevious = new(attrs.Fingerprint(state.LocalPreviousFingerprint))
+		private.PreviousAuthorityAtApply = new(attrs.Fingerprint(state.LocalPreviousFingerprint))
 	}
-	if private.Home == (awsScope{}) && observed.Published.State == wireshare.Whole &&
+	if private.AppliedAWSScope == (awsScope{}) && observed.Published.State == wireshare.Whole &&
 		observed.Published.Info.Fingerprint == attrs.Fingerprint(state.Fingerprint) {
-		op.recordScope(ctx, state.store(), store)
+		op.recordAWSScope(ctx, state.store(), store)
 	}
-	if state.comparesVersions() { // -refresh-only would report a version that nothing uses as a change
-		op.recordVersion(*state, store, observed.Published)
+	// Record only a version that can be used, because -refresh-only reports a new record as a change.
+	if state.supportsMetadataOnly() {
+		op.recordAcceptedVersion(*state, store, observed.Published)
 	}
 	op.recordInitialSettings()
-	op.showRemovedDefaults(ctx)
-	op.refreshKey(ctx, store, observed.Published)
+	op.showRemovedDefaultTags(ctx)
+	op.refreshKMSKey(ctx, store, observed.Published)
 	if private.Observation != nil {
 		observed = observed.Since(*private.Observation, false)
 	}
 	private.Observation, private.ReadFailure = &observed, readFailureOf(observed)
-	if state.comparesVersions() && awscall.IsValueDenied(observed.Published.Err()) {
-		private.ReadFailure.Advice = ifMetadataOnlyRole + private.ReadFailure.Advice
+	if state.supportsMetadataOnly() && awscall.IsValueDenied(observed.Published.Err()) {
+		private.ReadFailure.Advice = metadataOnlyAdvice + private.ReadFailure.Advice
 	}
-	private.Refresh = lifecycle.Refreshed
-	private.DeletionScheduled = state.deletesPublished() &&
+	private.RefreshStatus = lifecycle.Refreshed
+	private.DeletionScheduled = state.destroyDeletesPublished() &&
 		wireshare.IsOwnDeletion(observed.Published.Err())
-	state.observe(observed)
+	state.setFromObservation(observed)
 	return nil
 }
 
-// acceptImported accepts the authority in use. For a rotation that is not published yet, the
-// previous authority is accepted, so that the plan shows the rotation.
-func (m *model) acceptImported(observed wireshare.Observation) {
+// acceptImportedAuthority accepts the authority in use. For a rotation that is not published yet,
+// the previous authority is accepted, so that the plan shows the rotation.
+func (m *model) acceptImportedAuthority(observed wireshare.Observation) {
 	m.ID = m.id()
 	if inUse := observed.InUse(); inUse.State == wireshare.Whole {
 		m.Fingerprint = types.StringValue(inUse.Info.Fingerprint)

@@ -30,13 +30,13 @@ func readFailureOf(observed wireshare.Observation) *readFailure {
 		return nil
 	}
 	return &readFailure{
-		Summary: summaryOf(refusal), Message: refusal.Cause.Error(), Advice: causeOf(refusal.Cause),
+		Summary: summaryOf(refusal), Message: refusal.Cause.Error(), Advice: explainCause(refusal.Cause),
 		Link: situation.SectionOf(refusal),
 	}
 }
 
-// restore puts the classification back into a refusal that was decided from the record.
-func (f *readFailure) restore(err error) error {
+// attachToRefusal puts the classification back into a refusal that was decided from the record.
+func (f *readFailure) attachToRefusal(err error) error {
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if f != nil && refused && refusal.Cause != nil && refusal.Cause.Error() == f.Message {
 		refusal.Cause = f

@@ -19,38 +19,42 @@ import (
 
 // Commands that end an instance check nothing, so no message sets them apart for pasting.
 const (
-	forgetResource = "remove only this instance from the configuration, and then from the state " +
+	stateRmAdvice = "remove only this instance from the configuration, and then from the state " +
 		"with terraform state rm."
-	howToForget = "To leave the store unchanged, " + forgetResource
+	keepStoreAdvice = "To leave the store unchanged, " + stateRmAdvice
 )
 
 // describeRun compares the planned inputs with the state, which is zero for a new resource.
 func describeRun(planned, state model) situation.Run {
-	store, now, was := planned.store(), planned.storeID(), state.storeID()
+	store, newID, oldID := planned.store(), planned.storeID(), state.storeID()
 	run := situation.Run{
-		Spelling: situation.Terraform, Deployment: planned.Deployment.ValueString(),
-		StateDir: planned.dir(), Store: store.kind + "=" + store.place, StoreName: store.String(),
-		KMSKeyID: store.kmsKeyID, Expected: attrs.Fingerprint(state.Fingerprint),
+		Spelling:   situation.Terraform,
+		Deployment: planned.Deployment.ValueString(),
+		StateDir:   planned.expandedStateDir(),
+		Store:      store.kind + "=" + store.name,
+		StoreName:  store.String(),
+		KMSKeyID:   store.kmsKeyID,
+		Expected:   attrs.Fingerprint(state.Fingerprint),
 	}
 	certificate := []byte(state.CertificatePEM.ValueString())
 	run.ExpectedReplaces = wirecert.NamedPredecessor(certificate, run.Expected)
 	// The import of an unpublished rotation accepts the host's previous authority.
-	previous := state.appliedPrevious
+	previous := state.previousAuthorityAtApply
 	if previous != nil && run.Expected != "" && *previous != run.Expected {
-		run.ExpectedPrevious = cmp.Or(*previous, state.previousInBundle())
+		run.ExpectedPrevious = cmp.Or(*previous, state.previousFingerprintInBundle())
 	}
-	if store.kind != inFile && store.locationKnown {
-		run.Medium, run.StoreName = situation.AWS, now.String()
-		run.Region = cmp.Or(store.ownRegion(), store.appliedScope.Region)
+	if store.kind != kindFile && store.locationKnown {
+		run.Medium, run.StoreName = situation.AWS, newID.String()
+		run.Region = cmp.Or(store.explicitRegion(), store.appliedScope.Region)
 	}
-	if replaces(state.StateDir, planned.StateDir) {
-		run.LastStateDir = state.dir()
+	if changeRequiresReplace(state.StateDir, planned.StateDir) {
+		run.LastStateDir = state.expandedStateDir()
 	}
 	switch {
 	case run.Expected == "":
-	case store.locationKnown && !now.same(was):
-		run.History, run.LastStoreName = situation.Changed, was.String()
-	case slices.Contains([]string{now.region, now.account, was.region, was.account}, ""):
+	case store.locationKnown && !newID.mayBeSameStore(oldID):
+		run.History, run.LastStoreName = situation.Changed, oldID.String()
+	case slices.Contains([]string{newID.region, newID.account, oldID.region, oldID.account}, ""):
 		run.History = situation.SameName
 	default:
 		run.History = situation.Confirmed
@@ -58,9 +62,9 @@ func describeRun(planned, state model) situation.Run {
 	return run
 }
 
-// previousInBundle returns the fingerprint of the trust bundle's previous authority, or "".
-// An earlier release recorded a restored overlap only in the bundle.
-func (m *model) previousInBundle() string {
+// previousFingerprintInBundle returns the fingerprint of the trust bundle's previous authority, or
+// "". An earlier release recorded a restored overlap only in the bundle.
+func (m *model) previousFingerprintInBundle() string {
 	previous := strings.TrimPrefix(m.TrustBundlePEM.ValueString(), m.CertificatePEM.ValueString())
 	fingerprint, _ := wirecert.CertificateFingerprint([]byte(previous)) // "" without a certificate
 	if fingerprint == attrs.Fingerprint(m.Fingerprint) {
@@ -69,26 +73,26 @@ func (m *model) previousInBundle() string {
 	return fingerprint
 }
 
-var planWithRefresh = advice.Option{Text: "Plan without -refresh=false or -minimal-refresh."}
+var planWithRefreshOption = advice.Option{Text: "Plan without -refresh=false or -minimal-refresh."}
 
-// neverRefreshed refuses -refresh=false for a state that a killed provider left incomplete.
-func neverRefreshed(m model) diag.Diagnostic {
+// neverRefreshedError refuses -refresh=false for a state that a killed provider left incomplete.
+func neverRefreshedError(m model) diag.Diagnostic {
 	return report.Refusal("Interrupted apply requires a refreshed plan", advice.Message{
 		Finding: "The run that wrote this state was interrupted. " + failure.NothingWritten,
-		Facts:   describeRun(m, m).Facts(), First: planWithRefresh, Section: situation.PlanAgain,
+		Facts:   describeRun(m, m).Facts(), First: planWithRefreshOption, Section: situation.PlanAgain,
 	})
 }
 
-func unknownSettingsNeedRefresh(m model, unknown []string) diag.Diagnostic {
+func unknownSettingsNeedRefreshError(m model, unknown []string) diag.Diagnostic {
 	return report.Refusal("Unknown AWS settings require a refreshed plan", advice.Message{
 		Finding: "Unknown until apply: " + connection.SettingNames("aws", unknown) + ". Without a " +
 			"refresh, apply cannot detect that these settings select a different store. " +
 			failure.NothingWritten,
-		Facts: describeRun(m, m).Facts(), First: planWithRefresh, Section: situation.PlanAgain,
+		Facts: describeRun(m, m).Facts(), First: planWithRefreshOption, Section: situation.PlanAgain,
 	})
 }
 
-func storeInside(err error) diag.Diagnostic {
+func storeInsideStateDirError(err error) diag.Diagnostic {
 	return report.Refusal("The store is inside the state directory", advice.Message{
 		Finding: "The store's file is inside state_dir: " + err.Error() + report.Remedy(err) + ". " +
 			failure.NothingWritten,
@@ -96,37 +100,38 @@ func storeInside(err error) diag.Diagnostic {
 	})
 }
 
-const summaryNotAccepted = "Refusing to delete an authority that was not accepted"
+const unacceptedDeletionSummary = "Refusing to delete an authority that was not accepted"
 
-func deletesUnaccepted(state model) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"), summaryNotAccepted,
-		notAccepted(state, failure.NothingWritten, attrs.Fingerprint(state.PublishedFingerprint)))
+func unacceptedDeletionError(state model) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"), unacceptedDeletionSummary,
+		unacceptedDeletionDetail(state, failure.NothingWritten,
+			attrs.Fingerprint(state.PublishedFingerprint)))
 }
 
-func notAccepted(state model, outcome, published string) string {
+func unacceptedDeletionDetail(state model, outcome, published string) string {
 	return advice.Message{
 		Finding: "The store no longer holds the accepted authority. " + outcome,
 		Facts: append(describeRun(state, state).Facts(),
 			advice.Fact{Label: "Accepted", Value: attrs.Fingerprint(state.Fingerprint)},
 			advice.Fact{Label: "Published", Value: published}),
 		First:  advice.Option{Text: "To delete what the store holds now, accept it with an apply first."},
-		Second: advice.Option{Text: howToForget}, Section: situation.Destroy,
+		Second: advice.Option{Text: keepStoreAdvice}, Section: situation.Destroy,
 	}.String()
 }
 
-// accountChanged refuses a store that differs only because the credentials differ.
-func accountChanged(was, now storeID) diag.Diagnostic {
+// accountChangedError refuses a store that differs only because the credentials differ.
+func accountChangedError(oldID, newID storeID) diag.Diagnostic {
 	return report.Refusal("AWS account changed since the last apply", advice.Message{
 		Finding: "The current credentials select a different store. " + failure.NothingWritten,
-		Facts:   situation.Run{StoreName: now.String(), LastStoreName: was.String()}.Facts(),
-		First:   advice.Option{Text: "Use credentials for account " + was.account + "."},
+		Facts:   situation.Run{StoreName: newID.String(), LastStoreName: oldID.String()}.Facts(),
+		First:   advice.Option{Text: "Use credentials for account " + oldID.account + "."},
 		Second: advice.Option{
 			Text: "To change accounts on purpose, use a new store name or the secret's ARN."},
 		Section: "stores.md#move-to-a-different-store",
 	})
 }
 
-func spentConsent(argument string) diag.Diagnostic {
+func spentConsentError(argument string) diag.Diagnostic {
 	return report.Refusal("Replacement would reuse a spent consent", advice.Message{
 		Finding: argument + " was used before, and this replacement cannot inherit that record. " +
 			failure.NothingWritten,

@@ -46,7 +46,7 @@ type change struct{ planned, state model }
 func (r *refusalRecord) terraform(want situation.Situation, c change, err error) {
 	r.t.Helper()
 	r.expect(want, err, describeRun(c.planned, c.state))
-	r.diags = append(r.diags, operationFailed(c.planned, c.state, err))
+	r.diags = append(r.diags, operationFailedError(c.planned, c.state, err))
 }
 
 func (r *refusalRecord) plan(want situation.Situation, c change, host, store wireshare.Side) {
@@ -101,12 +101,12 @@ func (r *refusalRecord) recordStoreOnly() {
 	state := unconfirmed
 	state.appliedScope = awsScope{Region: "eu-west-1", Account: "111111111111"}
 	same, moved, created := change{state, state}, change{state, state}, change{planned: state}
-	moved.planned.Store = storeValue(secretsManager, "staging/ca", types.StringNull())
+	moved.planned.Store = newStoreObject(kindSecretsManager, "staging/ca", types.StringNull())
 
 	r.plan(situation.AcceptedReplaced, same, sideNoHost, sideOther)
 	r.plan(situation.AcceptedReplaced, change{unconfirmed, unconfirmed}, sideNoHost, sideOther)
 	overlap := state
-	overlap.Fingerprint, overlap.appliedPrevious = types.StringValue(newPrint), new(oldPrint)
+	overlap.Fingerprint, overlap.previousAuthorityAtApply = types.StringValue(newPrint), new(oldPrint)
 	r.plan(situation.StoreRolledBack, change{overlap, overlap}, sideNoHost, sideOld)
 	r.plan(situation.AcceptedReplaced, change{overlap, overlap}, sideNoHost, sideOther)
 	r.plan(situation.StoreLost, change{overlap, overlap}, sideNoHost, sideAbsent)
@@ -129,7 +129,7 @@ func (r *refusalRecord) recordStoreOnly() {
 func (r *refusalRecord) recordWithHost() {
 	state, _, _ := exampleStates()
 	same, moved := change{state, state}, change{state, state}
-	moved.planned.Store = storeValue(inFile, "/mnt/new/ca.json", types.StringNull())
+	moved.planned.Store = newStoreObject(kindFile, "/mnt/new/ca.json", types.StringNull())
 	reissued, expired, successor, lost := sideOld, sideOld, sideRetired, sideAbsent
 	reissued.Info.CertificateSHA256, reissued.Info.NotBefore = "reissued", exampleTime
 	expired.Info.NotAfter, successor.Info.Replaces, lost.Marker = exampleTime.AddDate(0, -1, 0), oldPrint, true
@@ -152,7 +152,7 @@ func (r *refusalRecord) recordWithHost() {
 	r.plan(situation.BothLost, same, sideAbsent, sideAbsent)
 	r.plan(situation.BothLostInNewStore, moved, lost, sideAbsent)
 	r.plan(situation.HostDamaged, same,
-		wireshare.Side{State: wireshare.Absent, Interrupted: true, Staging: state.dir() + "/ca.installing"}, sideAbsent)
+		wireshare.Side{State: wireshare.Absent, Interrupted: true, Staging: state.expandedStateDir() + "/ca.installing"}, sideAbsent)
 	r.plan(situation.Expired, same, expired, sideAbsent)
 	r.terraform(situation.Contradiction, same, refusalOf(observing(sideOld, sideOther), oldPrint,
 		wireshare.Settings{AllowReplacingLocal: oldPrint, AllowReplacingPublished: otherPrint}))
@@ -178,7 +178,7 @@ func (r *refusalRecord) recordDamage() {
 	state, _, _ := exampleStates()
 	same := change{state, state}
 	damaged := func(repair wirecert.Step, finding string, previous ...string) wireshare.Side {
-		return wireshare.Side{State: wireshare.Unreadable, Reason: state.dir() + "/" + finding,
+		return wireshare.Side{State: wireshare.Unreadable, Reason: state.expandedStateDir() + "/" + finding,
 			Damage: &wirecert.Damage{Current: []string{newPrint}, Previous: previous, Repair: repair}}
 	}
 	r.plan(situation.HostDamaged, same, damaged(wirecert.NoStep, "ca/ca.key: "+wirecert.ErrIncomplete.Error(), oldPrint), sideRotating)
@@ -241,7 +241,7 @@ func TestDescribeRun_TakesAnUnrecordedPreviousAuthorityFromTheBundle(t *testing.
 		"a rotation, only refreshed": {old.Fingerprint, "", old.CertificatePEM},
 	} {
 		state, _, _ := exampleStates()
-		state.Fingerprint, state.appliedPrevious = types.StringValue(test.accepted), new("")
+		state.Fingerprint, state.previousAuthorityAtApply = types.StringValue(test.accepted), new("")
 		state.CertificatePEM = types.StringValue(string(latest.CertificatePEM))
 		state.TrustBundlePEM = types.StringValue(string(latest.CertificatePEM) + string(test.previous))
 		if got := describeRun(state, state).ExpectedPrevious; got != test.want {
@@ -256,7 +256,7 @@ func TestRefusal_QuotesTheReasonThatAnEarlierReleaseStored(t *testing.T) {
 	state, _, _ := exampleStates()
 	recorded := &readFailure{Summary: "The local authority cannot be read", Message: reason}
 	err := observing(wireshare.Side{State: wireshare.Unreadable, Reason: reason}, sideOld).CheckReadable(oldPrint)
-	got := operationFailed(state, state, recorded.restore(err))
+	got := operationFailedError(state, state, recorded.attachToRefusal(err))
 	golden.CheckShape(t, got.Detail())
 	if got.Summary() != recorded.Summary || !strings.Contains(got.Detail(), reason) {
 		t.Errorf("got %v", got)

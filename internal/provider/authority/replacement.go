@@ -17,13 +17,13 @@ import (
 
 // planReplacement plans the destroy half. Terraform then plans the create with a null state.
 func (op *operation) planReplacement(ctx context.Context) error {
-	op.private.PlannedLocation = op.config.location()
-	op.normalize(ctx)
-	op.claims.RecordPrior(claims.IDs{op.plan.hostID()}, op.asPrior())
-	claim := op.stateClaim(ctx, claims.Forget)
-	claim.Replacement = true
-	change := op.identityChange()
-	if err := op.steps().PlanReplacement(claim, change, op.plan.DeletionPolicy); err != nil {
+	op.private.PlannedLocationKey = op.config.locationKey()
+	op.normalizePlan(ctx)
+	op.claims.RecordPredecessor(claims.ObjectIDs{op.plan.hostLookupKey()}, op.recordForReplacement())
+	claim := op.claimFromState(ctx, claims.Forget)
+	claim.PartOfReplacement = true
+	change := op.deploymentOrStateDirChange()
+	if err := op.sharedSteps().PlanReplacement(claim, change, op.plan.DeletionPolicy); err != nil {
 		return err
 	}
 	destroy, err := op.checkDestroy(ctx, claim)
@@ -34,101 +34,107 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	// has no state from which to take an unknown deployment.
 	create := op.previewCreate(ctx)
 	if op.plan.Deployment.IsUnknown() {
-		if len(create.choices) > 0 && create.choices[0].decision.Action == wireshare.ActionMint &&
-			claim.Accepted != "" {
-			return lifecycle.MissingKey(claim)
+		if len(create.candidates) > 0 && create.candidates[0].decision.Action == wireshare.ActionMint &&
+			claim.AcceptedFingerprint != "" {
+			return lifecycle.MissingKeyError(claim)
 		}
-		create = preview{} // the preview has assumed the deployment in state
+		create = createPreview{} // the preview has assumed the deployment in state
 	}
 	if destroy != nil {
-		op.diags.Append(replacementWarning(change.Argument, *destroy, op.assumed, create))
+		op.diags.Append(replacementWarning(change.Argument, *destroy, op.planWithKnownLocation, create))
 	}
-	others := withoutWarning(create.choices, wireshare.WarnMint) // replacementWarning includes it
-	op.diags.Append(choiceWarnings(op.assumed, create.to, others, create.undecided)...)
-	op.diags.Append(firstRunWarning(op.assumed, others, create.undecided)...)
-	op.diags.Append(keyInOtherRegion(create.to.storeID, create.to.key)...)
+	others := withoutWarning(create.candidates, wireshare.WarnMint) // replacementWarning includes it
+	op.diags.Append(decisionWarnings(op.planWithKnownLocation, create.destination, others,
+		create.unknownArguments)...)
+	op.diags.Append(billetHasNotRunWarning(op.planWithKnownLocation, others,
+		create.unknownArguments)...)
+	op.diags.Append(kmsKeyRegionWarning(create.destination.storeID, create.destination.kmsKey)...)
 	return nil
 }
 
-// preview is the plan of a replacement's create. It is zero if the checks must wait for apply.
-type preview struct {
-	choices   []choice
-	undecided []string
-	to        destination
+// createPreview is the plan of a replacement's create. It is zero if the checks must wait for
+// apply.
+type createPreview struct {
+	candidates       []possibleDecision
+	unknownArguments []string
+	destination      publishDestination
 }
 
-// previewCreate reports no error, because the create's own plan does.
-func (op *operation) previewCreate(ctx context.Context) preview {
-	t := op.resolve(ctx, op.assumed, model{})
-	if t.unknown || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
-		return preview{}
+// previewCreate predicts what the replacement's create will decide. It reports no error, because
+// the create's own plan does.
+func (op *operation) previewCreate(ctx context.Context) createPreview {
+	target := op.resolveTarget(ctx, op.planWithKnownLocation, model{})
+	if target.unknownUntilApply || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
+		return createPreview{}
 	}
-	t.settings.Used = op.prior().Consents
-	store := open(ctx, op.connections, t.store, t.dir)
-	observed, err := t.observe(ctx, store, nil)
+	target.decisionSettings.Used = op.findPredecessor().SpentConsents
+	store := openStore(ctx, op.connections, target.store, target.stateDir)
+	observed, err := target.observe(ctx, store, nil)
 	if err != nil {
-		return preview{}
+		return createPreview{}
 	}
-	choices, undecided := t.choose(&op.plan, observed, func(wireshare.Decision) error { return nil })
-	to, _ := t.destination(ctx, store, observed, allowed(choices))
-	return preview{choices, undecided, to}
+	candidates, undecided := target.possibleDecisions(&op.plan, observed,
+		func(wireshare.Decision) error { return nil })
+	destination, _ := target.previewDestination(ctx, store, observed, allowedDecisions(candidates))
+	return createPreview{candidates, undecided, destination}
 }
 
 // withoutWarning drops a warning that the caller reports in a different way.
-func withoutWarning(choices []choice, kind wireshare.WarningKind) []choice {
-	choices = slices.Clone(choices)
-	for i := range choices {
-		choices[i].decision.Warnings = slices.DeleteFunc(slices.Clone(choices[i].decision.Warnings),
+func withoutWarning(candidates []possibleDecision, kind wireshare.WarningKind) []possibleDecision {
+	candidates = slices.Clone(candidates)
+	for i := range candidates {
+		candidates[i].decision.Warnings = slices.DeleteFunc(slices.Clone(candidates[i].decision.Warnings),
 			func(w wireshare.Warning) bool { return w.Kind == kind })
 	}
-	return choices
+	return candidates
 }
 
 // replacementWarning describes both halves of a replacement in one warning. Another workspace's
 // state or variables cause such a replacement, and each half alone looks like an ordinary destroy
 // or create.
 func replacementWarning(
-	argument string, destroy destruction, planned model, create preview,
+	argument string, destroy plannedDestroy, planned model, create createPreview,
 ) diag.Diagnostic {
 	summary := "Replacement changes " + argument
-	if destroy.deletes() {
+	if destroy.deletesPublished() {
 		summary += ", and deletes the published authority"
 	}
 	old := attrs.Fingerprint(destroy.state.Fingerprint)
 	return diag.NewWarningDiagnostic(summary, fmt.Sprintf(
 		"The state names %s, but this run names %s. %s%s%s\n\n%s",
-		destroy.state.subject(), planned.subject(), lifecycle.AskAboutWorkspace,
-		paste.Block("Old authority: "+old, "New authority: "+create.authority()),
-		destroy.effectText(), create.effectText(planned, old)))
+		destroy.state.displayName(), planned.displayName(), lifecycle.WorkspaceQuestion,
+		paste.Block("Old authority: "+old, "New authority: "+create.describeAuthority()),
+		destroy.describeEffect(), create.describeEffect(planned, old)))
 }
 
-// authority names the authority that the create would accept.
-func (p preview) authority() string {
-	switch decisions := allowed(p.choices); {
-	case len(p.choices) == 0, len(p.undecided) > 0:
+// describeAuthority names the authority that the create would accept.
+func (p createPreview) describeAuthority() string {
+	switch decisions := allowedDecisions(p.candidates); {
+	case len(p.candidates) == 0, len(p.unknownArguments) > 0:
 		return "unknown until apply"
 	case len(decisions) == 0:
 		return "none, because the create is refused"
-	case mints(p.choices):
+	case anyMints(p.candidates):
 		return "not minted until apply"
 	default:
 		return decisions[0].Fingerprint
 	}
 }
 
-// effectText says where the create's authority comes from. old is the replaced fingerprint.
-func (p preview) effectText(planned model, old string) string {
+// describeEffect says where the create's authority comes from. old is the replaced fingerprint.
+func (p createPreview) describeEffect(planned model, old string) string {
 	var sentences []string
-	if len(p.undecided) > 0 {
+	if len(p.unknownArguments) > 0 {
 		sentences = append(sentences,
-			"Not known before apply: "+strings.Join(p.undecided, ", ")+". Possible outcomes:")
+			"Not known before apply: "+strings.Join(p.unknownArguments, ", ")+". Possible outcomes:")
 	}
-	if mints(p.choices) {
+	if anyMints(p.candidates) {
 		sentences = append(sentences, fmt.Sprintf("Applying mints a new authority, which no existing "+
-			"node trusts, and publishes it at %s.%s%s", p.to, p.to.inEffectSentences(), mountHint(planned)))
+			"node trusts, and publishes it at %s.%s%s", p.destination,
+			p.destination.kmsKeyAndAccountSentences(), unmountedShareHint(planned)))
 	}
-	choices := withoutWarning(p.choices, wireshare.WarnFirstRun)
-	for _, warning := range createWarning(planned, p.to, old, choices, nil) {
+	candidates := withoutWarning(p.candidates, wireshare.WarnFirstRun)
+	for _, warning := range existingAuthorityWarnings(planned, p.destination, old, candidates, nil) {
 		sentences = append(sentences, warning.Detail())
 	}
 	return strings.Join(sentences, " ")

@@ -15,95 +15,96 @@ import (
 )
 
 var (
-	_ resource.ResourceWithConfigure      = (*authority)(nil)
-	_ resource.ResourceWithValidateConfig = (*authority)(nil)
-	_ resource.ResourceWithModifyPlan     = (*authority)(nil)
-	_ resource.ResourceWithImportState    = (*authority)(nil)
-	_ resource.ResourceWithIdentity       = (*authority)(nil)
-	_ resource.ResourceWithMoveState      = (*authority)(nil)
+	_ resource.ResourceWithConfigure      = (*authorityResource)(nil)
+	_ resource.ResourceWithValidateConfig = (*authorityResource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*authorityResource)(nil)
+	_ resource.ResourceWithImportState    = (*authorityResource)(nil)
+	_ resource.ResourceWithIdentity       = (*authorityResource)(nil)
+	_ resource.ResourceWithMoveState      = (*authorityResource)(nil)
 )
 
 // NewResource returns billet_wire_authority.
-func NewResource() resource.Resource { return &authority{} }
+func NewResource() resource.Resource { return &authorityResource{} }
 
 // ProviderData is what the resource needs from the configured provider.
 type ProviderData interface {
 	Connections() *connection.Connections
-	AuthorityClaims() *claims.Registry[PriorState]
-	Deployments() *claims.Deployments
+	AuthorityClaims() *claims.Registry[PredecessorState]
+	Deployments() *claims.DeploymentTracker
 }
 
-type authority struct {
+type authorityResource struct {
 	connections *connection.Connections
-	claims      *claims.Registry[PriorState]
-	deployments *claims.Deployments
+	claims      *claims.Registry[PredecessorState]
+	deployments *claims.DeploymentTracker
 }
 
 // operation is one framework call on one resource instance. Its methods return errors, which
-// finish turns into diagnostics, and add warnings to diags.
+// reportAndSavePrivate turns into diagnostics, and add warnings to diags.
 type operation struct {
-	*authority
+	*authorityResource
 	config, plan, state model
 	private             privateState
-	// settings is the record of the store's settings, in whichever form private state holds it.
-	settings settingsRecord
-	// assumed is the plan, with the values in state standing in for an unknown location.
-	assumed model
-	// plannedScope is the AWS region and account of the store that resolve saw last.
+	// storeSettings is the record of the store's settings, in whichever form private state holds it.
+	storeSettings settingsRecord
+	// planWithKnownLocation is the plan, with the values in state standing in for an unknown location.
+	planWithKnownLocation model
+	// plannedScope is the AWS region and account of the store that resolveTarget saw last.
 	plannedScope awsScope
-	// replacing means that this plan of a create follows the plan of the instance that it replaces.
-	replacing bool
-	diags     *diag.Diagnostics
+	// isCreateOfReplacement means that this plan of a create follows the plan of the instance that it
+	// replaces.
+	isCreateOfReplacement bool
+	diags                 *diag.Diagnostics
 }
 
-func (r *authority) Metadata(
+func (r *authorityResource) Metadata(
 	_ context.Context, req resource.MetadataRequest, resp *resource.MetadataResponse,
 ) {
 	resp.TypeName = req.ProviderTypeName + "_wire_authority"
 	resp.ResourceBehavior.MutableIdentity = true // the store may change in place
 }
 
-func (r *authority) Schema(
+func (r *authorityResource) Schema(
 	ctx context.Context, _ resource.SchemaRequest, resp *resource.SchemaResponse,
 ) {
 	resp.Schema = resourceSchema(ctx)
 }
 
-func (r *authority) Configure(
+func (r *authorityResource) Configure(
 	_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse,
 ) {
 	if data, ok := req.ProviderData.(ProviderData); ok {
 		r.connections, r.claims = data.Connections(), data.AuthorityClaims()
 		r.deployments = data.Deployments()
 	} else {
-		r.claims = claims.NewRegistry[PriorState]()
+		r.claims = claims.NewRegistry[PredecessorState]()
 	}
 }
 
 // ValidateConfig refuses a file store inside state_dir.
-func (r *authority) ValidateConfig(
+func (r *authorityResource) ValidateConfig(
 	ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse,
 ) {
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
-	if err := checkPaths(config.dir(), config.store()); err != nil {
-		resp.Diagnostics.Append(storeInside(err))
+	if err := checkStoreOutsideStateDir(config.expandedStateDir(), config.store()); err != nil {
+		resp.Diagnostics.Append(storeInsideStateDirError(err))
 	}
 }
 
 // ModifyPlan shows what apply would do, or refuses. It never writes. Terraform calls ModifyPlan
 // again during apply, without the result of the first call.
-func (r *authority) ModifyPlan(
+func (r *authorityResource) ModifyPlan(
 	ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
-	op.steps().BeginPlan(req.State)
+	op.sharedSteps().BeginPlan(req.State)
 	proposed := op.plan
 	if !req.Plan.Raw.IsNull() { // first, because an unknown value would count as a change
 		op.plan.RefreshFailedAt = types.StringNull()
@@ -111,51 +112,53 @@ func (r *authority) ModifyPlan(
 	var err error
 	switch {
 	case req.Plan.Raw.IsNull():
-		err = op.planDestroy(ctx, op.stateClaim(ctx, claims.Forget))
-	case op.config.checkComplete() != nil:
-		err = op.config.checkComplete()
+		err = op.planDestroy(ctx, op.claimFromState(ctx, claims.Forget))
+	case op.config.checkRequiredArguments() != nil:
+		err = op.config.checkRequiredArguments()
 	case req.State.Raw.IsNull():
 		err = op.planCreate(ctx)
-	case op.identityChange() != nil:
+	case op.deploymentOrStateDirChange() != nil:
 		err = op.planReplacement(ctx)
 	default:
 		err = op.planUpdate(ctx)
 	}
 	if !req.Plan.Raw.IsNull() {
-		op.warnOfSharing()
+		op.warnOfSharedDeployment()
 	}
-	op.finish(ctx, err, resp.Private)
+	op.reportAndSavePrivate(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)
 }
 
 // Create mints, publishes or adopts, and repeats every check of the plan.
-func (r *authority) Create(
+func (r *authorityResource) Create(
 	ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Create)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.claims.BeginCall(claims.Creating, op.private.Run)
+	op.claims.BeginCall(claims.Creating, op.private.LastApplyRunID)
 	err := op.create(ctx, timeout)
 	if err == nil || !op.state.Fingerprint.IsNull() {
-		op.plan.fillTagsAll(op.settings)
+		op.plan.fillTagsAll(op.storeSettings)
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
-		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
-	op.private.Run = op.claims.EndApply()
-	op.finish(ctx, err, resp.Private)
+	op.private.LastApplyRunID = op.claims.EndApply()
+	op.reportAndSavePrivate(ctx, err, resp.Private)
 }
 
 // Read records both sides, without a lock. An unreadable side is a warning here and an error in the
 // plan. A missing authority stays in state, so that no plan mints a new authority.
-func (r *authority) Read(
+func (r *authorityResource) Read(
 	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+	op := r.newOperation(ctx, lifecycle.Request{
+		State: req.State, Private: req.Private,
+	}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
@@ -163,81 +166,87 @@ func (r *authority) Read(
 	defer cancel()
 	resp.Diagnostics.Append(op.state.refreshIdentity(ctx, resp.Identity)...)
 	stored := op.state // after a failed refresh, at least refresh_failed_at changes
-	op.showApplied(ctx, &op.state)
-	op.claims.BeginCall(claims.Reading, op.private.Run)
+	op.copyAppliedSettingsTo(ctx, &op.state)
+	op.claims.BeginCall(claims.Reading, op.private.LastApplyRunID)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
 		return
 	}
-	op.hideUnreadSides()
-	op.finish(ctx, err, resp.Private)
+	op.hideStaleLiveValues()
+	op.reportAndSavePrivate(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state)...)
 }
 
 // Update does what the plan showed, or stops if either side has changed since.
-func (r *authority) Update(
+func (r *authorityResource) Update(
 	ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Update)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.showApplied(ctx, &op.state) // -refresh=false has skipped Read
+	op.copyAppliedSettingsTo(ctx, &op.state) // -refresh=false has skipped Read
 	err := op.update(ctx, timeout)
-	op.private.Run = op.claims.EndApply()
-	op.finish(ctx, err, resp.Private)
-	if _, onlySettings := errors.AsType[*settingsError](err); onlySettings ||
+	op.private.LastApplyRunID = op.claims.EndApply()
+	op.reportAndSavePrivate(ctx, err, resp.Private)
+	if _, onlySettings := errors.AsType[*storeSettingsError](err); onlySettings ||
 		!resp.Diagnostics.HasError() {
-		op.plan.fillTagsAll(op.settings)
+		op.plan.fillTagsAll(op.storeSettings)
 		if onlySettings {
-			op.showApplied(ctx, &op.plan)
+			op.copyAppliedSettingsTo(ctx, &op.plan)
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
-		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
 }
 
 // Delete removes the resource from state. Under deletion_policy = "delete_published" it also
 // deletes the accepted copy that this resource published. Delete never touches the host.
-func (r *authority) Delete(
+func (r *authorityResource) Delete(
 	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+	op := r.newOperation(ctx, lifecycle.Request{
+		State: req.State, Private: req.Private,
+	}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
+	op.reportAndSavePrivate(ctx, op.delete(ctx, timeout), resp.Private)
 	op.claims.EndApply()
 }
 
-func (r *authority) load(
+func (r *authorityResource) newOperation(
 	ctx context.Context, req lifecycle.Request, diags *diag.Diagnostics,
 ) *operation {
-	op := &operation{authority: r, diags: diags}
+	op := &operation{authorityResource: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state.appliedScope, op.state.appliedPrevious = op.private.Home, op.private.AppliedPrevious
-	op.state.restoreLastRead(op.private.LastRead)
-	op.settings = op.loadSettings()
-	op.assumed = op.plan
+	op.state.appliedScope = op.private.AppliedAWSScope
+	op.state.previousAuthorityAtApply = op.private.PreviousAuthorityAtApply
+	op.state.restoreStaleLiveValues(op.private.LastRead)
+	op.storeSettings = op.loadSettings()
+	op.planWithKnownLocation = op.plan
 	// A placeholder in the store may quote the deployment ID.
 	r.connections.Show(op.state.Deployment.ValueString(), op.plan.Deployment.ValueString())
 	return op
 }
 
-// finish reports the error and saves private state. A failed call may have spent a consent.
-func (op *operation) finish(ctx context.Context, err error, private lifecycle.PrivateData) {
-	op.diags.Append(op.explain(err)...)
+// reportAndSavePrivate reports the error and saves private state. A failed call may have spent a
+// consent.
+func (op *operation) reportAndSavePrivate(
+	ctx context.Context, err error, private lifecycle.PrivateData,
+) {
+	op.diags.Append(op.errorDiagnostics(err)...)
 	op.diags.Append(op.private.Save(ctx, private)...)
 }
 
-func (op *operation) steps() lifecycle.Steps[PriorState] {
-	return lifecycle.Steps[PriorState]{
-		Claims: op.claims, Private: &op.private.Private, Diags: op.diags}
+func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorState] {
+	return lifecycle.SharedSteps[PredecessorState]{
+		Claims: op.claims, Private: &op.private.SharedPrivateState, Diags: op.diags}
 }

@@ -33,8 +33,8 @@ const deploymentDescription = "billet deployment ID: 32 lowercase hex characters
 	"state directory, by default `/var/lib/billet/server`."
 
 func resourceSchema(ctx context.Context) schema.Schema {
-	attributes := computedAttributes()
-	replace := []planmodifier.String{stringplanmodifier.RequiresReplaceIf(replacesIfOther,
+	attributes := computedAttributeSchemas()
+	replace := []planmodifier.String{stringplanmodifier.RequiresReplaceIf(requiresReplaceIfChanged,
 		"Changing it replaces the resource.", "Changing it replaces the resource.")}
 	consents := []validator.String{attrs.IsConsent()}
 	for name, attribute := range map[string]schema.Attribute{
@@ -48,7 +48,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				"for a file, and in an upgraded state until the first drift or update.",
 		},
 		"deployment": schema.StringAttribute{
-			Required: true, PlanModifiers: replace, Validators: []validator.String{isDeployment()},
+			Required: true, PlanModifiers: replace, Validators: []validator.String{deploymentValidator()},
 			MarkdownDescription: deploymentDescription,
 		},
 		"state_dir": schema.StringAttribute{
@@ -102,38 +102,39 @@ func resourceSchema(ctx context.Context) schema.Schema {
 	}
 }
 
-func replacesIfOther(
+func requiresReplaceIfChanged(
 	_ context.Context, req planmodifier.StringRequest,
 	resp *stringplanmodifier.RequiresReplaceIfFuncResponse,
 ) {
-	resp.RequiresReplace = replaces(req.StateValue, req.PlanValue)
+	resp.RequiresReplace = changeRequiresReplace(req.StateValue, req.PlanValue)
 }
 
 // The kinds of store. Each value is the name of a nested object in the store argument.
 const (
-	secretsManager = "secrets_manager"
-	ssmParameter   = "ssm_parameter"
-	inFile         = "file"
+	kindSecretsManager = "secrets_manager"
+	kindSSMParameter   = "ssm_parameter"
+	kindFile           = "file"
 )
 
-// storePlaces maps each kind of store to the attribute that holds the store's location.
-var storePlaces = map[string]string{
-	secretsManager: "secret_id", ssmParameter: "prefix", inFile: "path",
+// nameAttributeByStoreKind maps each kind of store to the attribute that holds the store's
+// location.
+var nameAttributeByStoreKind = map[string]string{
+	kindSecretsManager: "secret_id", kindSSMParameter: "prefix", kindFile: "path",
 }
 
-const parameterPermissions = advice.Guides + "permissions.md#parameter-store"
+const parameterPermissionsURL = advice.Guides + "permissions.md#parameter-store"
 
 // storeField describes the store argument, which selects where the authority is published.
 func storeField(description string) attrs.Field {
 	region := attrs.Field{Description: "Overrides the provider's region.",
-		Checks: []validator.String{isRegion()}}
+		Checks: []validator.String{regionValidator()}}
 	return attrs.Field{
 		Kind: attrs.Object, Required: true, Description: description,
-		ObjectChecks: []validator.Object{exactlyOneStore{}},
+		ObjectChecks: []validator.Object{exactlyOneStoreValidator{}},
 		Fields: map[string]attrs.Field{
-			secretsManager: {Kind: attrs.Object, Description: "An AWS Secrets Manager secret.",
+			kindSecretsManager: {Kind: attrs.Object, Description: "An AWS Secrets Manager secret.",
 				Fields: map[string]attrs.Field{
-					"secret_id": {Required: true, Checks: []validator.String{isSecretID()},
+					"secret_id": {Required: true, Checks: []validator.String{secretIDValidator()},
 						Description: "Secret name (created if missing) or full ARN (sets the default region)."},
 					"kms_key_id": {Description: "KMS key of the secret. Default `aws/secretsmanager` for a new " +
 						"secret. A change is applied; nothing is published to a secret with a different key."},
@@ -142,44 +143,46 @@ func storeField(description string) attrs.Field {
 						Description: "Tags of the secret, added to `default_tags`. Other tags are preserved."},
 					"region": region,
 				}},
-			ssmParameter: {Kind: attrs.Object, Description: "The SSM SecureString " +
+			kindSSMParameter: {Kind: attrs.Object, Description: "The SSM SecureString " +
 				"`PREFIX/node-wire-authority`. Unless the parameter has your own KMS key, " +
-				"[runner hosts may be able to read the private key](" + parameterPermissions + ").",
+				"[runner hosts may be able to read the private key](" + parameterPermissionsURL + ").",
 				Fields: map[string]attrs.Field{
-					"prefix": {Required: true, Checks: []validator.String{isPrefix()},
+					"prefix": {Required: true, Checks: []validator.String{parameterPrefixValidator()},
 						Description: "Path prefix, such as `/billet`. If billet has `identity.backend: aws-ssm`, " +
 							"this prefix must equal billet's own prefix."},
 					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter, " +
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +
-						"[look up that key](" + parameterPermissions + "), and otherwise may use `aws/ssm`."},
+						"[look up that key](" + parameterPermissionsURL + "), and otherwise may use `aws/ssm`."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the parameter. `default_tags` are added only if at least one tag " +
 							"is set here. Other tags are preserved."},
 					"region": region,
 				}},
-			inFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600 on Unix.",
+			kindFile: {Kind: attrs.Object, Description: "A shared file, written with mode 0600 on Unix.",
 				Fields: map[string]attrs.Field{
-					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath(), namesFile{}},
+					"path": {Required: true, Checks: []validator.String{attrs.AbsolutePath(), filePathValidator{}},
 						Description: "Absolute, or starting with `~/`."},
 				}},
 		},
 	}
 }
 
-// isStorePlace returns the validator for the location of this kind of store.
-func isStorePlace(kind string) validator.String {
-	return storeField("").Fields[kind].Fields[storePlaces[kind]].Checks[0]
+// storeNameValidator returns the validator for the location of this kind of store.
+func storeNameValidator(kind string) validator.String {
+	return storeField("").Fields[kind].Fields[nameAttributeByStoreKind[kind]].Checks[0]
 }
 
-// namesFile warns about a trailing slash. An error would break stores that are in use.
-type namesFile struct{}
+// filePathValidator warns about a trailing slash. An error would break stores that are in use.
+type filePathValidator struct{}
 
-func (namesFile) Description(context.Context) string { return "the path of a file" }
+func (filePathValidator) Description(context.Context) string { return "the path of a file" }
 
-func (v namesFile) MarkdownDescription(ctx context.Context) string { return v.Description(ctx) }
+func (v filePathValidator) MarkdownDescription(ctx context.Context) string {
+	return v.Description(ctx)
+}
 
-func (namesFile) ValidateString(
+func (filePathValidator) ValidateString(
 	_ context.Context, req validator.StringRequest, resp *validator.StringResponse,
 ) {
 	path := req.ConfigValue.ValueString()
@@ -189,35 +192,35 @@ func (namesFile) ValidateString(
 	}
 }
 
-// exactlyOneStore requires exactly one kind of store. An unknown store counts as neither set nor
-// omitted, because a variable may choose between two kinds.
-type exactlyOneStore struct{}
+// exactlyOneStoreValidator requires exactly one kind of store. An unknown store counts as neither
+// set nor omitted, because a variable may choose between two kinds.
+type exactlyOneStoreValidator struct{}
 
-func (v exactlyOneStore) MarkdownDescription(
+func (v exactlyOneStoreValidator) MarkdownDescription(
 	ctx context.Context,
 ) string {
 	return v.Description(ctx)
 }
 
-func (v exactlyOneStore) ValidateObject(
+func (v exactlyOneStoreValidator) ValidateObject(
 	ctx context.Context, req validator.ObjectRequest, resp *validator.ObjectResponse,
 ) {
 	if req.ConfigValue.IsNull() {
 		return
 	}
-	set, unknown := storesIn(req.ConfigValue)
+	set, unknown := countStores(req.ConfigValue)
 	if set > 1 || set+unknown == 0 {
 		resp.Diagnostics.AddAttributeError(req.Path, "Exactly one store must be set",
 			fmt.Sprintf("%d are set. Set %s.", set, v.Description(ctx)))
 	}
 }
 
-// storesIn counts the kinds of store that are set, and the kinds that are unknown.
-func storesIn(value types.Object) (set, unknown int) {
+// countStores counts the kinds of store that are set, and the kinds that are unknown.
+func countStores(value types.Object) (set, unknown int) {
 	if value.IsUnknown() {
 		return 0, 1
 	}
-	for kind := range storePlaces {
+	for kind := range nameAttributeByStoreKind {
 		one, ok := value.Attributes()[kind].(basetypes.ObjectValue)
 		switch {
 		case !ok, one.IsNull():
@@ -230,11 +233,11 @@ func storesIn(value types.Object) (set, unknown int) {
 	return set, unknown
 }
 
-func (exactlyOneStore) Description(context.Context) string {
+func (exactlyOneStoreValidator) Description(context.Context) string {
 	return "exactly one of secrets_manager, ssm_parameter and file"
 }
 
-func isDeployment() validator.String {
+func deploymentValidator() validator.String {
 	return attrs.TextCheck("valid", func(id string) []string {
 		if err := wirecert.CheckDeployment(id); err != nil {
 			finding := strings.TrimPrefix(err.Error(), wirecert.ErrDeployment.Error()+": ")
@@ -244,13 +247,13 @@ func isDeployment() validator.String {
 	})
 }
 
-func isSecretID() validator.String {
+func secretIDValidator() validator.String {
 	return attrs.Valid("the name or full ARN of a secret", func(id string) error {
 		return withoutArgumentName(secretsmanagerstore.Config{SecretID: id}.Validate())
 	})
 }
 
-func isRegion() validator.String {
+func regionValidator() validator.String {
 	return attrs.TextCheck("the name of a region", func(text string) []string {
 		if text != "" && !awsclient.IsRegion(text) {
 			return []string{"use a value such as eu-central-1"}
@@ -259,7 +262,7 @@ func isRegion() validator.String {
 	})
 }
 
-func isPrefix() validator.String {
+func parameterPrefixValidator() validator.String {
 	return attrs.Valid("a parameter path prefix", func(prefix string) error {
 		return withoutArgumentName(parameterstore.Config{Prefix: prefix}.Validate())
 	})

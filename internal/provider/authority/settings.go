@@ -25,175 +25,192 @@ import (
 //	settings_upgrade.go      the record of earlier releases
 //	settings_diagnostics.go  the texts
 
-// settingsError says that an update succeeded except for the settings, so its state must be saved.
-type settingsError struct{ error }
+// storeSettingsError says that an update succeeded except for the settings, so its state must be
+// saved.
+type storeSettingsError struct{ error }
 
 // Unwrap returns the failures.
-func (e *settingsError) Unwrap() error { return e.error }
+func (e *storeSettingsError) Unwrap() error { return e.error }
 
-// keyChangeError says that a change of kms_key_id was not applied. This error always fails the
+// kmsKeyChangeError says that a change of kms_key_id was not applied. This error always fails the
 // apply, because the old key still encrypts the store.
-type keyChangeError struct {
+type kmsKeyChangeError struct {
 	error
 	oldKey string
 }
 
-var errPostponed = errors.New("a different resource has just published to the store")
+var errSettingsPostponed = errors.New("a different resource has just published to the store")
 
-// startingRecord returns the record from which an apply starts. The KMS key of a store that is new
-// to this resource counts as unchanged, because no plan has shown a change of that key.
-func (t target) startingRecord(done awssettings.Intent) settingsRecord {
+// settingsRecordBeforeApply returns the record from which an apply starts. The KMS key of a store
+// that is new to this resource counts as unchanged, because no plan has shown a change of that key.
+func (target resolvedTarget) settingsRecordBeforeApply(done awssettings.Intent) settingsRecord {
 	switch {
-	case t.continues:
-		return t.last
-	case done == awssettings.Adopt && t.adoptionLeavesAlone():
-		return settingsRecord{Applied: t.wanted}
+	case target.keepsStore:
+		return target.lastSettings
+	case done == awssettings.Adopt && target.adoptionWritesNoTags():
+		return settingsRecord{Applied: target.wantedSettings}
 	}
-	return settingsRecord{Applied: awssettings.Settings{KMSKeyID: t.wanted.KMSKeyID}}
+	return settingsRecord{Applied: awssettings.Settings{KMSKeyID: target.wantedSettings.KMSKeyID}}
 }
 
-// adoptionLeavesAlone reports whether the store is new to this resource, and would get no tags from
-// an adoption. After a move, the tags that were managed stay managed.
-func (t target) adoptionLeavesAlone() bool {
-	return !t.continues && !t.store.hasOwnSettings() && len(t.last.Written.Tags) == 0
+// adoptionWritesNoTags reports whether the store is new to this resource, and would get no tags
+// from an adoption. After a move, the tags that were managed stay managed.
+func (target resolvedTarget) adoptionWritesNoTags() bool {
+	return !target.keepsStore && !target.store.hasDescriptionOrTags() &&
+		len(target.lastSettings.Written.Tags) == 0
 }
 
-// movesKey reports whether the store must move to a different KMS key. Removing a parameter's
-// kms_key_id moves nothing.
-func (t target) movesKey() bool {
-	old, wanted := t.last.baseline(t.wanted).KMSKeyID, t.wanted.KMSKeyID
-	return t.continues && old != wanted && (wanted != "" || t.store.kind == secretsManager)
+// needsKMSKeyChange reports whether the store must move to a different KMS key. Removing a
+// parameter's kms_key_id moves nothing.
+func (target resolvedTarget) needsKMSKeyChange() bool {
+	old := target.lastSettings.baselineFor(target.wantedSettings).KMSKeyID
+	wanted := target.wantedSettings.KMSKeyID
+	return target.keepsStore && old != wanted &&
+		(wanted != "" || target.store.kind == kindSecretsManager)
 }
 
-// changesKey reports whether this apply moves the store to a different KMS key. A replacement does
-// not, because a failure would taint the new instance.
-func (t target) changesKey() bool { return t.movesKey() && !t.creates }
+// changesKMSKeyInThisApply reports whether this apply moves the store to a different KMS key. A
+// replacement does not, because a failure would taint the new instance.
+func (target resolvedTarget) changesKMSKeyInThisApply() bool {
+	return target.needsKMSKeyChange() && !target.isCreate
+}
 
-// settingsFrom returns the settings from which this apply goes to the wanted settings.
-func (t target) settingsFrom(start settingsRecord) awssettings.Settings {
-	before := start.baseline(t.wanted)
-	if !t.changesKey() {
-		before.KMSKeyID = t.wanted.KMSKeyID
+// baselineSettingsFrom returns the settings from which this apply goes to the wanted settings.
+func (target resolvedTarget) baselineSettingsFrom(start settingsRecord) awssettings.Settings {
+	before := start.baselineFor(target.wantedSettings)
+	if !target.changesKMSKeyInThisApply() {
+		before.KMSKeyID = target.wantedSettings.KMSKeyID
 	}
 	return before
 }
 
-// settingsBefore is settingsFrom for an apply that writes the store's settings.
-func (t target) settingsBefore() awssettings.Settings {
-	return t.settingsFrom(t.startingRecord(awssettings.Keep))
+// baselineSettings is baselineSettingsFrom for an apply that writes the store's settings.
+func (target resolvedTarget) baselineSettings() awssettings.Settings {
+	return target.baselineSettingsFrom(target.settingsRecordBeforeApply(awssettings.Keep))
 }
 
-// openTarget opens the planned store, and lets a publish apply a changed kms_key_id first.
-func (op *operation) openTarget(ctx context.Context, t target) wireshare.Deleter {
-	opened := open(ctx, op.connections, t.store, t.dir)
-	if store, ok := opened.(awssettings.Store); ok && t.changesKey() {
+// openPlannedStore opens the planned store, and lets a publish apply a changed kms_key_id first.
+func (op *operation) openPlannedStore(
+	ctx context.Context, target resolvedTarget,
+) wireshare.Deleter {
+	opened := openStore(ctx, op.connections, target.store, target.stateDir)
+	if store, ok := opened.(awssettings.Store); ok && target.changesKMSKeyInThisApply() {
 		store.AllowKeyChange()
 	}
 	return opened
 }
 
-// destination is the planned store, with the KMS key under which the decisions would publish.
-// keyDoubt is not nil if apply may leave the store with a different key than kms_key_id.
-func (t target) destination(
+// previewDestination is the planned store, with the KMS key under which the decisions would
+// publish. keyDoubt is not nil if apply may leave the store with a different key than kms_key_id.
+func (target resolvedTarget) previewDestination(
 	ctx context.Context, opened wireshare.Deleter, observed wireshare.Observation,
 	decisions []wireshare.Decision,
-) (to destination, keyDoubt error) {
-	to = destination{storeID: t.storeID}
+) (destination publishDestination, keyDoubt error) {
+	destination = publishDestination{storeID: target.storeID}
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings || len(decisions) == 0 {
-		return to, nil
+		return destination, nil
 	}
-	intent := t.withoutPublish()
-	if slices.ContainsFunc(decisions, publishes) {
+	intent := target.intentWithoutPublish()
+	if slices.ContainsFunc(decisions, writesStore) {
 		intent = awssettings.Overwrite
 		if observed.Published.State == wireshare.Absent {
 			intent = awssettings.Fill
 		}
 	}
 	preview := store.Preview(ctx, intent)
-	to.key, to.encryption = preview.Key, describeEncryption(t.store, preview.Key)
-	return to, preview.KeyDoubt
+	destination.kmsKey = preview.Key
+	destination.kmsKeySentence = describeEncryption(target.store, preview.Key)
+	return destination, preview.KeyDoubt
 }
 
-func (t target) withoutPublish() awssettings.Intent {
-	if t.creates || t.newStore {
+func (target resolvedTarget) intentWithoutPublish() awssettings.Intent {
+	if target.isCreate || target.storeChanged {
 		return awssettings.Adopt
 	}
 	return awssettings.Keep
 }
 
-// done returns what an apply with this outcome has done with the authority in the store.
-func (t target) done(outcome wireshare.Outcome) awssettings.Intent {
+// intentOfOutcome returns what an apply with this outcome has done with the authority in the store.
+func (target resolvedTarget) intentOfOutcome(outcome wireshare.Outcome) awssettings.Intent {
 	switch outcome {
 	case wireshare.OutcomeMinted:
 		return awssettings.Fill
 	case wireshare.OutcomePublished:
 		return awssettings.Overwrite
 	default:
-		return t.withoutPublish()
+		return target.intentWithoutPublish()
 	}
 }
 
-// applySettings sends the changed settings after the authority is in place.
-func (op *operation) applySettings(
-	ctx context.Context, t target, opened wireshare.Deleter, done awssettings.Intent,
+// applyStoreSettings sends the changed settings after the authority is in place.
+func (op *operation) applyStoreSettings(
+	ctx context.Context, target resolvedTarget, opened wireshare.Deleter, done awssettings.Intent,
 ) error {
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings {
-		op.private.Settings, op.private.EarlierSettings = nil, nil
+		op.private.Settings, op.private.LegacySettings = nil, nil
 		return nil
 	}
-	start := t.startingRecord(done)
-	result := store.ApplySettings(ctx, awssettings.Change{Before: t.settingsFrom(start), Done: done,
-		Deployment: t.deployment, Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)})
-	op.private.KeyVersion = cmp.Or(result.KeyVersion, op.private.KeyVersion)
+	start := target.settingsRecordBeforeApply(done)
+	result := store.ApplySettings(ctx, awssettings.Change{
+		Before:      target.baselineSettingsFrom(start),
+		Done:        done,
+		Deployment:  target.deployment,
+		Fingerprint: attrs.Fingerprint(op.plan.Fingerprint),
+	})
+	op.private.VersionWithKnownKMSKey = cmp.Or(result.KeyVersion, op.private.VersionWithKnownKMSKey)
 	if result.Created { // even an adopted store is no longer someone else's
 		start = settingsRecord{}
 	}
-	record := start.after(t.wanted, result.Applied, t.store.tags)
-	failed := slices.ContainsFunc(result.Failures, func(err error) bool { return !isDenial(err) })
+	record := start.afterApply(target.wantedSettings, result.Applied, target.store.tags)
+	failed := slices.ContainsFunc(result.Failures,
+		func(err error) bool { return !isPermanentDenial(err) })
 	if !failed {
-		record.Denied = record.unwrittenDefaults(t.wanted.Tags, t.store.tags)
+		record.DeniedDefaultTags = record.unwrittenDefaultTags(target.wantedSettings.Tags,
+			target.store.tags)
 	}
-	unapplied := record.differences(t.wanted, t.store.tags)
-	if t.creates && t.movesKey() && done != awssettings.Fill && !result.Created {
+	unapplied := record.changedArguments(target.wantedSettings, target.store.tags)
+	if target.isCreate && target.needsKMSKeyChange() && done != awssettings.Fill && !result.Created {
 		record.Applied.KMSKeyID, record.Written.KMSKeyID = start.Applied.KMSKeyID, start.Written.KMSKeyID
-		op.diags.Append(keyChangePostponed(t))
+		op.diags.Append(kmsKeyChangePostponedWarning(target))
 	} else {
-		op.diags.Append(keyWarning(t.store, result.KeyDoubt)...)
+		op.diags.Append(kmsKeyCheckWarning(target.store, result.KeyDoubt)...)
 	}
 	op.saveSettings(record)
 	switch err := errors.Join(result.Failures...); {
 	case err == nil:
-	case result.Applied.KMSKeyID != t.wanted.KMSKeyID: // never in a create, which changes no key
-		return &settingsError{&keyChangeError{err, result.Applied.KMSKeyID}}
+	case result.Applied.KMSKeyID != target.wantedSettings.KMSKeyID:
+		// A create never gets here, because a create changes no KMS key.
+		return &storeSettingsError{&kmsKeyChangeError{err, result.Applied.KMSKeyID}}
 	case !failed:
 		if len(unapplied) > 0 { // like the store argument, tags_all shows the denial at the next refresh
-			attrs.SetIfUnknown(&op.plan.TagsAll, tagsValue(t.wanted.Tags))
+			attrs.SetIfUnknown(&op.plan.TagsAll, tagsValue(target.wantedSettings.Tags))
 		}
-		op.diags.Append(settingsDenied(t.store, unapplied, err))
-	case t.creates: // an error would taint the new instance
-		op.diags.Append(report.AsWarning(settingsFailed(t.store, err)))
+		op.diags.Append(settingsDeniedWarning(target.store, unapplied, err))
+	case target.isCreate: // an error would taint the new instance
+		op.diags.Append(report.AsWarning(settingsFailedError(target.store, err)))
 	default:
-		return &settingsError{err}
+		return &storeSettingsError{err}
 	}
 	return nil
 }
 
-// postponeSettings leaves a change of settings to the next apply.
-func (op *operation) postponeSettings(t target) error {
-	if t.store.kind != inFile {
-		op.saveSettings(t.last)
+// postponeStoreSettings leaves a change of settings to the next apply.
+func (op *operation) postponeStoreSettings(target resolvedTarget) error {
+	if target.store.kind != kindFile {
+		op.saveSettings(target.lastSettings)
 	}
-	if t.changesKey() {
-		return &settingsError{&keyChangeError{errPostponed, t.last.Applied.KMSKeyID}}
+	if target.changesKMSKeyInThisApply() {
+		return &storeSettingsError{
+			&kmsKeyChangeError{errSettingsPostponed, target.lastSettings.Applied.KMSKeyID}}
 	}
 	return nil
 }
 
-// isDenial reports whether a retry with the same role would fail again. No role may change a
-// regional replica.
-func isDenial(err error) bool {
+// isPermanentDenial reports whether a retry with the same role would fail again. No role may change
+// a regional replica.
+func isPermanentDenial(err error) bool {
 	if _, isReplica := errors.AsType[*secretsmanagerstore.ReplicaError](err); isReplica {
 		return true
 	}

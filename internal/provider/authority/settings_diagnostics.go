@@ -20,79 +20,84 @@ import (
 )
 
 const (
-	keyProcedure      advice.Section = "stores.md#change-the-kms-key"
-	defaultKeyReaders advice.Section = "permissions.md#parameter-store"
+	changeKMSKeySection      advice.Section = "stores.md#change-the-kms-key"
+	defaultKMSKeyRiskSection advice.Section = "permissions.md#parameter-store"
 )
 
-// destination is a store that a plan may write to.
-type destination struct {
+// publishDestination is a store that a plan may write to.
+type publishDestination struct {
 	storeID
-	// encryption is a sentence that names the KMS key, or "" for a file.
-	encryption string
-	// key is the KMS key of the planned publish, or "" if there is no publish or the key is not known.
-	key string
+	// kmsKeySentence is a sentence that names the KMS key, or "" for a file.
+	kmsKeySentence string
+	// kmsKey is the KMS key of the planned publish, or "" if there is no publish or the key is not
+	// known.
+	kmsKey string
 }
 
-// inEffectSentences name the KMS key and the account after the announcement of a write. Terraform
-// silently drops a misspelt key of the store argument, so the configuration may not show either.
-func (d destination) inEffectSentences() string { return d.encryption + accountHint(d.storeID) }
+// kmsKeyAndAccountSentences name the KMS key and the account after the announcement of a write.
+// Terraform silently drops a misspelt key of the store argument, so the configuration may not show
+// either.
+func (d publishDestination) kmsKeyAndAccountSentences() string {
+	return d.kmsKeySentence + unknownAccountHint(d.storeID)
+}
 
 // describeEncryption names the key of a publish. key is "" if its lookup failed.
-func describeEncryption(s store, key string) string {
+func describeEncryption(s storeArgument, key string) string {
 	switch {
-	case s.keyUnknown:
+	case s.kmsKeyUnknown:
 		return " The KMS key is unknown until apply."
 	case key == "":
-		return " The KMS key could not be looked up." + defaultKeyRiskSentence(s, s.kmsKeyID)
+		return " The KMS key could not be looked up." + defaultKMSKeyRiskSentence(s, s.kmsKeyID)
 	case s.kmsKeyID == "":
-		return " The KMS key is " + key + ", and kms_key_id is not set." + defaultKeyRiskSentence(s, key)
+		return " The KMS key is " + key + ", and kms_key_id is not set." +
+			defaultKMSKeyRiskSentence(s, key)
 	}
-	return " The KMS key is " + key + "." + defaultKeyRiskSentence(s, key)
+	return " The KMS key is " + key + "." + defaultKMSKeyRiskSentence(s, key)
 }
 
-// defaultKeyRiskSentence follows the announcement of a write under key, if that write may put a
+// defaultKMSKeyRiskSentence follows the announcement of a write under key, if that write may put a
 // parameter under the default key. An empty key is the default key.
-func defaultKeyRiskSentence(s store, key string) string {
-	if s.kind != ssmParameter || s.keyUnknown ||
+func defaultKMSKeyRiskSentence(s storeArgument, key string) string {
+	if s.kind != kindSSMParameter || s.kmsKeyUnknown ||
 		awssettings.CompareKeys(key, "", parameterstore.DefaultKey) != awssettings.SameKey {
 		return ""
 	}
 	return " Under the default KMS key, runner hosts may be able to read the private key: " +
-		defaultKeyReaders.String()
+		defaultKMSKeyRiskSection.String()
 }
 
-// keyInOtherRegion warns of a write under key. The plan does not refuse, because an emulator may
+// kmsKeyRegionWarning warns of a write under key. The plan does not refuse, because an emulator may
 // accept the key.
-func keyInOtherRegion(at storeID, key string) diag.Diagnostics {
+func kmsKeyRegionWarning(id storeID, key string) diag.Diagnostics {
 	region := awssettings.KeyRegion(key)
-	if region == "" || at.region == "" || region == at.region {
+	if region == "" || id.region == "" || region == id.region {
 		return nil
 	}
 	return report.One(diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		"KMS key is in a different region", fmt.Sprintf("kms_key_id names a key in region %s, but "+
 			"applying writes to %s. AWS refuses a key from a different region. Use a key in %s, or "+
-			"correct the store's region.", region, at, at.region)))
+			"correct the store's region.", region, id, id.region)))
 }
 
-// nounOf returns the word for an AWS store of this kind.
-func nounOf(kind string) string {
-	if kind == ssmParameter {
+// storeNoun returns the word for an AWS store of this kind.
+func storeNoun(kind string) string {
+	if kind == kindSSMParameter {
 		return "parameter"
 	}
 	return "secret"
 }
 
-// titleOf is nounOf at the start of a summary.
-func titleOf(kind string) string {
-	if kind == ssmParameter {
+// capitalizedStoreNoun is storeNoun at the start of a summary.
+func capitalizedStoreNoun(kind string) string {
+	if kind == kindSSMParameter {
 		return "Parameter"
 	}
 	return "Secret"
 }
 
-// keyWarning explains the result of CheckKey.
-func keyWarning(s store, err error) diag.Diagnostics {
-	summary := "KMS key of the " + nounOf(s.kind) + " was not verified"
+// kmsKeyCheckWarning explains the result of CheckKey.
+func kmsKeyCheckWarning(s storeArgument, err error) diag.Diagnostics {
+	summary := "KMS key of the " + storeNoun(s.kind) + " was not verified"
 	detail := fmt.Sprint("The ", err)
 	switch _, compared := errors.AsType[*awssettings.KeyError](err); {
 	case err == nil:
@@ -106,108 +111,111 @@ func keyWarning(s store, err error) diag.Diagnostics {
 		detail = fmt.Sprintf("The key of %s cannot be looked up.\n\nCause: %s", s, err)
 	case awssettings.Mismatch(err) == nil:
 	default:
-		summary = titleOf(s.kind) + " uses a different KMS key"
+		summary = capitalizedStoreNoun(s.kind) + " uses a different KMS key"
 		detail += "An adoption never changes the key, so the next plan shows the change."
 	}
 	return report.One(diag.NewAttributeWarningDiagnostic(path.Root("store"), summary, detail))
 }
 
-func keyDrifted(at storeID, found *awssettings.KeyError) diag.Diagnostic {
+func kmsKeyDriftWarning(id storeID, found *awssettings.KeyError) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Parameter was written under a different KMS key", fmt.Sprintf(
 		"The refresh found %s under KMS key %s, and the state had %s. Applying writes the parameter "+
 			"again if kms_key_id names a different key than the refresh found. Give every publisher the "+
 			"same key: --kms-key-id for the command, and authority_kms_key_id for the playbooks.",
-		at, found.Actual, found.Configured))
+		id, found.Actual, found.Configured))
 }
 
-// keyStays warns that the store stays under the old KMS key although kms_key_id is removed.
-// Deleting the old key would make the published authority unreadable.
-func keyStays(t target, old string) diag.Diagnostic {
+// kmsKeyKeptWarning warns that the store stays under the old KMS key although kms_key_id is
+// removed. Deleting the old key would make the published authority unreadable.
+func kmsKeyKeptWarning(target resolvedTarget, old string) diag.Diagnostic {
 	fallback := secretsmanagerstore.DefaultKey
-	if t.store.kind == ssmParameter {
+	if target.store.kind == kindSSMParameter {
 		fallback = parameterstore.DefaultKey
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
-		titleOf(t.store.kind)+" keeps its KMS key", fmt.Sprintf(
+		capitalizedStoreNoun(target.store.kind)+" keeps its KMS key", fmt.Sprintf(
 			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
-				"default key, set kms_key_id = %q. Steps: %s", t.storeID, old, fallback, keyProcedure))
+				"default key, set kms_key_id = %q. Steps: %s", target.storeID, old, fallback,
+			changeKMSKeySection))
 }
 
-// keyChanges warns that the store moves to a different KMS key. Deleting the old key before that
-// move has succeeded would make the published authority unreadable.
-func keyChanges(t target, old string) diag.Diagnostic {
+// kmsKeyChangeWarning warns that the store moves to a different KMS key. Deleting the old key
+// before that move has succeeded would make the published authority unreadable.
+func kmsKeyChangeWarning(target resolvedTarget, old string) diag.Diagnostic {
 	at := path.Root("store")
-	key, unknown := cmp.Or(t.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
-	if t.store.keyUnknown {
+	key, unknown := cmp.Or(target.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
+	if target.store.kmsKeyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
-	notes := defaultKeyRiskSentence(t.store, t.store.kmsKeyID) + accountHint(t.storeID)
+	notes := defaultKMSKeyRiskSentence(target.store, target.store.kmsKeyID) +
+		unknownAccountHint(target.storeID)
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
 		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
 			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
 			"not protect that key. Keep the old key until you have checked the change: %s",
-		t.storeID, old, key, notes, keyProcedure))
-	return lifecycle.Conditional(warning, unknown...)
+		target.storeID, old, key, notes, changeKMSKeySection))
+	return lifecycle.WordAsPossible(warning, unknown...)
 }
 
-// tagsRejected names no attribute, because Terraform would quote the tags, which may hold a key.
-func tagsRejected(s store, err error) diag.Diagnostic {
+// tagsRejectedError names no attribute, because Terraform would quote the tags, which may hold a
+// key.
+func tagsRejectedError(s storeArgument, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store would reject these tags",
 		fmt.Sprintf("Check the tags of %s, and the provider's default_tags: %s. %s",
 			s, withoutArgumentName(err), failure.NothingWritten))
 }
 
-func tagsSuspect(at storeID, keys []string) diag.Diagnostic {
+func tagsMayBeRejectedWarning(id storeID, keys []string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		"Secrets Manager may reject these tags",
 		fmt.Sprintf("Applying sends tags to %s, and AWS is known to reject characters such as a comma "+
-			"or & in a secret's tag.\n\n%s.", at, awscall.TagRemedy(keys)))
+			"or & in a secret's tag.\n\n%s.", id, awscall.TagRemedy(keys)))
 }
 
-func defaultTagsUnknown(at storeID) diag.Diagnostic {
+func defaultTagsUnknownWarning(id storeID) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Unknown default_tags are not applied", fmt.Sprintf(
 		"The provider's default_tags are unknown until apply, so this plan does not compare them with "+
 			"the tags of %s, and plans no update for them. The first plan that knows them shows any "+
 			"difference.\n\nIf they are unknown in every plan, as with timestamp(), only a replacement or "+
-			"another update of this resource applies them. Use values that are known during the plan.", at))
+			"another update of this resource applies them. Use values that are known during the plan.", id))
 }
 
-func keyChangePostponed(t target) diag.Diagnostic {
+func kmsKeyChangePostponedWarning(target resolvedTarget) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		"Replacement did not change the KMS key", fmt.Sprintf(
 			"A replacement never moves a store to a different KMS key, so keep the old key of %s enabled. "+
 				"The next plan shows the change of kms_key_id. Apply that plan, and check the change: %s",
-			t.storeID, keyProcedure))
+			target.storeID, changeKMSKeySection))
 }
 
-func foreignValuesStay(at storeID) diag.Diagnostic {
+func externalSettingsKeptWarning(id storeID) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Changed settings stay on the store", fmt.Sprintf(
 		"The configuration no longer names a tag or the description of %s whose value was set outside "+
 			"this resource. Applying leaves that value on the store. Remove it there if nobody "+
-			"needs it.", at))
+			"needs it.", id))
 }
 
-func tagsRemoved(at storeID, keys []string) diag.Diagnostic {
+func tagsRemovedWarning(id storeID, keys []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Tags of the store will be removed", fmt.Sprintf(
 		"Applying removes the tags %q from %s, because the configuration no longer gives them to that "+
-			"store. The plan's tags_all does not show this removal.", keys, at))
+			"store. The plan's tags_all does not show this removal.", keys, id))
 }
 
-func settingsNotRead(s store, err error) diag.Diagnostic {
+func settingsNotReadWarning(s storeArgument, err error) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Store settings were not checked for drift", fmt.Sprintf(
 		"The refresh could not read the settings of %s, so the state keeps their last known values."+
 			"\n\nCause: %s", s, err))
 }
 
-func settingsRetried(at storeID) diag.Diagnostic {
+func settingsRetriedWarning(id storeID) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Store settings will be applied again", fmt.Sprintf(
 		"The plan found an unapplied change of the KMS key, description or tags of %s. Applying "+
-			"sends that change.", at))
+			"sends that change.", id))
 }
 
-// settingsDenied names the arguments that were not applied. If there are none, the denial
+// settingsDeniedWarning names the arguments that were not applied. If there are none, the denial
 // concerned only the first write of default tags.
-func settingsDenied(s store, arguments []string, err error) diag.Diagnostic {
+func settingsDeniedWarning(s storeArgument, arguments []string, err error) diag.Diagnostic {
 	finding := fmt.Sprintf("The change of default_tags was not made to %s. Later plans will not "+
 		"show a default tag that was never written. The next update of this resource sends it again.", s)
 	if len(arguments) > 0 {
@@ -218,15 +226,15 @@ func settingsDenied(s store, arguments []string, err error) diag.Diagnostic {
 		"No permission to change the store's settings", fmt.Sprintf("%s\n\nCause: %s", finding, err))
 }
 
-func settingsFailed(s store, err error) diag.Diagnostic {
-	if change, ok := errors.AsType[*keyChangeError](err); ok {
+func settingsFailedError(s storeArgument, err error) diag.Diagnostic {
+	if change, ok := errors.AsType[*kmsKeyChangeError](err); ok {
 		return report.Refusal("KMS key of the store was not changed", advice.Message{
 			Finding: fmt.Sprintf("Keep the old key (%s) enabled: the authority in %s may be unreadable "+
 				"without it.\n\nCause: %s", cmp.Or(change.oldKey, "not set in kms_key_id"), s, err),
 			First: advice.Option{Text: "Before you apply again, run:", Line: "terraform plan"},
 			Second: advice.Option{Text: "If that plan destroys the old key, put the key back in the " +
 				"configuration, or apply only this resource with -target. Then fix the cause."},
-			Section: keyProcedure,
+			Section: changeKMSKeySection,
 		})
 	}
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+

@@ -10,7 +10,7 @@ import (
 
 // settingsRecord holds what a refresh cannot learn from the store. Its methods are the rules for a
 // store's settings, and send no request. In their parameters, wanted is the configuration with the
-// default tags merged in, and own is the store's tags argument.
+// default tags merged in, and storeTags is the store's tags argument.
 type settingsRecord struct {
 	// Applied is what the last apply left or the last refresh found. The state cannot serve instead,
 	// because an apply that only warns of a denial must return the planned values. Applied keeps a
@@ -20,22 +20,24 @@ type settingsRecord struct {
 	// Written holds the values that an apply last put on the store. Any other value is someone else's,
 	// and is not removed with its argument.
 	Written awssettings.Settings `json:"written,omitzero"`
-	// Denied holds the default tags whose first write was denied. No plan shows those tags, because a
-	// role that may not tag would never see an empty plan.
-	Denied map[string]string `json:"denied,omitempty"`
+	// DeniedDefaultTags holds the default tags whose first write was denied. No plan shows those tags,
+	// because a role that may not tag would never see an empty plan.
+	DeniedDefaultTags map[string]string `json:"denied,omitempty"`
 }
 
 // managedTags returns the value of tags_all.
-func (r settingsRecord) managedTags(own map[string]string) map[string]string {
+func (r settingsRecord) managedTags(storeTags map[string]string) map[string]string {
 	managed := awstags.Merge(r.Applied.Tags, nil)
 	maps.DeleteFunc(managed, func(key, _ string) bool {
-		return !hasKey(own, key) && !hasKey(r.Written.Tags, key)
+		return !hasKey(storeTags, key) && !hasKey(r.Written.Tags, key)
 	})
 	return managed
 }
 
-// differences returns the sorted names of the arguments whose change a plan must show.
-func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]string) []string {
+// changedArguments returns the sorted names of the arguments whose change a plan must show.
+func (r settingsRecord) changedArguments(
+	wanted awssettings.Settings, storeTags map[string]string,
+) []string {
 	var arguments []string
 	if r.Applied.KMSKeyID != wanted.KMSKeyID {
 		arguments = append(arguments, "kms_key_id")
@@ -46,13 +48,13 @@ func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]
 	for key, value := range wanted.Tags {
 		switch {
 		case hasTag(r.Applied.Tags, key, value):
-		case hasKey(own, key):
+		case hasKey(storeTags, key):
 			arguments = append(arguments, "tags")
-		case !hasTag(r.Denied, key, value):
+		case !hasTag(r.DeniedDefaultTags, key, value):
 			arguments = append(arguments, "default_tags")
 		}
 	}
-	for key := range r.managedTags(own) {
+	for key := range r.managedTags(storeTags) {
 		if !hasKey(wanted.Tags, key) {
 			arguments = append(arguments, "tags")
 		}
@@ -60,9 +62,9 @@ func (r settingsRecord) differences(wanted awssettings.Settings, own map[string]
 	return slices.Compact(slices.Sorted(slices.Values(arguments)))
 }
 
-// baseline returns the settings from which an apply goes to the wanted settings. Someone else's
+// baselineFor returns the settings from which an apply goes to the wanted settings. Someone else's
 // value of a setting that is no longer wanted is left out, so that the value stays on the store.
-func (r settingsRecord) baseline(wanted awssettings.Settings) awssettings.Settings {
+func (r settingsRecord) baselineFor(wanted awssettings.Settings) awssettings.Settings {
 	before := r.Applied
 	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.Written.KMSKeyID, "") == awssettings.SameKey
 	if wanted.KMSKeyID == "" && !ownKey || awssettings.IsRespelled(before.KMSKeyID, wanted.KMSKeyID) {
@@ -80,21 +82,23 @@ func (r settingsRecord) baseline(wanted awssettings.Settings) awssettings.Settin
 
 // removedTags returns the sorted keys of the tags that an apply removes from the store.
 func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
-	keys := slices.Sorted(maps.Keys(r.baseline(wanted).Tags))
+	keys := slices.Sorted(maps.Keys(r.baselineFor(wanted).Tags))
 	return slices.DeleteFunc(keys, func(key string) bool {
 		return hasKey(wanted.Tags, key)
 	})
 }
 
-// leavesAlone reports whether the store has never been tagged by this resource, and an apply has no
-// reason to begin.
-func (r settingsRecord) leavesAlone(wanted awssettings.Settings, own map[string]string) bool {
-	return len(r.Written.Tags) == 0 && len(own) == 0 && r.baseline(wanted).Equal(wanted)
+// leavesStoreUntagged reports whether the store has never been tagged by this resource, and an
+// apply has no reason to begin.
+func (r settingsRecord) leavesStoreUntagged(
+	wanted awssettings.Settings, storeTags map[string]string,
+) bool {
+	return len(r.Written.Tags) == 0 && len(storeTags) == 0 && r.baselineFor(wanted).Equal(wanted)
 }
 
-// after returns the record of an apply that has left the applied settings on the store.
-func (r settingsRecord) after(
-	wanted, applied awssettings.Settings, own map[string]string,
+// afterApply returns the record of an apply that has left the applied settings on the store.
+func (r settingsRecord) afterApply(
+	wanted, applied awssettings.Settings, storeTags map[string]string,
 ) settingsRecord {
 	next := settingsRecord{Applied: applied, Written: r.Written}
 	if applied.KMSKeyID == wanted.KMSKeyID {
@@ -103,7 +107,7 @@ func (r settingsRecord) after(
 	if applied.Description == wanted.Description {
 		next.Written.Description = wanted.Description
 	}
-	if r.leavesAlone(wanted, own) {
+	if r.leavesStoreUntagged(wanted, storeTags) {
 		return next
 	}
 	next.Written.Tags = awstags.Merge(r.Written.Tags, nil)
@@ -118,21 +122,23 @@ func (r settingsRecord) after(
 	return next
 }
 
-// unwrittenDefaults returns the default tags that are neither applied nor were ever written.
-func (r settingsRecord) unwrittenDefaults(wanted, own map[string]string) map[string]string {
+// unwrittenDefaultTags returns the default tags that are neither applied nor were ever written.
+func (r settingsRecord) unwrittenDefaultTags(
+	wanted, storeTags map[string]string,
+) map[string]string {
 	unwritten := maps.Clone(wanted)
 	maps.DeleteFunc(unwritten, func(key, value string) bool {
-		return hasKey(own, key) || hasKey(r.Written.Tags, key) || hasTag(r.Applied.Tags, key, value)
+		return hasKey(storeTags, key) || hasKey(r.Written.Tags, key) || hasTag(r.Applied.Tags, key, value)
 	})
 	return unwritten
 }
 
-// watchedTags returns the keys of the tags that a refresh reads. A default tag that someone has
-// deleted is among them, so that a repair by hand empties the plan.
-func (r settingsRecord) watchedTags(wanted, own map[string]string) []string {
-	keys := slices.Collect(maps.Keys(own))
+// tagKeysToRefresh returns the keys of the tags that a refresh reads. A default tag that someone
+// has deleted is among them, so that a repair by hand empties the plan.
+func (r settingsRecord) tagKeysToRefresh(wanted, storeTags map[string]string) []string {
+	keys := slices.Collect(maps.Keys(storeTags))
 	for key := range r.Written.Tags {
-		if !hasKey(own, key) && (hasKey(r.Applied.Tags, key) || hasKey(wanted, key)) {
+		if !hasKey(storeTags, key) && (hasKey(r.Applied.Tags, key) || hasKey(wanted, key)) {
 			keys = append(keys, key)
 		}
 	}

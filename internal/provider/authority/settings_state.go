@@ -19,17 +19,17 @@ func (op *operation) defaultTags() map[string]string {
 	return op.connections.AWS.DefaultTags()
 }
 
-// awaitsDefaultTags reports whether the store gets default tags that are unknown until apply.
-func (op *operation) awaitsDefaultTags(s store) bool {
+// hasUnknownDefaultTags reports whether the store gets default tags that are unknown until apply.
+func (op *operation) hasUnknownDefaultTags(s storeArgument) bool {
 	return s.takesDefaultTags() &&
 		(op.connections == nil || op.connections.AWSOptions.DefaultTagsUnknown)
 }
 
-func (s store) takesDefaultTags() bool { return s.config(nil).TakesDefaultTags() }
+func (s storeArgument) takesDefaultTags() bool { return s.config(nil).TakesDefaultTags() }
 
 // configuredSettings returns the settings that the store has once the configuration is fully
 // applied.
-func (op *operation) configuredSettings(s store) awssettings.Settings {
+func (op *operation) configuredSettings(s storeArgument) awssettings.Settings {
 	return s.config(op.defaultTags()).Settings()
 }
 
@@ -37,57 +37,57 @@ func (op *operation) configuredSettings(s store) awssettings.Settings {
 // fully applied.
 func (op *operation) loadSettings() settingsRecord {
 	s := op.state.store()
-	switch earlier := op.private.EarlierSettings; {
-	case op.private.Settings != nil && earlier != nil:
-		return earlier.supersede(*op.private.Settings, op.state, op.defaultTags())
+	switch legacy := op.private.LegacySettings; {
+	case op.private.Settings != nil && legacy != nil:
+		return legacy.mergeInto(*op.private.Settings, op.state, op.defaultTags())
 	case op.private.Settings != nil:
 		return *op.private.Settings
-	case earlier != nil:
-		return earlier.upgrade(op.state, op.defaultTags())
+	case legacy != nil:
+		return legacy.upgrade(op.state, op.defaultTags())
 	}
 	configured := op.configuredSettings(s)
 	record := settingsRecord{Applied: configured, Written: configured}
 	// Without a refresh, the delete of a tainted instance has tags_all but no record.
 	if tags := attrs.TextsOf(op.state.TagsAll); len(tags) > 0 {
 		record.Applied.Tags, record.Written.Tags = tags, tags
-	} else if !s.hasOwnSettings() {
+	} else if !s.hasDescriptionOrTags() {
 		record.Written.Tags = nil
 	}
 	return record
 }
 
-// hasOwnSettings reports whether an adoption writes to the store. Default tags alone do not make an
-// adoption write to someone else's secret.
-func (s store) hasOwnSettings() bool { return s.description != "" || len(s.tags) > 0 }
+// hasDescriptionOrTags reports whether the store argument itself sets either. Default tags alone do
+// not make an adoption write to someone else's secret.
+func (s storeArgument) hasDescriptionOrTags() bool { return s.description != "" || len(s.tags) > 0 }
 
 // saveSettings replaces the record in private state. A refresh may do so only for a new finding,
 // because -refresh-only reports any change of private state.
 func (op *operation) saveSettings(record settingsRecord) {
-	op.settings, op.private.Settings, op.private.EarlierSettings = record, &record, nil
+	op.storeSettings, op.private.Settings, op.private.LegacySettings = record, &record, nil
 }
 
 // recordInitialSettings records the current default_tags for an import or an earlier release's
 // state, so that later plans can detect a change.
 func (op *operation) recordInitialSettings() {
-	if s := op.state.store(); op.private.Settings == nil && op.private.EarlierSettings == nil &&
-		s.takesDefaultTags() && !op.awaitsDefaultTags(s) {
-		op.saveSettings(op.settings)
+	if s := op.state.store(); op.private.Settings == nil && op.private.LegacySettings == nil &&
+		s.takesDefaultTags() && !op.hasUnknownDefaultTags(s) {
+		op.saveSettings(op.storeSettings)
 	}
 }
 
-// showApplied puts the applied settings into the store argument and tags_all, so that Terraform
-// plans the unapplied settings as an ordinary change. An apply that only warns must return the
-// planned values, so in that case the next refresh calls showApplied.
+// copyAppliedSettingsTo puts the applied settings into the store argument and tags_all, so that
+// Terraform plans the unapplied settings as an ordinary change. An apply that only warns must
+// return the planned values, so in that case the next refresh calls copyAppliedSettingsTo.
 //
 // A null tags_all stays null, because filling it in would be drift in every upgraded state.
-func (op *operation) showApplied(ctx context.Context, m *model) {
-	s, record := m.store(), op.settings
+func (op *operation) copyAppliedSettingsTo(ctx context.Context, m *model) {
+	s, record := m.store(), op.storeSettings
 	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
-	if !ok || s.kind == inFile {
+	if !ok || s.kind == kindFile {
 		return
 	}
-	own, claimed := record.managedTags(s.tags), attrs.TextsOf(m.TagsAll)
-	maps.DeleteFunc(own, func(key, _ string) bool {
+	storeTags, claimed := record.managedTags(s.tags), attrs.TextsOf(m.TagsAll)
+	maps.DeleteFunc(storeTags, func(key, _ string) bool {
 		// A tag whose removal failed returns to the argument, so that a revert plans empty.
 		unremoved := !m.TagsAll.IsNull() && !hasKey(claimed, key) && !hasKey(op.defaultTags(), key)
 		return !hasKey(s.tags, key) && !unremoved
@@ -102,16 +102,16 @@ func (op *operation) showApplied(ctx context.Context, m *model) {
 	if record.Applied.Description != s.description {
 		arguments["description"] = attrs.OrNull(record.Applied.Description)
 	}
-	if !maps.Equal(own, s.tags) {
-		arguments["tags"] = tagsValue(own)
+	if !maps.Equal(storeTags, s.tags) {
+		arguments["tags"] = tagsValue(storeTags)
 	}
 	kinds[s.kind] = types.ObjectValueMust(nested.AttributeTypes(ctx), arguments)
-	m.Store = types.ObjectValueMust(storeTypes, kinds)
+	m.Store = types.ObjectValueMust(storeAttributeTypes, kinds)
 }
 
 func (m *model) setTagsAll(record settingsRecord) {
 	m.TagsAll = types.MapNull(types.StringType)
-	if s := m.store(); s.kind != inFile {
+	if s := m.store(); s.kind != kindFile {
 		m.TagsAll = tagsValue(record.managedTags(s.tags))
 	}
 }

@@ -32,17 +32,17 @@ func TestEarlierSettings_KeepWrittenAndForeignValuesApart(t *testing.T) {
 		"tags_written": true,
 		"foreign": {"description": "theirs", "tags": {"cost": "9", "owner": "them"}}}`}
 	var private privateState
-	if diags := private.Load(t.Context(), stored); diags.HasError() || private.EarlierSettings == nil {
+	if diags := private.Load(t.Context(), stored); diags.HasError() || private.LegacySettings == nil {
 		t.Fatalf("the record was not loaded: %v", diags)
 	}
 	_, state, _ := exampleStates()
 	state.Outcome = types.StringValue("adopted") // only tags_written shows that the tags were written
-	got := private.EarlierSettings.upgrade(state, map[string]string{"team": "ci", "cost": "1"})
+	got := private.LegacySettings.upgrade(state, map[string]string{"team": "ci", "cost": "1"})
 	want := settingsRecord{
 		Applied: awssettings.Settings{KMSKeyID: "alias/own", Description: "theirs",
 			Tags: map[string]string{"team": "ci", "cost": "9", "owner": "them"}},
-		Written: awssettings.Settings{KMSKeyID: "alias/own", Tags: map[string]string{"team": "ci", "cost": "1"}},
-		Denied:  map[string]string{},
+		Written:           awssettings.Settings{KMSKeyID: "alias/own", Tags: map[string]string{"team": "ci", "cost": "1"}},
+		DeniedDefaultTags: map[string]string{},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

@@ -18,18 +18,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/secretsmanagerstore"
 )
 
-// store is the store argument as plain Go values.
-type store struct {
-	kind, place, region string
-	kmsKeyID            string
-	description         string
-	tags                map[string]string
-	// locationKnown means that kind, place and region are known.
+// storeArgument is the store argument as plain Go values. name is the secret's ID, the parameter's
+// prefix or the file's path.
+type storeArgument struct {
+	kind, name, region string
+	kmsKeyID           string
+	description        string
+	tags               map[string]string
+	// locationKnown means that kind, name and region are known.
 	locationKnown bool
 	// These fields mark the settings that are unknown until apply. An unknown text is empty above.
-	keyUnknown, descriptionUnknown, tagsUnknown bool
-	// owner identifies the instance, which must recognize a deletion that it scheduled itself.
-	owner string
+	kmsKeyUnknown, descriptionUnknown, tagsUnknown bool
+	// instanceID identifies the instance, which must recognize a deletion that it scheduled itself.
+	instanceID string
 	// appliedScope is set only for the store in state.
 	appliedScope awsScope
 }
@@ -38,9 +39,9 @@ type store struct {
 // change of provider settings does not silently move the store. Older states lack the record.
 type awsScope struct{ Region, Account string }
 
-// orCurrent takes a missing region or account from the current scope. If the current region is
-// unknown, the result's region is unknown too.
-func (applied awsScope) orCurrent(now awsScope) awsScope {
+// withDefaultsFrom takes a missing region or account from the current scope. If the current region
+// is unknown, the result's region is unknown too.
+func (applied awsScope) withDefaultsFrom(now awsScope) awsScope {
 	if now.Region != "" {
 		now.Region = cmp.Or(applied.Region, now.Region)
 	}
@@ -48,9 +49,9 @@ func (applied awsScope) orCurrent(now awsScope) awsScope {
 	return now
 }
 
-func storeOf(value types.Object) store {
+func parseStoreArgument(value types.Object) storeArgument {
 	var unknown []string
-	for kind, place := range storePlaces {
+	for kind, place := range nameAttributeByStoreKind {
 		nested, ok := value.Attributes()[kind].(types.Object)
 		if !ok || nested.IsNull() {
 			continue
@@ -63,8 +64,8 @@ func storeOf(value types.Object) store {
 			value, _ := nested.Attributes()[name].(types.String)
 			return value.ValueString()
 		}
-		s := store{
-			kind: kind, place: text(place), region: text("region"), kmsKeyID: text("kms_key_id"),
+		s := storeArgument{
+			kind: kind, name: text(place), region: text("region"), kmsKeyID: text("kms_key_id"),
 			description: text("description"),
 		}
 		where, _ := nested.Attributes()[place].(types.String)
@@ -72,109 +73,112 @@ func storeOf(value types.Object) store {
 		s.locationKnown = !where.IsUnknown() && !region.IsUnknown()
 		key, _ := nested.Attributes()["kms_key_id"].(types.String)
 		description, _ := nested.Attributes()["description"].(types.String)
-		s.keyUnknown, s.descriptionUnknown = key.IsUnknown(), description.IsUnknown()
+		s.kmsKeyUnknown, s.descriptionUnknown = key.IsUnknown(), description.IsUnknown()
 		if tags, ok := nested.Attributes()["tags"].(types.Map); ok {
 			s.tags, s.tagsUnknown = attrs.TextsOf(tags), !attrs.Known(tags)
 		}
-		if kind == inFile {
-			s.place = attrs.ExpandHome(s.place)
+		if kind == kindFile {
+			s.name = attrs.ExpandHome(s.name)
 		}
 		return s
 	}
 	if len(unknown) == 1 {
-		return store{kind: unknown[0]}
+		return storeArgument{kind: unknown[0]}
 	}
-	return store{}
+	return storeArgument{}
 }
 
-// sameSpelling reports whether both stores are configured with the same text.
-func (s store) sameSpelling(other store) bool {
-	return s.kind == other.kind && s.place == other.place && s.region == other.region
+// hasSameLocationText reports whether both stores are configured with the same text.
+func (s storeArgument) hasSameLocationText(other storeArgument) bool {
+	return s.kind == other.kind && s.name == other.name && s.region == other.region
 }
 
-// ownRegion is the region in the store's region argument or ARN, or empty.
-func (s store) ownRegion() string {
-	return stores.Config{Place: s.place, Region: s.region}.OwnRegion()
+// explicitRegion is the region in the store's region argument or ARN, or empty.
+func (s storeArgument) explicitRegion() string {
+	return stores.Config{Place: s.name, Region: s.region}.OwnRegion()
 }
 
 // config describes the store to package stores.
-func (s store) config(defaultTags map[string]string) stores.Config {
+func (s storeArgument) config(defaultTags map[string]string) stores.Config {
 	return stores.Config{
-		Kind: s.kind, Place: s.place, Region: s.region, KMSKeyID: s.kmsKeyID,
-		Description: s.description, Tags: s.tags, DefaultTags: defaultTags, Owner: s.owner,
+		Kind: s.kind, Place: s.name, Region: s.region, KMSKeyID: s.kmsKeyID,
+		Description: s.description, Tags: s.tags, DefaultTags: defaultTags, Owner: s.instanceID,
 	}
 }
 
 // String names the store in messages.
-func (s store) String() string { return s.kind + " " + s.place }
+func (s storeArgument) String() string { return s.kind + " " + s.name }
 
-// unknownSettings names the unknown provider settings that the store needs.
-func unknownSettings(c *connection.Connections, s store) []string {
-	if c == nil || s.kind == inFile {
+// unknownProviderSettings names the unknown provider settings that the store needs.
+func unknownProviderSettings(connections *connection.Connections, s storeArgument) []string {
+	if connections == nil || s.kind == kindFile {
 		return nil
 	}
-	return c.AWS.Unknown()
+	return connections.AWS.Unknown()
 }
 
-// open returns the store. If opening fails, every call returns that error, so that the store is
-// never mistaken for empty. open also registers the private keys in dir for redaction, because a
-// service may quote the same keys before any document has been read.
-func open(
-	ctx context.Context, c *connection.Connections, s store, dir string,
+// openStore returns the store. If opening fails, every call returns that error, so that the store
+// is never mistaken for empty. openStore also registers the private keys in dir for redaction,
+// because a service may quote the same keys before any document has been read.
+func openStore(
+	ctx context.Context, connections *connection.Connections, s storeArgument, dir string,
 ) wireshare.Deleter {
-	if metadataOnly(c, s) {
-		return unreachable{errValueNeeded}
+	if isMetadataOnly(connections, s) {
+		return unreachableStore{errSecretValueNeeded}
 	}
-	return connect(ctx, c, s, dir)
+	return openStoreIgnoringMetadataOnly(ctx, connections, s, dir)
 }
 
-// asSecret returns the Secrets Manager store, for calls that do not ask for the value.
-func asSecret(store wireshare.Deleter) (*secretsmanagerstore.Store, error) {
+// asSecretsManagerStore returns the Secrets Manager store, for calls that do not ask for the value.
+func asSecretsManagerStore(store wireshare.Deleter) (*secretsmanagerstore.Store, error) {
 	switch opened := store.(type) {
 	case *secretsmanagerstore.Store:
 		return opened, nil
-	case unreachable:
+	case unreachableStore:
 		return nil, opened.err
 	}
-	return nil, errValueNeeded
+	return nil, errSecretValueNeeded
 }
 
-// connect is open without the guard of aws.metadata_only.
-func connect(
-	ctx context.Context, c *connection.Connections, s store, dir string,
+// openStoreIgnoringMetadataOnly is openStore without the guard of aws.metadata_only.
+func openStoreIgnoringMetadataOnly(
+	ctx context.Context, connections *connection.Connections, s storeArgument, dir string,
 ) wireshare.Deleter {
 	var redactor *redact.Redactor
-	if c != nil {
-		redactor = c.Redactor
+	if connections != nil {
+		redactor = connections.Redactor
 	}
 	if dir != "" {
 		wireshare.RegisterLocalKeys(dir, redactor)
 	}
 	config := s.config(nil)
-	if s.kind == inFile {
+	if s.kind == kindFile {
 		return config.Open(nil, redactor)
 	}
-	if c == nil {
-		return unreachable{connection.ErrNotConfigured}
+	if connections == nil {
+		return unreachableStore{connection.ErrNotConfigured}
 	}
-	account, err := c.AWS.OpenFor(ctx, s.ownRegion())
+	account, err := connections.AWS.OpenFor(ctx, s.explicitRegion())
 	if err != nil {
 		var invalid *setting.Error
 		if errors.As(err, &invalid) && invalid.Attribute != "" {
 			err = fmt.Errorf("provider attribute aws.%w", err)
 		}
-		return unreachable{err}
+		return unreachableStore{err}
 	}
-	if owner := secretsmanagerstore.AccountOf(s.place); account.Forbids(owner) {
-		return unreachable{fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s,
-			owner)}
+	if owner := secretsmanagerstore.AccountOf(s.name); account.Forbids(owner) {
+		return unreachableStore{
+			fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s, owner)}
 	}
-	at, own := s.appliedScope.orCurrent(awsScope{account.Region(), account.ID()}), account.ID()
-	if own != "" && at.Account != own && secretsmanagerstore.AccountOf(s.place) == "" {
-		return unreachable{fmt.Errorf("%s is in AWS account %s, but the credentials belong to account "+
-			"%s; use credentials for the store's account", s, at.Account, account.ID())}
+	scope := s.appliedScope.withDefaultsFrom(awsScope{account.Region(), account.ID()})
+	own := account.ID()
+	if own != "" && scope.Account != own && secretsmanagerstore.AccountOf(s.name) == "" {
+		return unreachableStore{
+			fmt.Errorf("%s is in AWS account %s, but the credentials belong to account "+
+				"%s; use credentials for the store's account", s, scope.Account, account.ID())}
 	}
-	config.Region, config.DefaultTags = cmp.Or(config.OwnRegion(), at.Region), c.AWS.DefaultTags()
+	config.Region = cmp.Or(config.OwnRegion(), scope.Region)
+	config.DefaultTags = connections.AWS.DefaultTags()
 	return config.Open(account, redactor)
 }
 
@@ -184,20 +188,20 @@ type publishChecker interface {
 	CheckPublish(ctx context.Context, size int) error
 }
 
-// unreachable is a store that cannot be opened.
-type unreachable struct{ err error }
+// unreachableStore is a store that cannot be opened.
+type unreachableStore struct{ err error }
 
-func (u unreachable) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
+func (u unreachableStore) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
 	return nil, "", u.err
 }
 
-func (u unreachable) SwapAuthority(
+func (u unreachableStore) SwapAuthority(
 	context.Context, []byte, wireshare.Version,
 ) error {
 	return u.err
 }
 
-func (u unreachable) Delete(context.Context, wireshare.Version) (wireshare.Deleted, error) {
+func (u unreachableStore) Delete(context.Context, wireshare.Version) (wireshare.Deleted, error) {
 	return wireshare.Deleted{}, u.err
 }
 
@@ -206,12 +210,12 @@ type replicatedStore interface {
 	CheckReplication(ctx context.Context) error
 }
 
-var storeTypes = attrs.AttrTypes(storeField("").Fields)
+var storeAttributeTypes = attrs.AttrTypes(storeField("").Fields)
 
-// storeValue builds a store argument with only its location set.
-func storeValue(kind, place string, region types.String) types.Object {
+// newStoreObject builds a store argument with only its location set.
+func newStoreObject(kind, place string, region types.String) types.Object {
 	values := map[string]attr.Value{}
-	for name, attrType := range storeTypes {
+	for name, attrType := range storeAttributeTypes {
 		nested := attrType.(types.ObjectType)
 		if name != kind {
 			values[name] = types.ObjectNull(nested.AttrTypes)
@@ -227,10 +231,10 @@ func storeValue(kind, place string, region types.String) types.Object {
 		if _, ok := inner["region"]; ok {
 			inner["region"] = region
 		}
-		inner[storePlaces[kind]] = types.StringValue(place)
+		inner[nameAttributeByStoreKind[kind]] = types.StringValue(place)
 		values[name] = types.ObjectValueMust(nested.AttrTypes, inner)
 	}
-	return types.ObjectValueMust(storeTypes, values)
+	return types.ObjectValueMust(storeAttributeTypes, values)
 }
 
 // withKMSKey sets kms_key_id, unless kmsKeyID is empty.
@@ -243,5 +247,5 @@ func withKMSKey(store types.Object, kind, kmsKeyID string) types.Object {
 	inner := nested.Attributes()
 	inner["kms_key_id"] = types.StringValue(kmsKeyID)
 	values[kind] = types.ObjectValueMust(nested.AttributeTypes(context.Background()), inner)
-	return types.ObjectValueMust(storeTypes, values)
+	return types.ObjectValueMust(storeAttributeTypes, values)
 }

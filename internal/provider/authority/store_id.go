@@ -20,53 +20,58 @@ import (
 type storeID struct{ kind, name, region, account, secretID string }
 
 // resolveStoreID returns the zero ID while the store's location is unknown.
-func resolveStoreID(ctx context.Context, c *connection.Connections, s store) storeID {
-	if !s.locationKnown || s.kind == inFile {
-		return s.idIn(awsScope{})
+func resolveStoreID(
+	ctx context.Context, connections *connection.Connections, s storeArgument,
+) storeID {
+	if !s.locationKnown || s.kind == kindFile {
+		return s.idInScope(awsScope{})
 	}
-	return s.idIn(providerScope(ctx, c, s))
+	return s.idInScope(providerScope(ctx, connections, s))
 }
 
-// idIn is resolveStoreID for a provider with the given region and account.
-func (s store) idIn(provider awsScope) storeID {
+// idInScope is resolveStoreID for a provider with the given region and account.
+func (s storeArgument) idInScope(provider awsScope) storeID {
 	switch {
 	case !s.locationKnown:
 		return storeID{}
-	case s.kind == inFile:
-		return storeID{kind: s.kind, name: wireshare.ResolvePath(s.place)}
+	case s.kind == kindFile:
+		return storeID{kind: s.kind, name: wireshare.ResolvePath(s.name)}
 	}
-	at := s.appliedScope.orCurrent(provider)
-	region, account := at.Region, at.Account
+	scope := s.appliedScope.withDefaultsFrom(provider)
+	region, account := scope.Region, scope.Account
 	if s.region != "" {
 		region = s.region
 	}
-	if s.kind == ssmParameter {
-		return storeID{s.kind, parameterstore.Place(s.place, region), region, account, ""}
+	if s.kind == kindSSMParameter {
+		return storeID{s.kind, parameterstore.Place(s.name, region), region, account, ""}
 	}
-	if own := secretsmanagerstore.AccountOf(s.place); own != "" {
+	if own := secretsmanagerstore.AccountOf(s.name); own != "" {
 		account = own
 	}
-	if own := secretsmanagerstore.RegionOf(s.place); own != "" && s.region == "" {
+	if own := secretsmanagerstore.RegionOf(s.name); own != "" && s.region == "" {
 		region = own
 	}
-	return storeID{s.kind, secretsmanagerstore.Place(s.place, region), region, account, s.place}
+	return storeID{s.kind, secretsmanagerstore.Place(s.name, region), region, account, s.name}
 }
 
 // providerScope returns the provider's region and account, where known. The region is returned even
-// if STS fails, so that a store keeps one ID throughout a run. open reports the error.
-func providerScope(ctx context.Context, c *connection.Connections, s store) awsScope {
-	if c == nil || c.AWS == nil || len(c.AWS.Unknown()) > 0 {
+// if STS fails, so that a store keeps one ID throughout a run. openStore reports the error.
+func providerScope(
+	ctx context.Context, connections *connection.Connections, s storeArgument,
+) awsScope {
+	if connections == nil || connections.AWS == nil || len(connections.AWS.Unknown()) > 0 {
 		return awsScope{}
 	}
-	opened, _ := c.AWS.OpenFor(ctx, s.ownRegion())
+	opened, _ := connections.AWS.OpenFor(ctx, s.explicitRegion())
 	if opened == nil {
 		return awsScope{}
 	}
 	return awsScope{opened.Region(), opened.ID()}
 }
 
-// same reports whether two IDs can name the same store. An unknown region or account matches.
-func (id storeID) same(other storeID) bool {
+// mayBeSameStore reports whether two IDs can name the same store. An unknown region or account
+// matches.
+func (id storeID) mayBeSameStore(other storeID) bool {
 	if id.region == "" || other.region == "" {
 		id.name, other.name = strings.TrimPrefix(id.name, id.region), strings.TrimPrefix(other.name,
 			other.region)
@@ -99,32 +104,35 @@ func equalPaths(a, b types.String, normalize func(string) string) bool {
 	return normalize(attrs.ExpandHome(a.ValueString())) == normalize(attrs.ExpandHome(b.ValueString()))
 }
 
-// replaces reports whether a change replaces the resource. Adding or removing a value, an unknown
-// value, and a new spelling of the same directory do not.
-func replaces(state, plan types.String) bool {
+// changeRequiresReplace reports whether a change replaces the resource. Adding or removing a value,
+// an unknown value, and a new spelling of the same directory do not.
+func changeRequiresReplace(state, plan types.String) bool {
 	if state.IsNull() || plan.IsNull() || plan.IsUnknown() {
 		return false
 	}
 	return state.ValueString() != plan.ValueString() && !sameDir(state, plan)
 }
 
-// ids returns the store's claim IDs. They omit the account, which may be unknown: a false conflict
-// is safer than a missed conflict.
-func (id storeID) ids() claims.IDs {
+// objectIDs returns the store's claim IDs. They omit the account, which may be unknown: a false
+// conflict is safer than a missed conflict.
+func (id storeID) objectIDs() claims.ObjectIDs {
 	if id.kind == "" {
 		return nil
 	}
-	return claims.IDs{id.kind + " " + id.name}
+	return claims.ObjectIDs{id.kind + " " + id.name}
 }
 
-// recordScope records the AWS account and region that the store inherited from the provider.
-func (op *operation) recordScope(ctx context.Context, s store, opened wireshare.Deleter) {
-	if s.kind == inFile {
+// recordAWSScope records the AWS account and region that the store inherited from the provider.
+func (op *operation) recordAWSScope(
+	ctx context.Context, s storeArgument, opened wireshare.Deleter,
+) {
+	if s.kind == kindFile {
 		return
 	}
-	op.private.Home = providerScope(ctx, op.connections, s)
-	if secret, ok := opened.(interface{ Account() string }); ok && op.private.Home.Account == "" &&
-		secretsmanagerstore.AccountOf(s.place) == "" {
-		op.private.Home.Account = secret.Account() // STS was skipped
+	op.private.AppliedAWSScope = providerScope(ctx, op.connections, s)
+	secret, ok := opened.(interface{ Account() string })
+	if ok && op.private.AppliedAWSScope.Account == "" &&
+		secretsmanagerstore.AccountOf(s.name) == "" {
+		op.private.AppliedAWSScope.Account = secret.Account() // STS was skipped
 	}
 }

@@ -13,87 +13,95 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
 )
 
-// target is the configuration resolved to plain values and compared with the prior state.
-type target struct {
-	deployment, dir string
-	store           store
-	storeID         storeID
-	accepted        string
-	settings        wireshare.Settings
-	// creates means that there is no prior state. Only then may an authority be minted.
-	creates bool
-	// unknown means that the host or the store cannot be read until apply.
-	unknown bool
-	// newStore means that the store differs from the store in state. respelled means that the same
-	// store has a new spelling, such as its ARN.
-	newStore, respelled bool
-	// newMode means that state_dir was added or removed.
-	newMode bool
-	// wanted is the store's configured settings. last is the record of the instance in state, or of
-	// the instance that a create replaces, and continues means that last describes the same store.
-	wanted    awssettings.Settings
-	last      settingsRecord
-	continues bool
+// resolvedTarget is the configuration resolved to plain values and compared with the prior state.
+type resolvedTarget struct {
+	deployment, stateDir string
+	store                storeArgument
+	storeID              storeID
+	acceptedFingerprint  string
+	decisionSettings     wireshare.Settings
+	// isCreate means that there is no prior state. Only then may an authority be minted.
+	isCreate bool
+	// unknownUntilApply means that the host or the store cannot be read until apply.
+	unknownUntilApply bool
+	// storeChanged means that the store differs from the store in state. sameStoreWrittenDifferently
+	// means that the same store has a new spelling, such as its ARN.
+	storeChanged, sameStoreWrittenDifferently bool
+	// stateDirAddedOrRemoved means that state_dir was added or removed.
+	stateDirAddedOrRemoved bool
+	// wantedSettings is the store's configured settings. lastSettings is the record of the instance in
+	// state, or of the instance that a create replaces, and keepsStore means that lastSettings
+	// describes the same store.
+	wantedSettings awssettings.Settings
+	lastSettings   settingsRecord
+	keepsStore     bool
 }
 
-func (op *operation) resolve(ctx context.Context, m, state model) target {
-	t := target{
-		deployment: m.Deployment.ValueString(), dir: m.dir(), store: m.store(),
-		accepted: attrs.Fingerprint(state.Fingerprint), creates: state.Store.IsNull(),
+func (op *operation) resolveTarget(ctx context.Context, m, state model) resolvedTarget {
+	target := resolvedTarget{
+		deployment: m.Deployment.ValueString(), stateDir: m.expandedStateDir(), store: m.store(),
+		acceptedFingerprint: attrs.Fingerprint(state.Fingerprint), isCreate: state.Store.IsNull(),
 	}
-	t.storeID = resolveStoreID(ctx, op.connections, t.store)
-	t.wanted = op.configuredSettings(t.store)
-	op.plannedScope = awsScope{Region: t.storeID.region, Account: t.storeID.account}
-	t.unknown = m.id().IsUnknown() || !t.store.locationKnown ||
-		len(unknownSettings(op.connections, t.store)) > 0
-	t.settings = wireshare.Settings{
-		MintIfAbsent:            m.MintIfAbsent.ValueBool() && t.creates,
+	target.storeID = resolveStoreID(ctx, op.connections, target.store)
+	target.wantedSettings = op.configuredSettings(target.store)
+	op.plannedScope = awsScope{Region: target.storeID.region, Account: target.storeID.account}
+	target.unknownUntilApply = m.id().IsUnknown() || !target.store.locationKnown ||
+		len(unknownProviderSettings(op.connections, target.store)) > 0
+	target.decisionSettings = wireshare.Settings{
+		MintIfAbsent:            m.MintIfAbsent.ValueBool() && target.isCreate,
 		PublishRotations:        m.PublishRotations.ValueBool(),
 		AllowReplacingPublished: attrs.Fingerprint(m.AllowReplacingPublished),
 		AllowReplacingLocal:     attrs.Fingerprint(m.AllowReplacingLocal),
 		Used:                    op.private.Consents.Ledger,
 		PriorReplaced:           attrs.Fingerprint(state.ReplacedFingerprint),
 	}
-	if t.creates {
-		return t
+	if target.isCreate {
+		return target
 	}
-	t.store.owner = op.private.Owner
-	t.newStore = !t.storeID.same(resolveStoreID(ctx, op.connections, state.store()))
-	t.last, t.continues = op.settings, !t.newStore
-	t.respelled = !t.newStore && !t.store.sameSpelling(state.store())
-	t.newMode = m.storeOnly() != state.storeOnly()
-	t.settings.NewStore, t.settings.Moved, t.settings.Remembers = t.newStore, state.storeOnly(), true
+	target.store.instanceID = op.private.InstanceID
+	oldID := resolveStoreID(ctx, op.connections, state.store())
+	target.storeChanged = !target.storeID.mayBeSameStore(oldID)
+	target.lastSettings, target.keepsStore = op.storeSettings, !target.storeChanged
+	target.sameStoreWrittenDifferently = !target.storeChanged &&
+		!target.store.hasSameLocationText(state.store())
+	target.stateDirAddedOrRemoved = m.managesStoreOnly() != state.managesStoreOnly()
+	target.decisionSettings.NewStore = target.storeChanged
+	target.decisionSettings.Moved = state.managesStoreOnly()
+	target.decisionSettings.Remembers = true
 	// A previous authority that was recorded from the store says nothing about a new host.
-	if previous := op.private.AppliedPrevious; previous != nil && !(t.newMode && state.storeOnly()) {
-		t.settings.PriorLocalPrevious = *previous
+	previous := op.private.PreviousAuthorityAtApply
+	if previous != nil && !(target.stateDirAddedOrRemoved && state.managesStoreOnly()) {
+		target.decisionSettings.PriorLocalPrevious = *previous
 	}
-	return t
+	return target
 }
 
 // observe returns the refreshed observation, and reads only what the refresh did not cover.
-func (t target) observe(
+func (target resolvedTarget) observe(
 	ctx context.Context, store wireshare.Deleter, refreshed *wireshare.Observation,
 ) (observed wireshare.Observation, err error) {
 	if refreshed == nil {
-		return wireshare.Observe(ctx, store, t.dir, t.deployment)
+		return wireshare.Observe(ctx, store, target.stateDir, target.deployment)
 	}
 	observed = *refreshed
-	if t.newStore || t.respelled && observed.Published.State == wireshare.Unreadable {
-		observed = wireshare.Observation{Deployment: t.deployment, Local: observed.Local}
-		observed.Published, err = wireshare.ObservePublished(ctx, store, t.deployment)
-		observed = observed.Since(*refreshed, t.newStore)
+	if target.storeChanged ||
+		target.sameStoreWrittenDifferently && observed.Published.State == wireshare.Unreadable {
+		observed = wireshare.Observation{Deployment: target.deployment, Local: observed.Local}
+		observed.Published, err = wireshare.ObservePublished(ctx, store, target.deployment)
+		observed = observed.Since(*refreshed, target.storeChanged)
 	}
-	if t.newMode && err == nil {
-		observed.Local, err = wireshare.ObserveLocal(ctx, t.dir, t.deployment)
+	if target.stateDirAddedOrRemoved && err == nil {
+		observed.Local, err = wireshare.ObserveLocal(ctx, target.stateDir, target.deployment)
 	}
 	return observed, err
 }
 
 // isInOtherAccount reports whether the store differs from the store in state only because the
 // credentials belong to a different AWS account.
-func (t target) isInOtherAccount(was storeID, before store) bool {
-	return was.account != "" && t.storeID.account != "" && was.account != t.storeID.account &&
-		t.store.kind == before.kind && t.store.place == before.place
+func (target resolvedTarget) isInOtherAccount(oldID storeID, before storeArgument) bool {
+	return oldID.account != "" && target.storeID.account != "" &&
+		oldID.account != target.storeID.account &&
+		target.store.kind == before.kind && target.store.name == before.name
 }
 
 // withKnownLocation replaces an unknown deployment, state_dir or store by the value in state,
@@ -119,21 +127,22 @@ func (m *model) withKnownLocation(state model) (assumed model, unknown []string)
 	return assumed, unknown
 }
 
-// checkComplete refuses a valid configuration from which ignore_changes has removed an argument.
-func (m *model) checkComplete() error {
+// checkRequiredArguments refuses a valid configuration from which ignore_changes has removed an
+// argument.
+func (m *model) checkRequiredArguments() error {
 	if m.Deployment.IsNull() {
-		return &lifecycle.IgnoredError{Finding: "Neither the state nor the plan has a deployment"}
+		return &lifecycle.IgnoreChangesError{Finding: "Neither the state nor the plan has a deployment"}
 	}
-	if set, unknown := storesIn(m.Store); set > 1 || set+unknown == 0 {
-		return &lifecycle.IgnoredError{Finding: fmt.Sprintf("The plan received %d stores", set)}
+	if set, unknown := countStores(m.Store); set > 1 || set+unknown == 0 {
+		return &lifecycle.IgnoreChangesError{Finding: fmt.Sprintf("The plan received %d stores", set)}
 	}
 	return nil
 }
 
-// checkPaths refuses a file store that would lie among billet's own files.
-func checkPaths(dir string, s store) error {
-	if s.kind != inFile || !s.locationKnown || s.place == "" || dir == "" {
+// checkStoreOutsideStateDir refuses a file store that would lie among billet's own files.
+func checkStoreOutsideStateDir(dir string, s storeArgument) error {
+	if s.kind != kindFile || !s.locationKnown || s.name == "" || dir == "" {
 		return nil
 	}
-	return filestore.CheckPlaces(dir, s.place)
+	return filestore.CheckPlaces(dir, s.name)
 }

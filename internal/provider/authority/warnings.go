@@ -27,84 +27,89 @@ import (
 // and what applying does, and never what is true now.
 
 const (
-	storeUnknown = "The store is unknown until apply"
+	storeUnknownWarningTitle = "The store is unknown until apply"
 	// Provider processes cannot see each other's claims, so a rename across provider instances
 	// is not refused.
-	ifRenamed = "A rename needs a moved block, which prevents this deletion."
+	movedBlockAdvice = "A rename needs a moved block, which prevents this deletion."
 	// An old pin passes throughout the overlap, so nothing else asks for this step in time.
-	movePin = " If you intended this change, any pin and the playbooks' authority.json must " +
+	updatePinAdvice = " If you intended this change, any pin and the playbooks' authority.json must " +
 		"then name the new fingerprint."
 )
 
 // warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
 func (op *operation) warnOfDecision(
-	ctx context.Context, t target, store wireshare.Deleter, observed wireshare.Observation,
-	choices []choice, undecided []string,
+	ctx context.Context, target resolvedTarget, store wireshare.Deleter,
+	observed wireshare.Observation, candidates []possibleDecision, undecided []string,
 ) {
-	unknown := slices.Concat(op.assumedArguments(), undecided)
-	decisions := allowed(choices)
-	to, keyDoubt := t.destination(ctx, store, observed, decisions)
-	op.diags.Append(choiceWarnings(op.assumed, to, choices, unknown)...)
-	publishing := slices.IndexFunc(decisions, publishes)
+	unknown := slices.Concat(op.unknownLocationArguments(), undecided)
+	decisions := allowedDecisions(candidates)
+	destination, keyDoubt := target.previewDestination(ctx, store, observed, decisions)
+	op.diags.Append(decisionWarnings(op.planWithKnownLocation, destination, candidates, unknown)...)
+	publishing := slices.IndexFunc(decisions, writesStore)
 	switch {
-	case t.creates:
-		op.diags.Append(createWarning(op.assumed, to, t.accepted, choices, unknown)...)
-	case t.newStore && publishing >= 0:
-		warning := hostPublishes(op.assumed, to, decisions[publishing].Fingerprint)
-		op.diags.Append(lifecycle.Conditional(warning, unknown...))
+	case target.isCreate:
+		op.diags.Append(existingAuthorityWarnings(op.planWithKnownLocation, destination,
+			target.acceptedFingerprint, candidates, unknown)...)
+	case target.storeChanged && publishing >= 0:
+		warning := hostPublishesWarning(op.planWithKnownLocation, destination,
+			decisions[publishing].Fingerprint)
+		op.diags.Append(lifecycle.WordAsPossible(warning, unknown...))
 	default:
-		op.diags.Append(firstRunWarning(op.assumed, choices, unknown)...)
+		op.diags.Append(billetHasNotRunWarning(op.planWithKnownLocation, candidates, unknown)...)
 	}
-	if op.plan.storeOnly() && t.settings.AllowReplacingPublished != "" {
-		op.diags.Append(consentNeedsHost())
+	if op.plan.managesStoreOnly() && target.decisionSettings.AllowReplacingPublished != "" {
+		op.diags.Append(consentNeedsStateDirWarning())
 	}
 	if reporter, ok := store.(wireshare.LeftoverReporter); ok && publishing >= 0 {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
-			op.diags.Append(lifecycle.Conditional(storeLeftovers(names), unknown...))
+			op.diags.Append(lifecycle.WordAsPossible(storeLeftoversWarning(names), unknown...))
 		}
 	}
-	op.diags.Append(keyWarning(t.store, keyDoubt)...)
-	op.diags.Append(keyInOtherRegion(to.storeID, to.key)...)
+	op.diags.Append(kmsKeyCheckWarning(target.store, keyDoubt)...)
+	op.diags.Append(kmsKeyRegionWarning(destination.storeID, destination.kmsKey)...)
 }
 
-// warnOfRotation reports the automatic rotation that any request to the store has shown so far.
-func (op *operation) warnOfRotation(store wireshare.Store) {
+// warnOfAutomaticRotation reports the automatic rotation that any request to the store has shown so
+// far.
+func (op *operation) warnOfAutomaticRotation(store wireshare.Store) {
 	if reporter, ok := store.(wireshare.RotationReporter); ok && reporter.RotationWarning() != "" {
 		op.diags.AddWarning("Automatic rotation would overwrite the authority",
 			reporter.RotationWarning())
 	}
 }
 
-// warnOfUnknown says what an update assumes for its unknown arguments.
-func (op *operation) warnOfUnknown(t target, unknown []string) {
+// warnOfUnknownArguments says what an update assumes for its unknown arguments.
+func (op *operation) warnOfUnknownArguments(target resolvedTarget, unknown []string) {
 	isStore := func(argument string) bool { return argument == "store" }
 	if rest := slices.DeleteFunc(slices.Clone(unknown), isStore); len(rest) > 0 {
-		op.diags.Append(lifecycle.IdentityUnknown(op.state.subject(), rest...))
+		op.diags.Append(lifecycle.UnknownObjectWarning(op.state.displayName(), rest...))
 	}
 	switch {
 	case !slices.ContainsFunc(unknown, isStore):
-	case op.plan.storeOnly():
-		op.diags.Append(onlyCopyAtStake(op.state))
-	case !t.newStore:
-		op.diags.AddWarning(storeUnknown, fmt.Sprintf("The plan assumes %s. If "+
+	case op.plan.managesStoreOnly():
+		op.diags.Append(onlyCopyAtRiskWarning(op.state))
+	case !target.storeChanged:
+		op.diags.AddWarning(storeUnknownWarningTitle, fmt.Sprintf("The plan assumes %s. If "+
 			"apply finds a different store, it publishes this host's authority there. If the plan is "+
 			"refused because the old store is gone, first create the new store with -target.",
 			op.state.store()))
 	}
 }
 
-func (op *operation) warnOfStandingConsents(t target) {
-	for _, argument := range t.settings.Standing() {
-		op.diags.Append(replacementPossible(op.assumed, argument[0], argument[1]))
+func (op *operation) warnOfUnspentConsents(target resolvedTarget) {
+	for _, argument := range target.decisionSettings.Standing() {
+		op.diags.Append(replacementPossibleWarning(op.planWithKnownLocation, argument[0], argument[1]))
 	}
 }
 
-func warningText(m model, at destination, w wireshare.Warning) (summary, detail string) {
-	dir, deployment := m.dir(), m.Deployment.ValueString()
+func warningText(
+	m model, destination publishDestination, w wireshare.Warning,
+) (summary, detail string) {
+	dir, deployment := m.expandedStateDir(), m.Deployment.ValueString()
 	switch w.Kind {
 	case wireshare.WarnRotated:
 		return "Published authority was rotated", fmt.Sprintf("%s is the successor of %s. Applying "+
-			"accepts the successor and writes nothing.", w.Fingerprint, w.Other) + movePin
+			"accepts the successor and writes nothing.", w.Fingerprint, w.Other) + updatePinAdvice
 	case wireshare.WarnPreviousRetired:
 		return "Previous authority was retired", fmt.Sprintf("%s is now published without its "+
 			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still "+
@@ -116,25 +121,26 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"safe. Unless you brought the predecessor back on purpose, repair the store: %s",
 			w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnMint:
-		if !m.storeOnly() {
+		if !m.managesStoreOnly() {
 			detail = "in " + dir + " or "
 		}
 		return "A new authority will be minted", fmt.Sprintf("The plan found no authority %sat %s. "+
 			"Applying mints an authority and publishes it there.%s Existing nodes of deployment %s do not "+
 			"trust a new authority, so minting is safe only for a new deployment. If you expected an "+
 			"authority, check the deployment ID and the store. %s%s If the authority was lost: %s",
-			detail, at, at.inEffectSentences(), deployment, lifecycle.AskAboutWorkspace, mountHint(m),
-			advice.Guides+"ca-repair.md#a-lost-store")
+			detail, destination, destination.kmsKeyAndAccountSentences(), deployment,
+			lifecycle.WorkspaceQuestion, unmountedShareHint(m), advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, that authority is out "+
 			"of date, and the store needs a publish from %s.",
-			at, w.Fingerprint, at.inEffectSentences(), mountHint(m), wireshare.TrustedController)
+			destination, w.Fingerprint, destination.kmsKeyAndAccountSentences(), unmountedShareHint(m),
+			wireshare.TrustedController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
-			return "Previous authority will be dropped", replacementDetail(dir, at, w)
+			return "Previous authority will be dropped", replacementDetail(dir, destination, w)
 		}
-		return "Authority will be replaced", replacementDetail(dir, at, w)
+		return "Authority will be replaced", replacementDetail(dir, destination, w)
 	case wireshare.WarnDirectoryGone:
 		return "Local authority was missing", fmt.Sprintf("The plan did not find %s in %s. Applying "+
 			"adopts the published copy. Check that the directory's disk is mounted.", w.Fingerprint, dir)
@@ -151,28 +157,29 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 			"ran Terraform. If billet runs as the user billet, run:" + w.Command(dir)
 	case wireshare.WarnStateDirOfRoot:
 		return "State directory belongs to root", "Only root can read the keys that were written to " +
-			dir + ". If billet runs as the user billet, and only billet uses that directory, run:" + w.Command(dir)
+			dir + ". If billet runs as the user billet, and only billet uses that directory, run:" +
+			w.Command(dir)
 	case wireshare.WarnStateDirUnrelated:
 		return "State directory holds other files", w.UnrelatedDirectoryText()
 	case wireshare.WarnAcceptedChanged:
 		return "Accepted authority will change",
-			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + movePin +
+			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + updatePinAdvice +
 				" Otherwise: " + situation.Repair.String()
 	case wireshare.WarnExpired:
 		if w.Other != "" {
 			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
 				"%s. Nodes reject the certificates that it signs. Retire it. ",
-				w.Fingerprint, w.Other, timestamp(w.Time)) + wireshare.HowToRetire
+				w.Fingerprint, w.Other, formatTimestamp(w.Time)) + wireshare.HowToRetire
 		}
 		return "The authority has expired", fmt.Sprintf(
-			"%s expired on %s. Rotate it with billet.", w.Fingerprint, timestamp(w.Time))
+			"%s expired on %s. Rotate it with billet.", w.Fingerprint, formatTimestamp(w.Time))
 	case wireshare.WarnExpiresSoon:
 		return "The authority expires soon", fmt.Sprintf("%s expires on %s and is not renewed "+
-			"automatically. Rotate it with billet.", w.Fingerprint, timestamp(w.Time))
+			"automatically. Rotate it with billet.", w.Fingerprint, formatTimestamp(w.Time))
 	case wireshare.WarnNotYetValid:
 		return "The authority is not valid yet", fmt.Sprintf("Nodes reject %s until %s. Check the "+
 			"clocks of this machine and of the machine that minted the authority.", w.Fingerprint,
-			timestamp(w.Time))
+			formatTimestamp(w.Time))
 	case wireshare.WarnMisowned:
 		return "billet cannot read its authority",
 			"The plan found files that belong to a different user than the state directory. Run:" +
@@ -192,29 +199,32 @@ func warningText(m model, at destination, w wireshare.Warning) (summary, detail 
 	return "Unexpected authority warning", string(w.Kind)
 }
 
-// accountHint follows the announcement of a write to an AWS store whose account is not known.
-func accountHint(at storeID) string {
-	if at.kind == inFile || at.account != "" {
+// unknownAccountHint follows the announcement of a write to an AWS store whose account is not
+// known.
+func unknownAccountHint(id storeID) string {
+	if id.kind == kindFile || id.account != "" {
 		return ""
 	}
 	return " The AWS account is not known, because the credentials were not validated."
 }
 
-// mountHint suggests checking the mount, because a missing store file may be on an unmounted share.
-func mountHint(m model) string {
-	if store := m.store(); store.kind == inFile {
-		return " If " + store.place + " is on a share, check that it is mounted."
+// unmountedShareHint suggests checking the mount, because a missing store file may be on an
+// unmounted share.
+func unmountedShareHint(m model) string {
+	if store := m.store(); store.kind == kindFile {
+		return " If " + store.name + " is on a share, check that it is mounted."
 	}
 	return ""
 }
 
 // replacementDetail says what is replaced, where a copy remains, and which nodes lose access.
-func replacementDetail(dir string, at destination, w wireshare.Warning) string {
-	where, copies := at.String(), "Hosts keep their copies."+at.inEffectSentences()
+func replacementDetail(dir string, destination publishDestination, w wireshare.Warning) string {
+	where := destination.String()
+	copies := "Hosts keep their copies." + destination.kmsKeyAndAccountSentences()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
 	} else if w.Along != "" || w.Renamed || !w.Carried && w.Other != w.Fingerprint {
-		copies = keptInStoreSentence(at.storeID) + " " + copies
+		copies = keptInStoreSentence(destination.storeID) + " " + copies
 	}
 	if w.Drops {
 		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
@@ -245,16 +255,19 @@ func replacementDetail(dir string, at destination, w wireshare.Warning) string {
 }
 
 // keptInStoreSentence says where a replaced document stays. The apply names the exact place.
-func keptInStoreSentence(at storeID) string {
-	if at.kind == inFile {
+func keptInStoreSentence(id storeID) string {
+	if id.kind == kindFile {
 		return "The old file is kept beside the store, with the suffix .superseded-TIME."
 	}
 	return "The store keeps the old authority as an earlier version."
 }
 
-// notRefreshed warns of a failed refresh. The warning omits the cause, because a plan that needs
-// the unreadable side gives the cause in its error. A plan that moves to a new store succeeds.
-func notRefreshed(dir string, at storeID, observed wireshare.Observation) (diags diag.Diagnostics) {
+// notRefreshedWarnings warns of a failed refresh. The warning omits the cause, because a plan that
+// needs the unreadable side gives the cause in its error. A plan that moves to a new store
+// succeeds.
+func notRefreshedWarnings(
+	dir string, id storeID, observed wireshare.Observation,
+) (diags diag.Diagnostics) {
 	warn := func(summary, place, prefix string, side wireshare.Side) {
 		if side.State == wireshare.Unreadable {
 			diags.AddWarning(summary, fmt.Sprintf("The refresh could not read the authority of deployment "+
@@ -263,42 +276,43 @@ func notRefreshed(dir string, at storeID, observed wireshare.Observation) (diags
 		}
 	}
 	warn("Local authority was not refreshed", dir, "local_", observed.Local)
-	warn("Published authority was not refreshed", at.String(), "published_", observed.Published)
+	warn("Published authority was not refreshed", id.String(), "published_", observed.Published)
 	return diags
 }
 
-// destruction is the planned end of an instance. at is its store, if the deletion policy applies.
-type destruction struct {
-	state model
-	at    storeID
+// plannedDestroy describes the destroy of an instance. storeID is its store, if the deletion policy
+// applies.
+type plannedDestroy struct {
+	state   model
+	storeID storeID
 }
 
-func (d destruction) deletes() bool {
-	return d.state.deletesPublished() && !d.state.PublishedFingerprint.IsNull()
+func (d plannedDestroy) deletesPublished() bool {
+	return d.state.destroyDeletesPublished() && !d.state.PublishedFingerprint.IsNull()
 }
 
-// effectText says what the destroy deletes, and what it leaves behind.
-func (d destruction) effectText() string {
+// describeEffect says what the destroy deletes, and what it leaves behind.
+func (d plannedDestroy) describeEffect() string {
 	state := d.state
 	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
 	var rest string
-	if !state.storeOnly() {
-		rest = " The private keys stay in " + state.dir() + "."
+	if !state.managesStoreOnly() {
+		rest = " The private keys stay in " + state.expandedStateDir() + "."
 	}
 	switch {
-	case d.deletes():
+	case d.deletesPublished():
 		return fmt.Sprintf("deletion_policy = %q deletes the published copy of deployment %s at %s "+
 			"if it is still %s. New hosts then have no authority to adopt.%s",
-			policyDeletePublished, deployment, d.at, accepted,
+			policyDeletePublished, deployment, d.storeID, accepted,
 			cmp.Or(rest, " The published copy may be the only copy of the authority."))
-	case state.deletesPublished():
+	case state.destroyDeletesPublished():
 		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
-			"deletion_policy = %q deletes it.%s", accepted, policyDeletePublished, mountHint(state))
+			"deletion_policy = %q deletes it.%s", accepted, policyDeletePublished, unmountedShareHint(state))
 	case state.DeletionPolicy.ValueString() == policyDeletePublished:
 		rest += fmt.Sprintf(" deletion_policy = %q does not apply, because outcome is %s.",
 			policyDeletePublished, state.Outcome.ValueString())
 	}
-	if state.storeOnly() && !state.PublishedFingerprint.IsNull() {
+	if state.managesStoreOnly() && !state.PublishedFingerprint.IsNull() {
 		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
 			"store, that copy is deleted.", state.store())
 	}
@@ -306,26 +320,26 @@ func (d destruction) effectText() string {
 		deployment, rest)
 }
 
-func destroyWarning(state model, at storeID) diag.Diagnostic {
-	destroy := destruction{state, at}
-	if destroy.deletes() {
+func destroyWarning(state model, id storeID) diag.Diagnostic {
+	destroy := plannedDestroy{state, id}
+	if destroy.deletesPublished() {
 		return diag.NewWarningDiagnostic("The published authority will be deleted",
-			destroy.effectText()+" "+ifRenamed)
+			destroy.describeEffect()+" "+movedBlockAdvice)
 	}
-	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.effectText())
+	return diag.NewWarningDiagnostic("The authority is not deleted", destroy.describeEffect())
 }
 
-func consentNeedsHost() diag.Diagnostic {
+func consentNeedsStateDirWarning() diag.Diagnostic {
 	return diag.NewWarningDiagnostic("allow_replacing_published needs state_dir",
 		"Without state_dir, this resource has no authority to publish, so the consent has no effect. "+
 			"Remove it. To overwrite the store, run terraform-provider-billet publish on "+
 			wireshare.TrustedController+".")
 }
 
-// onlyCopyAtStake warns that a store may be replaced while no host can publish to the new store. A
-// module's depends_on also makes a store unknown, so the plan may replace nothing.
-func onlyCopyAtStake(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(storeUnknown, fmt.Sprintf(
+// onlyCopyAtRiskWarning warns that a store may be replaced while no host can publish to the new
+// store. A module's depends_on also makes a store unknown, so the plan may replace nothing.
+func onlyCopyAtRiskWarning(state model) diag.Diagnostic {
+	return diag.NewWarningDiagnostic(storeUnknownWarningTitle, fmt.Sprintf(
 		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is "+
 			"needed.\n\nA plan that does replace the store may delete the only copy of authority %s. "+
 			"Without state_dir, Terraform cannot copy the authority and refuses an empty store. To "+
@@ -334,27 +348,30 @@ func onlyCopyAtStake(state model) diag.Diagnostic {
 		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.TrustedController))
 }
 
-// nothingToDelete warns that the destroy found no store file, although the file may still exist.
-func nothingToDelete(state model) diag.Diagnostics {
-	if state.store().kind != inFile {
+// nothingToDeleteWarning warns that the destroy found no store file, although the file may still
+// exist.
+func nothingToDeleteWarning(state model) diag.Diagnostics {
+	if state.store().kind != kindFile {
 		return nil
 	}
 	return report.One(diag.NewWarningDiagnostic("Store file was not found for deletion", fmt.Sprintf(
 		"The authority of deployment %s was removed from state.%s If the file still exists, delete it "+
-			"yourself: it holds private keys.", state.Deployment.ValueString(), mountHint(state))))
+			"yourself: it holds private keys.", state.Deployment.ValueString(), unmountedShareHint(state))))
 }
 
-func refreshDeferred(unknown []string) diag.Diagnostic {
+func refreshDeferredWarning(unknown []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Authority was not refreshed: AWS settings are unknown",
 		"Unknown until apply: "+connection.SettingNames("aws", unknown)+
 			". The refresh set the live attributes to null, and checks are deferred until apply.")
 }
 
-// decisionDeferred names the unknown arguments that the decision depends on.
-func decisionDeferred(m model, undecided []string, choices []choice) diag.Diagnostic {
+// decisionDeferredWarning names the unknown arguments that the decision depends on.
+func decisionDeferredWarning(
+	m model, undecided []string, candidates []possibleDecision,
+) diag.Diagnostic {
 	detail := fmt.Sprintf("%s. Unknown until apply: %s. Apply decides what to write, and still "+
-		"replaces nothing without consent.", m.heading(), strings.Join(undecided, ", "))
-	if mints(choices) {
+		"replaces nothing without consent.", m.diagnosticHeading(), strings.Join(undecided, ", "))
+	if anyMints(candidates) {
 		detail += " Apply may mint a new authority, which existing nodes would not trust."
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root(undecided[0]),
@@ -366,12 +383,12 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 	for _, warning := range result.Decision.Warnings {
 		switch warning.Kind {
 		case wireshare.WarnStateDirCreated, wireshare.WarnStateDirOfRoot, wireshare.WarnStateDirUnrelated:
-			diags.AddWarning(warningText(m, destination{}, warning))
+			diags.AddWarning(warningText(m, publishDestination{}, warning))
 		}
 	}
-	if result.Installed != "" && !isFirstRun(result.Decision) {
+	if result.Installed != "" && !billetHasNotRun(result.Decision) {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
-			"running server keeps its old authority until you run:", result.Installed, m.dir())+
+			"running server keeps its old authority until you run:", result.Installed, m.expandedStateDir())+
 			paste.Block("sudo systemctl restart billet-server"))
 	}
 	if len(result.MovedAside) > 0 {
@@ -383,7 +400,7 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 			paste.Block(result.MovedAside...)+"An old authority is kept with its private keys. "+remedy)
 	}
 	if result.Kept != (wireshare.Kept{}) {
-		diags.Append(documentKept(m, result.Kept, err))
+		diags.Append(oldAuthorityKeptWarning(m, result.Kept, err))
 	}
 	if result.Spent != nil && err == nil {
 		diags.AddWarning("Remove the used consent",
@@ -394,8 +411,8 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 	return diags
 }
 
-// documentKept says where the store keeps the authorities that an apply has dropped.
-func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
+// oldAuthorityKeptWarning says where the store keeps the authorities that an apply has dropped.
+func oldAuthorityKeptWarning(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
 	subject := "The apply"
 	if failed != nil {
 		subject = "The failed apply may have"
@@ -423,8 +440,8 @@ func documentKept(m model, kept wireshare.Kept, failed error) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(summary, message.String())
 }
 
-// copiesLeft names the copies of earlier documents, which a deletion leaves in place.
-func copiesLeft(paths []string, err error) diag.Diagnostics {
+// undeletedCopiesWarning names the copies of earlier documents, which a deletion leaves in place.
+func undeletedCopiesWarning(paths []string, err error) diag.Diagnostics {
 	detail := "These copies hold private keys, and the copy that a retirement leaves also holds the " +
 		"key that stayed in use:" + paste.Block(paths...)
 	if err != nil {
@@ -436,32 +453,33 @@ func copiesLeft(paths []string, err error) diag.Diagnostics {
 		detail+"When to delete them: "+advice.Guides+"ca-repair.md#delete-old-keys"))
 }
 
-func storeLeftovers(names []string) diag.Diagnostic {
+func storeLeftoversWarning(names []string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Interrupted publish left data in the store", fmt.Sprintf(
 		"The plan found leftovers that may hold private keys and are never adopted: %s. Applying "+
 			"removes temporary files and staging labels. Secrets Manager keeps the last 100 versions "+
 			"readable, even without a label.", strings.Join(names, ", ")))
 }
 
-// replacementPossible warns of a consent in a plan that could not read the authority.
-func replacementPossible(m model, attribute, value string) diag.Diagnostic {
+// replacementPossibleWarning warns of a consent in a plan that could not read the authority.
+func replacementPossibleWarning(m model, attribute, value string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root(attribute), "An authority may be replaced",
 		fmt.Sprintf("%s names %s, and the authority of deployment %s cannot be read until apply. If "+
 			"apply replaces that authority, nodes that trust no other authority are cut off.",
 			attribute, value, m.Deployment.ValueString()))
 }
 
-// deletionPending warns of the error that an update would return, under the same summary. The plan
-// cannot refuse, because a destroy also begins with an ordinary plan.
-func deletionPending(state model) diag.Diagnostic {
+// deletionPendingWarning warns of the error that an update would return, under the same summary.
+// The plan cannot refuse, because a destroy also begins with an ordinary plan.
+func deletionPendingWarning(state model) diag.Diagnostic {
 	return diag.NewWarningDiagnostic(summaryOf(&secretsmanagerstore.ScheduledError{}), fmt.Sprintf(
 		"An interrupted destroy scheduled %s for deletion. A repeated destroy finishes, and any other "+
 			"apply stops here. To keep the authority, restore the secret with aws secretsmanager "+
 			"restore-secret.", state.store()))
 }
 
-// checksDeferred names the unknown provider settings that keep a plan from reading the store.
-func checksDeferred(unknown []string) diag.Diagnostics {
+// checksDeferredWarning names the unknown provider settings that keep a plan from reading the
+// store.
+func checksDeferredWarning(unknown []string) diag.Diagnostics {
 	if len(unknown) == 0 {
 		return nil // Terraform shows which argument is unknown
 	}
@@ -470,22 +488,22 @@ func checksDeferred(unknown []string) diag.Diagnostics {
 		connection.SettingNames("aws", unknown))))
 }
 
-func storeChanged(was, now storeID) diag.Diagnostic {
-	at := now.String()
-	if now.kind == "" {
+func storeChangedWarning(oldID, newID storeID) diag.Diagnostic {
+	at := newID.String()
+	if newID.kind == "" {
 		at = "unknown until apply"
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
 		"The new store is %s. This resource leaves the private keys in the old store, %s. %s",
-		at, was, lifecycle.AskAboutWorkspace))
+		at, oldID, lifecycle.WorkspaceQuestion))
 }
 
-// adoptsFromResource warns that a new instance will get its authority from a different new
-// instance. The fingerprint is empty if that instance has yet to mint.
-func adoptsFromResource(m model, fingerprint string) diag.Diagnostic {
+// adoptsFromOtherResourceWarning warns that a new instance will get its authority from a different
+// new instance. The fingerprint is empty if that instance has yet to mint.
+func adoptsFromOtherResourceWarning(m model, fingerprint string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Authority will come from another resource", fmt.Sprintf(
 		"%s. The plan found nothing published, but another new resource provides %s, which this "+
 			"resource adopts. This resource needs depends_on for that resource: the apply fails if this "+
 			"resource runs first.",
-		m.heading(), cmp.Or(fingerprint, "an authority")))
+		m.diagnosticHeading(), cmp.Or(fingerprint, "an authority")))
 }

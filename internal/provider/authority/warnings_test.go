@@ -14,7 +14,7 @@ import (
 
 func TestGolden_WarningsAboutWrittenFilesAreUnchanged(t *testing.T) {
 	host, storeOnly, _ := exampleStates()
-	kept := host.store().place + ".superseded-20310301T120000Z"
+	kept := host.store().name + ".superseded-20310301T120000Z"
 	replaced, retired := wireshare.Dropped{Current: oldPrint}, wireshare.Dropped{Previous: oldPrint}
 	golden.Check(t, "authority_written_files", slices.Concat(
 		applyWarnings(host, wireshare.Result{Kept: wireshare.Kept{Dropped: replaced, Copy: kept}}, nil),
@@ -22,7 +22,7 @@ func TestGolden_WarningsAboutWrittenFilesAreUnchanged(t *testing.T) {
 			wireshare.ErrPublishUnknown),
 		applyWarnings(host, wireshare.Result{Kept: wireshare.Kept{Dropped: retired, Copy: kept}}, nil),
 		applyWarnings(host, wireshare.Result{Spent: &consent.Use{Attribute: wireshare.AllowReplacingLocal}}, nil),
-		copiesLeft([]string{kept}, nil), copiesLeft(nil, os.ErrPermission), copiesLeft(nil, nil),
-		diag.Diagnostics{diag.NewWarningDiagnostic(warningText(host, destination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun}))},
+		undeletedCopiesWarning([]string{kept}, nil), undeletedCopiesWarning(nil, os.ErrPermission), undeletedCopiesWarning(nil, nil),
+		diag.Diagnostics{diag.NewWarningDiagnostic(warningText(host, publishDestination{}, wireshare.Warning{Kind: wireshare.WarnFirstRun}))},
 	))
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// enumerate returns every combination of the fields that Conflict reads, as resources set them.
-func enumerate(kind Kind) []Claim {
+// enumerate returns every combination of the fields that FindConflict reads, as resources set them.
+func enumerate(kind KeyKind) []Claim {
 	all := []Claim{{Kind: kind}}
 	vary := func(changes ...func(*Claim)) {
 		for _, claim := range all {
@@ -17,31 +17,31 @@ func enumerate(kind Kind) []Claim {
 			}
 		}
 	}
-	vary(func(c *Claim) { c.Intent = Keep }, func(c *Claim) { c.Intent, c.Owner = Keep, "owner" },
-		func(c *Claim) { c.Intent = Create }, func(c *Claim) { c.Intent, c.Unknown = Create, true },
-		func(c *Claim) { c.Intent = Forget }, func(c *Claim) { c.Intent, c.Owner = Delete, "owner" })
-	vary(func(c *Claim) { c.IDs, c.Name = IDs{"a"}, "n" }, func(c *Claim) { c.IDs, c.Name = IDs{"b"}, "n" },
-		func(c *Claim) { c.IDs, c.Name = IDs{"c"}, "m" })
-	vary(func(c *Claim) { c.Accepted = "F" }, func(c *Claim) { c.Accepted, c.Missing = "F", true },
-		func(c *Claim) { c.Source = Generate }, func(c *Claim) { c.Source = MayGenerate },
-		func(c *Claim) { c.Source, c.Succeeds = Remote, []string{"G"} },
-		func(c *Claim) { c.Source, c.Succeeds = Host, []string{"F"} },
-		func(c *Claim) { c.Contents = []Content{{"x", "1"}} }, func(c *Claim) { c.Contents = []Content{{"x", "2"}} })
-	vary(func(c *Claim) { c.Replacement = true })
+	vary(func(c *Claim) { c.Intent = Keep }, func(c *Claim) { c.Intent, c.DeletingInstanceID = Keep, "owner" },
+		func(c *Claim) { c.Intent = Create }, func(c *Claim) { c.Intent, c.ObjectUnknown = Create, true },
+		func(c *Claim) { c.Intent = Forget }, func(c *Claim) { c.Intent, c.DeletingInstanceID = Delete, "owner" })
+	vary(func(c *Claim) { c.IDs, c.Name = ObjectIDs{"a"}, "n" }, func(c *Claim) { c.IDs, c.Name = ObjectIDs{"b"}, "n" },
+		func(c *Claim) { c.IDs, c.Name = ObjectIDs{"c"}, "m" })
+	vary(func(c *Claim) { c.AcceptedFingerprint = "F" }, func(c *Claim) { c.AcceptedFingerprint, c.AcceptedKeyMissing = "F", true },
+		func(c *Claim) { c.KeySource = Generate }, func(c *Claim) { c.KeySource = MayGenerate },
+		func(c *Claim) { c.KeySource, c.ReplaceableKeys = FromRemoteObject, []string{"G"} },
+		func(c *Claim) { c.KeySource, c.ReplaceableKeys = FromHost, []string{"F"} },
+		func(c *Claim) { c.Contents = []PlannedContent{{"x", "1"}} }, func(c *Claim) { c.Contents = []PlannedContent{{"x", "2"}} })
+	vary(func(c *Claim) { c.PartOfReplacement = true })
 	vary(func(c *Claim) { c.StateDir = "/host" })
 	return all
 }
 
-func reasonOf(a, b *Claim) Reason {
-	if conflict := Conflict(a, b); conflict != nil {
+func reasonOf(a, b *Claim) ConflictReason {
+	if conflict := FindConflict(a, b); conflict != nil {
 		return conflict.Reason
 	}
 	return 0
 }
 
 func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
-	reached := map[Reason]bool{}
-	for _, kind := range []Kind{GossipKey, Authority} {
+	reached := map[ConflictReason]bool{}
+	for _, kind := range []KeyKind{GossipKey, Authority} {
 		all := enumerate(kind)
 		for i := range all {
 			for j := range all {
@@ -52,13 +52,13 @@ func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
 				switch {
 				case got != reasonOf(b, a):
 					broken = "the result depends on the order"
-				case got != 0 && !a.changes() && !b.changes():
+				case got != 0 && !a.plansChange() && !b.plansChange():
 					broken = "claims that the registry never compares conflict"
-				case got != 0 && a.Name == "n" && b.Name == "m" && !a.Unknown && !b.Unknown && a.Contents == nil:
+				case got != 0 && a.Name == "n" && b.Name == "m" && !a.ObjectUnknown && !b.ObjectUnknown && a.Contents == nil:
 					broken = "unrelated objects conflict"
-				case got == 0 && a.Intent == Delete && (b.Unknown || same && (b.Intent == Keep || b.Intent == Create)):
+				case got == 0 && a.Intent == Delete && (b.ObjectUnknown || same && (b.Intent == Keep || b.Intent == Create)):
 					broken = "an object in use may be deleted"
-				case got == 0 && same && a.Accepted != "" && b.Source == Generate:
+				case got == 0 && same && a.AcceptedFingerprint != "" && b.KeySource == Generate:
 					broken = "an accepted key is regenerated"
 				}
 				if broken != "" {
@@ -67,28 +67,28 @@ func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
 			}
 		}
 	}
-	if len(reached) != int(TwoAuthorities)+1 {
+	if len(reached) != int(MayCreateTwoAuthorities)+1 {
 		t.Errorf("only these reasons occur: %v", reached)
 	}
 }
 
 func TestConflict_GivesTheReasonForEachPairOnOneSecret(t *testing.T) {
-	const none Reason = 0
-	object := IDs{"object"}
+	const none ConflictReason = 0
+	object := ObjectIDs{"object"}
 	// The second instance keeps, adopts, generates, or is created at an unknown Secret.
-	seconds := [4]Claim{{Intent: Keep, IDs: object, Accepted: "F"}, {Intent: Create, IDs: object},
-		{Intent: Create, IDs: object, Source: Generate}, {Intent: Create, Unknown: true}}
+	seconds := [4]Claim{{Intent: Keep, IDs: object, AcceptedFingerprint: "F"}, {Intent: Create, IDs: object},
+		{Intent: Create, IDs: object, KeySource: Generate}, {Intent: Create, ObjectUnknown: true}}
 	for _, row := range []struct {
 		first Claim
-		want  [4]Reason
+		want  [4]ConflictReason
 	}{
-		{Claim{Intent: Keep}, [4]Reason{none, none, Regenerates, none}},
-		{Claim{Intent: Forget}, [4]Reason{none, none, Regenerates, none}},
-		{Claim{Intent: Forget, Missing: true}, [4]Reason{none, none, Regenerates, MayRegenerate}},
-		{Claim{Intent: Delete, Owner: "owner"}, [4]Reason{DeletesKept, DeletesKept, DeletesKept, MayDeleteKept}},
+		{Claim{Intent: Keep}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
+		{Claim{Intent: Forget}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
+		{Claim{Intent: Forget, AcceptedKeyMissing: true}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, MayRegenerateAcceptedKey}},
+		{Claim{Intent: Delete, DeletingInstanceID: "owner"}, [4]ConflictReason{DeletesObjectInUse, DeletesObjectInUse, DeletesObjectInUse, MayDeleteObjectInUse}},
 	} {
 		first := row.first
-		first.Kind, first.IDs, first.Accepted = GossipKey, object, "F"
+		first.Kind, first.IDs, first.AcceptedFingerprint = GossipKey, object, "F"
 		for i, second := range seconds {
 			second.Kind = GossipKey
 			if got := reasonOf(&first, &second); got != row.want[i] {
@@ -99,15 +99,15 @@ func TestConflict_GivesTheReasonForEachPairOnOneSecret(t *testing.T) {
 }
 
 func TestRegistry_FindsConflictInEitherOrder(t *testing.T) {
-	keep := Claim{Intent: Keep, IDs: IDs{"second address", "uid"}}
-	remove := Claim{Intent: Delete, IDs: IDs{"address", "uid"}, Owner: "uid"}
+	keep := Claim{Intent: Keep, IDs: ObjectIDs{"second address", "uid"}}
+	remove := Claim{Intent: Delete, IDs: ObjectIDs{"address", "uid"}, DeletingInstanceID: "uid"}
 	for _, order := range [][2]Claim{{keep, remove}, {remove, keep}} {
 		registry := NewRegistry[struct{}]()
 		if err := registry.Register(order[0]); err != nil {
 			t.Fatal(err)
 		}
 		conflict, ok := errors.AsType[*ConflictError](registry.Register(order[1]))
-		if !ok || conflict.Reason != DeletesKept {
+		if !ok || conflict.Reason != DeletesObjectInUse {
 			t.Errorf("intent %d first: %v", order[0].Intent, conflict)
 		}
 	}

@@ -7,32 +7,34 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/consent"
 )
 
-// Prior is what a create inherits from an instance in state that manages the same object.
+// Predecessor is what a create inherits from an instance in state that manages the same object.
 // Terraform itself passes nothing from the old instance to the new instance.
-type Prior[S any] struct {
-	Accepted string
-	Consents consent.Ledger
+type Predecessor[S any] struct {
+	AcceptedFingerprint string
+	SpentConsents       consent.Ledger
 	// Destroyed means that this apply has begun to remove the instance from state. A create that
-	// fails must then keep Accepted and the key in use, or the next run would generate a new key.
+	// fails must then keep AcceptedFingerprint and the key in use, or the next run would generate a
+	// new key.
 	Destroyed bool
 	State     S
 }
 
 // Registry holds the claims on one resource type for a configured provider's current run. S is the
-// resource's own part of a Prior. A Registry is safe for concurrent use.
+// resource's own part of a Predecessor. A Registry is safe for concurrent use.
 type Registry[S any] struct {
-	mu      sync.Mutex
-	current *run[S]
-	// sinceApply holds what has arrived since the current run's last apply, and is nil before the
-	// first apply. A new run inherits these records, because its first calls may give no signal.
-	sinceApply *run[S]
-	hasApplied bool
-	locks      map[string]*sync.Mutex
+	mu         sync.Mutex
+	currentRun *runRecord[S]
+	// possibleNextRun holds what has arrived since the current run's last apply, and is nil before the
+	// first apply. A new run inherits these records, because its first calls may look like calls of
+	// the current run.
+	possibleNextRun *runRecord[S]
+	hasApplied      bool
+	locks           map[string]*sync.Mutex
 }
 
 // NewRegistry returns an empty registry.
 func NewRegistry[S any]() *Registry[S] {
-	return &Registry[S]{current: newRun[S](), locks: map[string]*sync.Mutex{}}
+	return &Registry[S]{currentRun: newRunRecord[S](), locks: map[string]*sync.Mutex{}}
 }
 
 // Register adds a claim and returns its most serious conflict as a *ConflictError. Every pair of
@@ -40,15 +42,15 @@ func NewRegistry[S any]() *Registry[S] {
 func (r *Registry[S]) Register(claim Claim) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.beginPlan(&claim)
-	candidates := r.current.changes
-	if claim.changes() {
-		candidates = r.current.all
+	r.startRunIfContradicted(&claim)
+	candidates := r.currentRun.plannedChanges
+	if claim.plansChange() {
+		candidates = r.currentRun.allClaims
 	}
-	r.record(func(in *run[S]) { in.addClaim(&claim) })
+	r.updateOpenRuns(func(run *runRecord[S]) { run.addClaim(&claim) })
 	var worst *ConflictError
 	for _, other := range candidates {
-		found := Conflict(other, &claim)
+		found := FindConflict(other, &claim)
 		if found != nil && (worst == nil || found.Reason <= worst.Reason) {
 			worst = found
 		}
@@ -59,58 +61,59 @@ func (r *Registry[S]) Register(claim Claim) error {
 	return worst
 }
 
-// Planned returns the changes registered so far that concern the claim's key.
-func (r *Registry[S]) Planned(claim Claim) []Claim {
+// PlannedChanges returns the changes registered so far that concern the claim's key.
+func (r *Registry[S]) PlannedChanges(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return matching(r.current.changes, claim.SharesKey)
+	return filterClaims(r.currentRun.plannedChanges, claim.SharesKey)
 }
 
-// Refreshed reports whether any instance was refreshed. It is false in a plan with -refresh=false,
-// and during apply unless the same provider made the plan.
-func (r *Registry[S]) Refreshed() bool {
+// AnyInstanceRefreshed reports whether any instance was refreshed. It is false in a plan with
+// -refresh=false, and during apply unless the same provider made the plan.
+func (r *Registry[S]) AnyInstanceRefreshed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.current.refreshed
+	return r.currentRun.refreshed
 }
 
-// RecordApplied records a successful create or update. Planned is the resulting fingerprint.
+// RecordApplied records a successful create or update. The claim's PlannedFingerprint is the
+// resulting fingerprint.
 func (r *Registry[S]) RecordApplied(claim Claim) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.current.applied = append(r.current.applied, &claim)
+	r.currentRun.appliedChanges = append(r.currentRun.appliedChanges, &claim)
 }
 
-// Applied returns the creates and updates of the claim's key or remote object, oldest first.
-func (r *Registry[S]) Applied(claim Claim) []Claim {
+// AppliedChanges returns the creates and updates of the claim's key or remote object, oldest first.
+func (r *Registry[S]) AppliedChanges(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return matching(r.current.applied, func(other *Claim) bool {
+	return filterClaims(r.currentRun.appliedChanges, func(other *Claim) bool {
 		return claim.SharesKey(other) || claim.IDs.Overlap(other.IDs)
 	})
 }
 
-// RecordPrior stores the record under each ID. Spent consents and Destroyed accumulate.
-func (r *Registry[S]) RecordPrior(ids IDs, prior Prior[S]) {
+// RecordPredecessor stores the record under each ID. Spent consents and Destroyed accumulate.
+func (r *Registry[S]) RecordPredecessor(ids ObjectIDs, predecessor Predecessor[S]) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.record(func(in *run[S]) { in.addPrior(ids, prior) })
+	r.updateOpenRuns(func(run *runRecord[S]) { run.addPredecessor(ids, predecessor) })
 }
 
-// Prior returns the record under the first ID that has a record, or the zero Prior.
-func (r *Registry[S]) Prior(ids ...string) Prior[S] {
+// Predecessor returns the record under the first ID that has a record, or the zero Predecessor.
+func (r *Registry[S]) Predecessor(ids ...string) Predecessor[S] {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range ids {
-		if prior, found := r.current.priors[id]; found {
-			return prior
+		if predecessor, found := r.currentRun.predecessors[id]; found {
+			return predecessor
 		}
 	}
-	return Prior[S]{}
+	return Predecessor[S]{}
 }
 
 // Lock waits until no other create, update or delete holds any of the IDs.
-func (r *Registry[S]) Lock(ids IDs) (unlock func()) {
+func (r *Registry[S]) Lock(ids ObjectIDs) (unlock func()) {
 	var held []*sync.Mutex
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) { // sorting avoids deadlock
 		r.mu.Lock()
@@ -129,7 +132,7 @@ func (r *Registry[S]) Lock(ids IDs) (unlock func()) {
 	}
 }
 
-func matching(list []*Claim, match func(*Claim) bool) (found []Claim) {
+func filterClaims(list []*Claim, match func(*Claim) bool) (found []Claim) {
 	for _, claim := range list {
 		if match(claim) {
 			found = append(found, *claim)

@@ -9,24 +9,24 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
-// Consents records the spent consents in private state.
-type Consents struct{ consent.Ledger }
+// SpentConsents records the spent consents in private state.
+type SpentConsents struct{ consent.Ledger }
 
 // Spend returns a copy in which the consent in value is spent.
-func (c Consents) Spend(attribute, value string) Consents {
+func (c SpentConsents) Spend(attribute, value string) SpentConsents {
 	given, _ := consent.Parse(value) // validation refuses malformed values
-	return Consents{c.Ledger.Spend(consent.Use{Attribute: attribute, Consent: given}, time.Now())}
+	return SpentConsents{c.Ledger.Spend(consent.Use{Attribute: attribute, Consent: given}, time.Now())}
 }
 
 // ConsentArgument is one consent argument as configured, with the record of what is spent.
 type ConsentArgument struct {
 	consent.Consent
 	attribute, value string
-	spent            Consents
+	spent            SpentConsents
 }
 
 // Argument returns the argument with the value, which is "" if the argument is unset or unknown.
-func (c Consents) Argument(attribute, value string) ConsentArgument {
+func (c SpentConsents) Argument(attribute, value string) ConsentArgument {
 	given, _ := consent.Parse(value) // validation refuses malformed values
 	return ConsentArgument{given, attribute, value, c}
 }
@@ -36,8 +36,9 @@ func (a ConsentArgument) Allows(fingerprint string) bool {
 	return fingerprint != "" && a.Effective(fingerprint, a.spent.Of(a.attribute, fingerprint).Count)
 }
 
-// Unspent returns the fingerprint that the argument names, or "" if the argument is unset or spent.
-func (a ConsentArgument) Unspent() string {
+// UnspentFingerprint returns the fingerprint that the argument names, or "" if the argument is
+// unset or spent.
+func (a ConsentArgument) UnspentFingerprint() string {
 	if !a.Allows(a.Fingerprint) {
 		return ""
 	}
@@ -45,10 +46,10 @@ func (a ConsentArgument) Unspent() string {
 }
 
 // Spend returns the record in which the argument is spent.
-func (a ConsentArgument) Spend() Consents { return a.spent.Spend(a.attribute, a.value) }
+func (a ConsentArgument) Spend() SpentConsents { return a.spent.Spend(a.attribute, a.value) }
 
-// Assignment returns the HCL line that gives the next consent for the fingerprint.
-func (a ConsentArgument) Assignment(fingerprint string) string {
+// NextConsentHCL returns the HCL line that gives the next consent for the fingerprint.
+func (a ConsentArgument) NextConsentHCL(fingerprint string) string {
 	next := consent.Next(fingerprint, a.spent.Of(a.attribute, fingerprint).Count)
 	return fmt.Sprintf("%s = %q", a.attribute, next)
 }
@@ -56,7 +57,7 @@ func (a ConsentArgument) Assignment(fingerprint string) string {
 // HowToConsent returns paragraphs with the line to paste and the reason why the configured value,
 // if any, does not consent.
 func (a ConsentArgument) HowToConsent(fingerprint string) string {
-	spent, block := a.spent.Of(a.attribute, fingerprint), paste.Block(a.Assignment(fingerprint))
+	spent, block := a.spent.Of(a.attribute, fingerprint), paste.Block(a.NextConsentHCL(fingerprint))
 	switch {
 	case a.Fingerprint == "":
 		return block

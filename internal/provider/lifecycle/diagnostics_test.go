@@ -11,18 +11,18 @@ import (
 )
 
 func TestGolden_LifecycleDiagnosticsAreUnchanged(t *testing.T) {
-	secret := claims.Claim{Kind: claims.GossipKey, Label: "Secret kube-system/antrea-memberlist-keys", Accepted: "SHA256:OLD"}
-	authority := claims.Claim{Kind: claims.Authority, Name: "DEPLOYMENT", Label: "the copy at ssm_parameter /billet",
-		Accepted: "SHA256:OLD", Contents: []claims.Content{{Location: "the authority in /srv/billet", Value: "SHA256:OLD"}}}
-	create := claims.Claim{Intent: claims.Create, Name: "DEPLOYMENT", Planned: "SHA256:NEW",
-		Contents: []claims.Content{{Location: "the authority in /srv/billet", Value: "SHA256:NEW"}}}
+	secret := claims.Claim{Kind: claims.GossipKey, DisplayName: "Secret kube-system/antrea-memberlist-keys", AcceptedFingerprint: "SHA256:OLD"}
+	authority := claims.Claim{Kind: claims.Authority, Name: "DEPLOYMENT", DisplayName: "the copy at ssm_parameter /billet",
+		AcceptedFingerprint: "SHA256:OLD", Contents: []claims.PlannedContent{{Location: "the authority in /srv/billet", Value: "SHA256:OLD"}}}
+	create := claims.Claim{Intent: claims.Create, Name: "DEPLOYMENT", PlannedFingerprint: "SHA256:NEW",
+		Contents: []claims.PlannedContent{{Location: "the authority in /srv/billet", Value: "SHA256:NEW"}}}
 	errs := []error{
-		&ChangedError{"namespace", "kube-system", "antrea"}, ErrReplacementUnread,
-		&RetainsTooLateError{secret.Label, "namespace"}, &IgnoredError{"The plan received 2 stores"},
-		&SuccessorError{secret, "SHA256:NEW"}, MissingKey(secret),
-		&claims.ConflictError{Reason: claims.DeletesKept, First: secret, Second: claims.Claim{Intent: claims.Keep}},
+		&ObjectChangedError{"namespace", "kube-system", "antrea"}, ErrReplacementNeedsRefresh,
+		&RetainPolicyNotAppliedError{secret.DisplayName, "namespace"}, &IgnoreChangesError{"The plan received 2 stores"},
+		&KeyReplacedError{secret, "SHA256:NEW"}, MissingKeyError(secret),
+		&claims.ConflictError{Reason: claims.DeletesObjectInUse, First: secret, Second: claims.Claim{Intent: claims.Keep}},
 	}
-	for reason := claims.DeletesKept; reason <= claims.TwoAuthorities; reason++ {
+	for reason := claims.DeletesObjectInUse; reason <= claims.MayCreateTwoAuthorities; reason++ {
 		errs = append(errs, &claims.ConflictError{Reason: reason, First: authority, Second: create})
 	}
 	var diags []diag.Diagnostic
@@ -30,8 +30,8 @@ func TestGolden_LifecycleDiagnosticsAreUnchanged(t *testing.T) {
 		golden.CheckShape(t, Diagnostic(err).Detail())
 		diags = append(diags, Diagnostic(err))
 	}
-	golden.Check(t, "lifecycle", append(diags, corruptPrivateState("consents"),
-		unsavedPrivateState("consents", errors.New("json: unsupported value")),
-		deletionSkipped(secret.Label, usedByOther), successorAdoptedOtherKey(secret, "SHA256:NEW"),
-		IdentityUnknown(secret.Label, "namespace"), ChecksDeferred("namespace")))
+	golden.Check(t, "lifecycle", append(diags, corruptPrivateStateError("consents"),
+		unsavedPrivateStateError("consents", errors.New("json: unsupported value")),
+		deletionSkippedWarning(secret.DisplayName, usedByOtherResource), otherKeyAdoptedWarning(secret, "SHA256:NEW"),
+		UnknownObjectWarning(secret.DisplayName, "namespace"), ChecksDeferredWarning("namespace")))
 }

@@ -13,56 +13,62 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/report"
 )
 
-// ErrReplacementUnread refuses a replacement with an unknown ID in a plan without a refresh. If
-// the accepted key is missing, a create that runs first would generate a new key.
-var ErrReplacementUnread = errors.New("a replacement with an unknown ID requires a refresh")
+// ErrReplacementNeedsRefresh refuses a replacement with an unknown ID in a plan without a refresh.
+// If the accepted key is missing, a create that runs first would generate a new key.
+var ErrReplacementNeedsRefresh = errors.New("a replacement with an unknown ID requires a refresh")
 
-// ChangedError reports a replacement that appears during apply or in a plan without a refresh.
-type ChangedError struct{ Argument, From, To string }
+// ObjectChangedError reports a replacement that appears during apply or in a plan without a
+// refresh.
+type ObjectChangedError struct{ Argument, From, To string }
 
-func (e *ChangedError) Error() string {
+func (e *ObjectChangedError) Error() string {
 	return fmt.Sprintf("%s changed from %s to %s", e.Argument, e.From, e.To)
 }
 
-// RetainsTooLateError reports a replacement that also changes deletion_policy to retain. Terraform
-// destroys an instance under the policy in state.
-type RetainsTooLateError struct{ Label, Argument string }
+// RetainPolicyNotAppliedError reports a replacement that also changes deletion_policy to retain.
+// Terraform destroys an instance under the policy in state.
+type RetainPolicyNotAppliedError struct{ DisplayName, Argument string }
 
-func (e *RetainsTooLateError) Error() string { return "the replacement would delete " + e.Label }
-
-// IgnoredError reports that ignore_changes hides an argument that selects the remote object.
-type IgnoredError struct{ Finding string }
-
-func (e *IgnoredError) Error() string { return e.Finding }
-
-// SuccessorError reports that a create has already put a different key in the accepted key's place.
-type SuccessorError struct {
-	Old         claims.Claim
-	Fingerprint string
+func (e *RetainPolicyNotAppliedError) Error() string {
+	return "the replacement would delete " + e.DisplayName
 }
 
-func (e *SuccessorError) Error() string { return e.Fingerprint + " replaced " + e.Old.Accepted }
+// IgnoreChangesError reports that ignore_changes hides an argument that selects the remote object.
+type IgnoreChangesError struct{ Finding string }
 
-// MissingKey refuses to destroy an instance whose key is missing, because a create would then
+func (e *IgnoreChangesError) Error() string { return e.Finding }
+
+// KeyReplacedError reports that a create has already put a different key in the accepted key's
+// place.
+type KeyReplacedError struct {
+	OldInstance    claims.Claim
+	NewFingerprint string
+}
+
+func (e *KeyReplacedError) Error() string {
+	return e.NewFingerprint + " replaced " + e.OldInstance.AcceptedFingerprint
+}
+
+// MissingKeyError refuses to destroy an instance whose key is missing, because a create would then
 // generate a new key in its place.
-func MissingKey(claim claims.Claim) error {
-	return &claims.ConflictError{Reason: claims.Regenerates, First: claim}
+func MissingKeyError(claim claims.Claim) error {
+	return &claims.ConflictError{Reason: claims.RegeneratesAcceptedKey, First: claim}
 }
 
-// AskAboutWorkspace opens the advice if the state and the configuration name different objects.
-const AskAboutWorkspace = "Is this the right workspace, with the right variables?"
+// WorkspaceQuestion opens the advice if the state and the configuration name different objects.
+const WorkspaceQuestion = "Is this the right workspace, with the right variables?"
 
-// IfTwoClusters is the remedy for two Secrets that count as one Secret, because an access proxy
+// TwoClustersRemedy is the remedy for two Secrets that count as one Secret, because an access proxy
 // serves both clusters at one address and chooses between them by the credential.
-const IfTwoClusters = "If these are two clusters behind one address, set allowed_cluster_uids " +
-	"in each resource's kubernetes argument to the UID of its own cluster."
+const TwoClustersRemedy = "If these are two clusters behind one address, set " +
+	"allowed_cluster_uids in each resource's kubernetes argument to the UID of its own cluster."
 
 const (
-	addMovedBlock   advice.Section = "renames.md#add-a-moved-block"
-	applyInTwoSteps advice.Section = "renames.md#apply-in-two-steps"
-	twoResources    advice.Section = "renames.md#two-resources-for-one-object"
-	planAgain       advice.Section = "renames.md#plan-again"
-	repairState     advice.Section = "renames.md#repair-the-state"
+	movedBlockSection   advice.Section = "renames.md#add-a-moved-block"
+	twoAppliesSection   advice.Section = "renames.md#apply-in-two-steps"
+	twoResourcesSection advice.Section = "renames.md#two-resources-for-one-object"
+	planAgainSection    advice.Section = "renames.md#plan-again"
+	repairStateSection  advice.Section = "renames.md#repair-the-state"
 )
 
 // Diagnostic explains an error of this package or of package claims. It returns nil for others.
@@ -70,40 +76,42 @@ func Diagnostic(err error) diag.Diagnostic {
 	if e, ok := errors.AsType[*claims.ConflictError](err); ok {
 		return conflictDiagnostic(e)
 	}
-	if e, ok := errors.AsType[*ChangedError](err); ok {
-		return refusal("Replacement requires a refreshed plan", planAgain,
+	if e, ok := errors.AsType[*ObjectChangedError](err); ok {
+		return refusalDiagnostic("Replacement requires a refreshed plan", planAgainSection,
 			"The "+e.Error()+", so the resource would manage a different object.",
 			"Run terraform plan again, without -refresh=false or -minimal-refresh.", "")
 	}
-	if errors.Is(err, ErrReplacementUnread) {
-		return refusal("Replacement requires a refreshed plan", planAgain,
+	if errors.Is(err, ErrReplacementNeedsRefresh) {
+		return refusalDiagnostic("Replacement requires a refreshed plan", planAgainSection,
 			"The replacement's object is unknown until apply, and this plan has not checked that the "+
 				"accepted key still exists.",
 			"Run terraform plan again, without -refresh=false or -minimal-refresh.", "")
 	}
-	if e, ok := errors.AsType[*RetainsTooLateError](err); ok {
-		return refusal("New deletion_policy is not applied yet", applyInTwoSteps,
-			"This replacement would delete "+e.Label+
+	if e, ok := errors.AsType[*RetainPolicyNotAppliedError](err); ok {
+		return refusalDiagnostic("New deletion_policy is not applied yet", twoAppliesSection,
+			"This replacement would delete "+e.DisplayName+
 				", because a destroy uses the deletion_policy in state.",
-			AskAboutWorkspace,
+			WorkspaceQuestion,
 			`If this change is intended, first apply deletion_policy = "retain" alone, with the old `+
 				e.Argument+".")
 	}
-	if e, ok := errors.AsType[*IgnoredError](err); ok {
-		return refusal("ignore_changes hides a required argument", planAgain, e.Finding+".",
+	if e, ok := errors.AsType[*IgnoreChangesError](err); ok {
+		return refusalDiagnostic("ignore_changes hides a required argument", planAgainSection,
+			e.Finding+".",
 			"Remove the arguments that select the object from lifecycle ignore_changes.", "")
 	}
-	if e, ok := errors.AsType[*SuccessorError](err); ok {
+	if e, ok := errors.AsType[*KeyReplacedError](err); ok {
 		return report.Refusal("Accepted key was replaced during apply", advice.Message{
 			Finding: fmt.Sprintf("The accepted %s for %s was %s. Terraform created the new resource "+
 				"before it destroyed the old resource, and the new resource uses %s.",
-				e.Old.Kind, e.Old.Label, e.Old.Accepted, e.Fingerprint),
+				e.OldInstance.Kind, e.OldInstance.DisplayName, e.OldInstance.AcceptedFingerprint,
+				e.NewFingerprint),
 			First:  advice.Option{Text: "If you have a backup, restore it before anything restarts."},
 			Second: advice.Option{Text: "Otherwise apply again to remove the old resource from state."},
-			Section: map[claims.Kind]advice.Section{
+			Section: map[claims.KeyKind]advice.Section{
 				claims.GossipKey: "key-repair.md#if-someone-overwrote-the-key",
 				claims.Authority: "ca-repair.md#repair-the-authority",
-			}[e.Old.Kind],
+			}[e.OldInstance.Kind],
 		})
 	}
 	return nil
@@ -114,45 +122,46 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 	const ifTainted = "If the resource is tainted, run terraform untaint."
 	first, second := e.First, e.Second
 	switch e.Reason {
-	case claims.DeletesKept:
+	case claims.DeletesObjectInUse:
 		const summary = "Plan deletes an object that is still in use"
-		finding := "Destroying one resource deletes " + first.Label +
+		finding := "Destroying one resource deletes " + first.DisplayName +
 			", which a second resource keeps or adopts."
 		if second.Intent == claims.Keep {
-			return refusal(summary, addMovedBlock, finding,
+			return refusalDiagnostic(summary, movedBlockSection, finding,
 				"If count indexes have shifted, use for_each with moved blocks.",
 				"If the state holds the object twice, remove the old instance with terraform state rm, "+
 					"which deletes nothing.")
 		}
-		return refusal(summary, addMovedBlock, finding, ifRenamed, ifTainted)
-	case claims.Regenerates:
+		return refusalDiagnostic(summary, movedBlockSection, finding, ifRenamed, ifTainted)
+	case claims.RegeneratesAcceptedKey:
 		return report.Refusal("Key in state would be regenerated", advice.Message{
 			Finding: fmt.Sprintf("The state has accepted %s %s for %s. A new or replaced resource does "+
 				"not find that %[1]s and would generate a new %[1]s. Nothing was written.",
-				first.Kind, first.Accepted, first.Label),
+				first.Kind, first.AcceptedFingerprint, first.DisplayName),
 			First: advice.Option{Text: "If the resource is tainted, run this with its address:",
 				Line: "terraform untaint 'ADDRESS'"},
 			Second: advice.Option{Text: ifRenamed},
-			More:   "Then plan again, without -replace. Other cases", Section: addMovedBlock,
+			More:   "Then plan again, without -replace. Other cases", Section: movedBlockSection,
 		})
-	case claims.AdoptsDifferent:
-		return refusal("New resource would use a different authority", addMovedBlock,
+	case claims.AdoptsDifferentAuthority:
+		return refusalDiagnostic("New resource would use a different authority", movedBlockSection,
 			fmt.Sprintf("This run removes a resource that accepted %s for %s, and adds a resource that "+
-				"would use %s without consent.", first.Accepted, first.Label, second.Planned),
-			AskAboutWorkspace+" "+ifRenamed, ifTainted)
-	case claims.MayBeRenamed:
-		return refusal("New resource may be a renamed resource", addMovedBlock,
-			"This run removes the resource for "+first.Label+", and adds a resource that cannot be "+
+				"would use %s without consent.", first.AcceptedFingerprint, first.DisplayName,
+				second.PlannedFingerprint),
+			WorkspaceQuestion+" "+ifRenamed, ifTainted)
+	case claims.MayBeRenamedResource:
+		return refusalDiagnostic("New resource may be a renamed resource", movedBlockSection,
+			"This run removes the resource for "+first.DisplayName+", and adds a resource that cannot be "+
 				"checked until apply.", ifRenamed, ifTainted)
-	case claims.MayDeleteKept:
-		return refusal("Plan may delete an object that is still in use", addMovedBlock,
-			"This run deletes "+first.Label+", and adds a resource whose object is unknown until apply "+
-				"and may be the same.", ifRenamed, ifTainted)
-	case claims.MayRegenerate:
-		return refusal("Key in state may be regenerated", addMovedBlock,
+	case claims.MayDeleteObjectInUse:
+		return refusalDiagnostic("Plan may delete an object that is still in use", movedBlockSection,
+			"This run deletes "+first.DisplayName+", and adds a resource whose object is unknown "+
+				"until apply and may be the same.", ifRenamed, ifTainted)
+	case claims.MayRegenerateAcceptedKey:
+		return refusalDiagnostic("Key in state may be regenerated", movedBlockSection,
 			fmt.Sprintf("This run removes the resource for %s, whose accepted %s %s is missing. A new "+
 				"resource may manage the same object and generate a new %[2]s.",
-				first.Label, first.Kind, first.Accepted), ifRenamed, ifTainted)
+				first.DisplayName, first.Kind, first.AcceptedFingerprint), ifRenamed, ifTainted)
 	case claims.DifferentContents:
 		const summary = "Two resources plan different contents"
 		a, b, _ := claims.DifferingContents(&first, &second)
@@ -160,31 +169,35 @@ func conflictDiagnostic(e *claims.ConflictError) diag.Diagnostic {
 			a.Location, a.Value, b.Value)
 		switch {
 		case first.Name != second.Name:
-			return refusal(summary, twoResources, finding,
+			return refusalDiagnostic(summary, twoResourcesSection, finding,
 				"Give each deployment its own store and state directory.", "")
 		case first.Kind == claims.Authority:
-			return refusal(summary, twoResources, finding, "Find out which authority signed the nodes' "+
-				"certificates, and apply that resource first with -target.", "")
+			return refusalDiagnostic(summary, twoResourcesSection, finding,
+				"Find out which authority signed the nodes' "+
+					"certificates, and apply that resource first with -target.", "")
 		}
-		return refusal(summary, twoResources, finding, IfTwoClusters,
+		return refusalDiagnostic(summary, twoResourcesSection, finding, TwoClustersRemedy,
 			"Otherwise remove only the instance with the wrong key.")
 	}
-	return refusal("Plan may create two authorities for one deployment", twoResources,
+	return refusalDiagnostic("Plan may create two authorities for one deployment", twoResourcesSection,
 		fmt.Sprintf("One resource of deployment %s uses %s, and a new resource may mint a second "+
-			"authority.", first.Name, cmp.Or(first.Planned, first.Accepted, "a new authority")),
+			"authority.", first.Name,
+			cmp.Or(first.PlannedFingerprint, first.AcceptedFingerprint, "a new authority")),
 		"If these are two environments, give the new environment its own deployment ID.",
 		"Otherwise give both resources the same store, and set mint_if_absent = false and depends_on "+
 			"on the resource that has no authority.")
 }
 
-func corruptPrivateState(key string) diag.Diagnostic {
-	return refusal("Private state cannot be decoded", repairState,
+func corruptPrivateStateError(key string) diag.Diagnostic {
+	return refusalDiagnostic("Private state cannot be decoded", repairStateSection,
 		fmt.Sprintf("The private state entry %q of this resource is damaged.", key),
 		"Restore an earlier state, or run terraform state rm for this instance and import it again.", "")
 }
 
-// refusal is for a run that wrote nothing, and for options that have no line to paste.
-func refusal(summary string, steps advice.Section, finding, first, second string) diag.Diagnostic {
+// refusalDiagnostic is for a run that wrote nothing, and for options that have no line to paste.
+func refusalDiagnostic(
+	summary string, steps advice.Section, finding, first, second string,
+) diag.Diagnostic {
 	return report.Refusal(summary, advice.Message{Finding: finding + " " + failure.NothingWritten,
 		First: advice.Option{Text: first}, Second: advice.Option{Text: second}, Section: steps})
 }

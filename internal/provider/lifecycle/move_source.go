@@ -25,26 +25,29 @@ func (s MoveSource) matches(req resource.MoveStateRequest) bool {
 		(nameOnly || strings.HasSuffix("/"+req.SourceProviderAddress, "/"+s.Provider))
 }
 
-// Movable pairs a source with the function that decodes the source's state. The decoded value fills
-// the new state.
-type Movable[M filler] struct {
+// MoveDecoder pairs a source with the function that decodes the source's state. The decoded value
+// fills the new state.
+type MoveDecoder[M movedStateWriter] struct {
 	MoveSource
-	Read func(RawObject) M
+	Decode func(RawObject) M
 }
 
-type filler interface {
-	Into(ctx context.Context, source string, resp *resource.MoveStateResponse) diag.Diagnostics
+type movedStateWriter interface {
+	WriteTargetState(
+		ctx context.Context, source string, resp *resource.MoveStateResponse,
+	) diag.Diagnostics
 }
 
-func Movers[M filler](sources ...Movable[M]) []resource.StateMover {
+// StateMovers returns one mover for each source. A mover ignores a request from any other source.
+func StateMovers[M movedStateWriter](sources ...MoveDecoder[M]) []resource.StateMover {
 	all := make([]resource.StateMover, 0, len(sources))
 	for _, source := range sources {
 		all = append(all, resource.StateMover{StateMover: func(
 			ctx context.Context, req resource.MoveStateRequest, resp *resource.MoveStateResponse,
 		) {
 			if source.matches(req) {
-				moved := source.Read(ObjectIn(req.SourceRawState.JSON))
-				resp.Diagnostics.Append(moved.Into(ctx, req.SourceTypeName, resp)...)
+				moved := source.Decode(DecodeObject(req.SourceRawState.JSON))
+				resp.Diagnostics.Append(moved.WriteTargetState(ctx, req.SourceTypeName, resp)...)
 			}
 		}})
 	}
@@ -55,7 +58,8 @@ func Movers[M filler](sources ...Movable[M]) []resource.StateMover {
 // malformed value counts as absent, because a decoding error could quote the value.
 type RawObject map[string]json.RawMessage
 
-func ObjectIn(raw json.RawMessage) RawObject {
+// DecodeObject returns nil unless raw is a JSON object.
+func DecodeObject(raw json.RawMessage) RawObject {
 	var object RawObject
 	if json.Unmarshal(raw, &object) != nil {
 		return nil
@@ -63,18 +67,19 @@ func ObjectIn(raw json.RawMessage) RawObject {
 	return object
 }
 
-// Block returns a nested block, which is stored as an object or as a list of one object.
-func (o RawObject) Block(name string) RawObject {
+// NestedBlock returns a nested block, which is stored as an object or as a list of one object.
+func (o RawObject) NestedBlock(name string) RawObject {
 	var list []json.RawMessage
 	if json.Unmarshal(o[name], &list) == nil && len(list) > 0 {
-		return ObjectIn(list[0])
+		return DecodeObject(list[0])
 	}
-	return ObjectIn(o[name])
+	return DecodeObject(o[name])
 }
 
-func (o RawObject) Text(name string) string { return TextIn(o[name]) }
+func (o RawObject) StringAttribute(name string) string { return DecodeString(o[name]) }
 
-func TextIn(raw json.RawMessage) string {
+// DecodeString returns "" unless raw is a JSON string.
+func DecodeString(raw json.RawMessage) string {
 	var text string
 	if json.Unmarshal(raw, &text) != nil {
 		return ""

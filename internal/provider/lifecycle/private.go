@@ -19,63 +19,69 @@ type PrivateData interface {
 	SetKey(ctx context.Context, key string, value []byte) diag.Diagnostics
 }
 
-// Private is the part of private state that both resources have.
-type Private struct {
-	Consents Consents
-	// An authority uses only Refreshed and ConnectionUnknown, because its observation records which
-	// side could not be read.
-	Refresh Refresh
-	// FirstRefresh means that the last refresh directly followed an import, so the next plan is the
+// SharedPrivateState is the part of private state that both resources have.
+type SharedPrivateState struct {
+	Consents SpentConsents
+	// RefreshStatus says how the state was last read. An authority uses only Refreshed and
+	// ConnectionUnknown, because its observation records which side could not be read.
+	RefreshStatus RefreshStatus
+	// JustImported means that the last refresh directly followed an import, so the next plan is the
 	// import's plan.
-	FirstRefresh bool
-	// PlannedLocation passes from the first plan of a replacement to the plan of its create.
-	PlannedLocation string
-	Replacement     Replacement
-	// Run identifies the run of the last create or update.
-	Run claims.Stamp
+	JustImported bool
+	// PlannedLocationKey holds the arguments that select the remote object, as the plan of the
+	// existing instance saw them. In a replacement, the plan of the create compares its own arguments
+	// with this value, because ignore_changes can make the two differ.
+	PlannedLocationKey string
+	Replacement        PlannedReplacement
+	// LastApplyRunID identifies the run of the last create or update.
+	LastApplyRunID claims.RunID
 }
 
 // Entries binds the fields to their keys. The keys are a stored format and never change.
-func (p *Private) Entries() Entries {
-	return Entries{
-		Bind("consents", &p.Consents.Ledger), p.Refresh.Bind("unread", ConnectionUnknown),
-		Bind("planned_place", &p.PlannedLocation), Bind("replacement", &p.Replacement),
-		Bind("first_refresh", &p.FirstRefresh), Bind("run", &p.Run),
+func (p *SharedPrivateState) Entries() PrivateEntries {
+	return PrivateEntries{
+		BindEntry("consents", &p.Consents.Ledger),
+		p.RefreshStatus.BindBoolEntry("unread", ConnectionUnknown),
+		BindEntry("planned_place", &p.PlannedLocationKey), BindEntry("replacement", &p.Replacement),
+		BindEntry("first_refresh", &p.JustImported), BindEntry("run", &p.LastApplyRunID),
 	}
 }
 
-// Replacement passes from the plan of a create to the delete of the replaced instance. Terraform
-// gives that delete the create's planned private state, and never plans the delete of a tainted
-// instance, so the delete has no other way to know that a create follows.
-type Replacement struct {
-	IDs      claims.IDs `json:"holds,omitempty"`
-	Unknown  bool       `json:"unknown,omitempty"`
-	Name     string     `json:"name,omitempty"`
-	StateDir string     `json:"state_dir,omitempty"`
-	// Retains means that the new instance's deletion_policy is retain or unknown.
-	Retains bool `json:"retains,omitempty"`
-	// Found is the fingerprint of the primary key that the Secret held when the new instance was
-	// planned.
-	Found string `json:"found,omitempty"`
+// PlannedReplacement describes the instance that a planned create adds, and that instance's remote
+// object. The delete of the replaced instance reads this record. Terraform gives that delete the
+// create's planned private state, and never plans the delete of a tainted instance, so the delete
+// has no other way to know that a create follows.
+type PlannedReplacement struct {
+	IDs           claims.ObjectIDs `json:"holds,omitempty"`
+	ObjectUnknown bool             `json:"unknown,omitempty"`
+	Name          string           `json:"name,omitempty"`
+	StateDir      string           `json:"state_dir,omitempty"`
+	// MayRetainOnDestroy means that the new instance's deletion_policy is retain or unknown.
+	MayRetainOnDestroy bool `json:"retains,omitempty"`
+	// PrimaryKeyAtPlan is the fingerprint of the primary key that the Secret held when the new
+	// instance was planned.
+	PrimaryKeyAtPlan string `json:"found,omitempty"`
 }
 
 // IsZero reports whether the instance is destroyed without a replacement.
-func (r Replacement) IsZero() bool { return !r.Unknown && len(r.IDs) == 0 }
+func (r PlannedReplacement) IsZero() bool { return !r.ObjectUnknown && len(r.IDs) == 0 }
 
-// MayManage reports whether the new instance manages the remote object, or may do so.
-func (r Replacement) MayManage(ids claims.IDs) bool { return r.Unknown || r.IDs.Overlap(ids) }
+// MayManageObject reports whether the new instance manages the remote object, or may do so.
+func (r PlannedReplacement) MayManageObject(ids claims.ObjectIDs) bool {
+	return r.ObjectUnknown || r.IDs.Overlap(ids)
+}
 
-// Entry binds one private-state key to one field.
-type Entry struct {
+// PrivateEntry binds one private-state key to one field.
+type PrivateEntry struct {
 	key    string
 	decode func(stored []byte) error
 	encode func(stored []byte) ([]byte, error)
 }
 
-// Bind stores a field as JSON under a key. A zero field removes the key.
-func Bind[T any](key string, field *T) Entry {
+// BindEntry stores a field as JSON under a key. A zero field removes the key.
+func BindEntry[T any](key string, field *T) PrivateEntry {
 	decode := func(stored []byte) error { return json.Unmarshal(stored, field) }
-	return Entry{key, decode, func(stored []byte) ([]byte, error) {
+	return PrivateEntry{key, decode, func(stored []byte) ([]byte, error) {
 		// An unchanged value keeps its bytes, because -refresh-only reports new bytes as a change.
 		var before T
 		if len(stored) > 0 && json.Unmarshal(stored, &before) == nil &&
@@ -89,29 +95,29 @@ func Bind[T any](key string, field *T) Entry {
 	}}
 }
 
-// Entries is the whole private state of a resource.
-type Entries []Entry
+// PrivateEntries is the whole private state of a resource.
+type PrivateEntries []PrivateEntry
 
 // Load fills the fields. Undecodable data is an error: ignoring it could revive a spent consent or
 // allow a deletion that an entry prevents.
-func (entries Entries) Load(ctx context.Context, from PrivateData) (diags diag.Diagnostics) {
+func (entries PrivateEntries) Load(ctx context.Context, from PrivateData) (diags diag.Diagnostics) {
 	for _, entry := range entries {
 		stored, more := from.GetKey(ctx, entry.key)
 		diags.Append(more...)
 		if len(stored) > 0 && entry.decode(stored) != nil {
-			diags.Append(corruptPrivateState(entry.key))
+			diags.Append(corruptPrivateStateError(entry.key))
 		}
 	}
 	return diags
 }
 
 // Save writes the fields.
-func (entries Entries) Save(ctx context.Context, to PrivateData) (diags diag.Diagnostics) {
+func (entries PrivateEntries) Save(ctx context.Context, to PrivateData) (diags diag.Diagnostics) {
 	for _, entry := range entries {
 		stored, more := to.GetKey(ctx, entry.key)
 		diags.Append(more...)
 		if value, err := entry.encode(stored); err != nil {
-			diags.Append(unsavedPrivateState(entry.key, err))
+			diags.Append(unsavedPrivateStateError(entry.key, err))
 		} else if !bytes.Equal(value, stored) {
 			diags.Append(to.SetKey(ctx, entry.key, value)...)
 		}
@@ -119,7 +125,7 @@ func (entries Entries) Save(ctx context.Context, to PrivateData) (diags diag.Dia
 	return diags
 }
 
-func unsavedPrivateState(key string, err error) diag.Diagnostic {
+func unsavedPrivateStateError(key string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Private state cannot be saved", fmt.Sprintf("Entry %q cannot be "+
 		"encoded: %s. Report this provider bug, and plan again to see what was written.", key, err))
 }

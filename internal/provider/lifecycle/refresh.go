@@ -2,17 +2,17 @@ package lifecycle
 
 import "slices"
 
-// Refresh says how the live attributes in state were read. It tells the plan whether to decide from
-// the state, to read for itself, or to leave the checks to apply.
-type Refresh int
+// RefreshStatus says how the live attributes in state were read. It tells the plan whether to
+// decide from the state, to read for itself, or to leave the checks to apply.
+type RefreshStatus int
 
 // The order matters: if an earlier release stored several values at once, the highest value counts.
 const (
 	// Refreshed means that the last refresh or apply read through the connection in state.
-	Refreshed Refresh = iota
-	// OtherConnection means that the refresh succeeded, but the configuration now has a different
+	Refreshed RefreshStatus = iota
+	// ConnectionChanged means that the refresh succeeded, but the configuration now has a different
 	// connection. The state may then describe a different object. This value is never stored.
-	OtherConnection
+	ConnectionChanged
 	// ConnectionUnusable means that the connection in state is missing or invalid on this machine.
 	ConnectionUnusable
 	// ConnectionFailed means that the read failed, and only a changed connection can pass the plan.
@@ -25,10 +25,10 @@ const (
 	NoCredentials
 )
 
-// Bind maps these Refresh values to one stored boolean. A stored true loads as the first value.
-func (r *Refresh) Bind(key string, values ...Refresh) Entry {
+// BindBoolEntry maps these statuses to one stored boolean. A stored true loads as the first value.
+func (r *RefreshStatus) BindBoolEntry(key string, values ...RefreshStatus) PrivateEntry {
 	var set bool
-	flag := Bind(key, &set)
+	flag := BindEntry(key, &set)
 	decode := func(stored []byte) error {
 		err := flag.decode(stored)
 		if set {
@@ -36,7 +36,7 @@ func (r *Refresh) Bind(key string, values ...Refresh) Entry {
 		}
 		return err
 	}
-	return Entry{key, decode, func(stored []byte) ([]byte, error) {
+	return PrivateEntry{key, decode, func(stored []byte) ([]byte, error) {
 		set = slices.Contains(values, *r)
 		return flag.encode(stored)
 	}}

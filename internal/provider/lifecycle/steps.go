@@ -1,5 +1,8 @@
 // Package lifecycle holds what both resources do in the same way: loading a request and private
-// state, the checks around a create, a replacement and a destroy, and taking over foreign state.
+// state, the checks around a create, a replacement and a destroy, and building the state of an
+// import or a move.
+//
+// "The Terraform layer" in DESIGN.md defines the terms that this package uses.
 package lifecycle
 
 import (
@@ -40,163 +43,171 @@ func LoadModels[M any](ctx context.Context, req Request, config, plan, state *M)
 	return slices.Concat(diags, attrs.Get(ctx, req.Config, config), attrs.Get(ctx, req.Plan, plan))
 }
 
-// Steps are the shared lifecycle steps for one framework call on one resource instance. Errors
-// are returned, for Diagnostic to explain. Warnings go to Diags.
-type Steps[S any] struct {
+// SharedSteps are the shared lifecycle steps for one framework call on one resource instance.
+// Errors are returned, for Diagnostic to explain. Warnings go to Diags.
+type SharedSteps[S any] struct {
 	Claims  *claims.Registry[S]
-	Private *Private
+	Private *SharedPrivateState
 	Diags   *diag.Diagnostics
 }
 
 // BeginPlan lets the registry see whether this plan belongs to a new run.
-func (s Steps[S]) BeginPlan(state tfsdk.State) {
+func (s SharedSteps[S]) BeginPlan(state tfsdk.State) {
 	call := claims.PlanningExisting
 	if state.Raw.IsNull() {
 		call = claims.PlanningCreate
 	}
-	s.Claims.BeginCall(call, s.Private.Run)
+	s.Claims.BeginCall(call, s.Private.LastApplyRunID)
 }
 
-// Refresh registers a refreshed instance. Terraform 1.9 to 1.11 plan a destroy before the refresh,
-// so a destroy that is already planned is registered again if the key turns out to be missing.
-func (s Steps[S]) Refresh(claim claims.Claim) error {
-	if end, planned := s.PlannedEnd(claim); planned && claim.Missing {
-		end.Missing = true
-		return cmp.Or(s.Claims.Register(claim), s.Claims.Register(end))
+// RegisterRefresh registers a refreshed instance. Terraform 1.9 to 1.11 plan a destroy before the
+// refresh, so a destroy that is already planned is registered again if the key turns out to be
+// missing.
+func (s SharedSteps[S]) RegisterRefresh(claim claims.Claim) error {
+	if destroy, planned := s.PlannedDestroy(claim); planned && claim.AcceptedKeyMissing {
+		destroy.AcceptedKeyMissing = true
+		return cmp.Or(s.Claims.Register(claim), s.Claims.Register(destroy))
 	}
 	return s.Claims.Register(claim)
 }
 
-// PlannedEnd returns the destroy of the instance, if Terraform has already planned a destroy.
-func (s Steps[S]) PlannedEnd(claim claims.Claim) (end claims.Claim, planned bool) {
-	for _, other := range s.Claims.Planned(claim) {
-		if other.Ends() && other.StateDir == claim.StateDir {
+// PlannedDestroy returns the destroy of the instance, if Terraform has already planned a destroy.
+func (s SharedSteps[S]) PlannedDestroy(claim claims.Claim) (destroy claims.Claim, planned bool) {
+	for _, other := range s.Claims.PlannedChanges(claim) {
+		if other.LeavesState() && other.StateDir == claim.StateDir {
 			return other, true
 		}
 	}
 	return claims.Claim{}, false
 }
 
-// PlanCreate registers a new instance and leaves a Replacement for the delete that may come with
-// the create. location is the text of the arguments that select the remote object.
-func (s Steps[S]) PlanCreate(claim claims.Claim, location string, policy types.String) error {
-	first := s.Private.PlannedLocation
-	s.Private.PlannedLocation, claim.Replacement = "", first != ""
-	s.Private.Replacement = Replacement{
-		IDs: claim.IDs, Unknown: claim.Unknown, Name: claim.Name, StateDir: claim.StateDir,
-		Retains: retains(policy), Found: claim.Planned,
+// PlanCreate registers a new instance and leaves a PlannedReplacement for the delete that may come
+// with the create. locationKey is the text of the arguments that select the remote object.
+func (s SharedSteps[S]) PlanCreate(
+	claim claims.Claim, locationKey string, policy types.String,
+) error {
+	first := s.Private.PlannedLocationKey
+	s.Private.PlannedLocationKey, claim.PartOfReplacement = "", first != ""
+	s.Private.Replacement = PlannedReplacement{
+		IDs: claim.IDs, ObjectUnknown: claim.ObjectUnknown, Name: claim.Name, StateDir: claim.StateDir,
+		MayRetainOnDestroy: mayRetainOnDestroy(policy), PrimaryKeyAtPlan: claim.PlannedFingerprint,
 	}
 	switch {
-	case claim.Replacement && first != location:
+	case claim.PartOfReplacement && first != locationKey:
 		// ignore_changes applies to the first plan of a replacement, but not to its create.
-		return &IgnoredError{"The replacement would manage a different object than the plan compared"}
-	case claim.Replacement && claim.Name == "" && !s.Claims.Refreshed():
-		return ErrReplacementUnread
+		return &IgnoreChangesError{
+			"The replacement would manage a different object than the plan compared"}
+	case claim.PartOfReplacement && claim.Name == "" && !s.Claims.AnyInstanceRefreshed():
+		return ErrReplacementNeedsRefresh
 	}
 	return s.Claims.Register(claim)
 }
 
 // PlanReplacement checks the first half of a replacement that a changed argument causes.
-func (s Steps[S]) PlanReplacement(
-	claim claims.Claim, change *ChangedError, policy types.String,
+func (s SharedSteps[S]) PlanReplacement(
+	claim claims.Claim, change *ObjectChangedError, policy types.String,
 ) error {
 	switch {
-	case !s.Claims.Refreshed(): // this may be an apply whose plan showed an update
+	case !s.Claims.AnyInstanceRefreshed(): // this may be an apply whose plan showed an update
 		return change
-	case claim.Owner != "" && retains(policy):
-		return &RetainsTooLateError{claim.Label, change.Argument}
+	case claim.DeletingInstanceID != "" && mayRetainOnDestroy(policy):
+		return &RetainPolicyNotAppliedError{claim.DisplayName, change.Argument}
 	}
 	return nil
 }
 
-// PlanDestroy registers the end of an instance. With create_before_destroy, Terraform plans the
-// destroy again during apply, after the create. The create's result is then checked instead.
-func (s Steps[S]) PlanDestroy(claim claims.Claim) error {
-	s.Private.Replacement = Replacement{}
-	if applied := s.Claims.Applied(claim); len(applied) > 0 {
-		return s.checkSuccessors(claim, applied)
+// PlanDestroy registers that an instance leaves the state. With create_before_destroy, Terraform
+// plans the destroy again during apply, after the create. The create's result is then checked
+// instead.
+func (s SharedSteps[S]) PlanDestroy(claim claims.Claim) error {
+	s.Private.Replacement = PlannedReplacement{}
+	if applied := s.Claims.AppliedChanges(claim); len(applied) > 0 {
+		return s.checkAppliedReplacements(claim, applied)
 	}
 	claim.Intent = claims.Forget
-	if claim.Owner != "" {
+	if claim.DeletingInstanceID != "" {
 		claim.Intent = claims.Delete
 	}
 	return s.Claims.Register(claim)
 }
 
-// AfterApply records a successful create or update, and clears what only the plan needed.
-func (s Steps[S]) AfterApply(claim claims.Claim) {
+// RecordApply records a successful create or update, and clears what only the plan needed.
+func (s SharedSteps[S]) RecordApply(claim claims.Claim) {
 	s.Claims.RecordApplied(claim)
-	s.Private.Refresh, s.Private.Replacement = Refreshed, Replacement{}
+	s.Private.RefreshStatus, s.Private.Replacement = Refreshed, PlannedReplacement{}
 }
 
-// BeforeDelete refuses to drop the state's last record of an accepted key. A delete records its
-// Prior before this check, and a create registers its claim before reading that Prior, so at least
-// one of the two detects the other. isMissing reads the remote object, and is called only if a
-// create has begun without finishing.
-func (s Steps[S]) BeforeDelete(claim claims.Claim, isMissing func() bool) error {
-	claim.Intent, claim.Owner, claim.Missing = claims.Forget, "", false
+// CheckBeforeDelete refuses to drop the state's last record of an accepted key. A delete records
+// its Predecessor before this check, and a create registers its claim before reading that record,
+// so at least one of the two detects the other. isMissing reads the remote object, and is called
+// only if a create has begun without finishing.
+func (s SharedSteps[S]) CheckBeforeDelete(claim claims.Claim, isMissing func() bool) error {
+	claim.Intent, claim.DeletingInstanceID, claim.AcceptedKeyMissing = claims.Forget, "", false
 	// Later creates must see this claim. A conflict is ignored, because earlier creates are checked
 	// below by their results.
 	_ = s.Claims.Register(claim)
-	if applied := s.Claims.Applied(claim); len(applied) > 0 {
-		return s.checkSuccessors(claim, applied)
+	if applied := s.Claims.AppliedChanges(claim); len(applied) > 0 {
+		return s.checkAppliedReplacements(claim, applied)
 	}
 	creates := func(other claims.Claim) bool { // count an authority's create only if it mints
 		return other.Intent == claims.Create &&
-			(other.Kind == claims.GossipKey || other.Source == claims.Generate)
+			(other.Kind == claims.GossipKey || other.KeySource == claims.Generate)
 	}
-	if claim.Accepted != "" && slices.ContainsFunc(s.Claims.Planned(claim), creates) && isMissing() {
-		return MissingKey(claim)
+	if claim.AcceptedFingerprint != "" &&
+		slices.ContainsFunc(s.Claims.PlannedChanges(claim), creates) && isMissing() {
+		return MissingKeyError(claim)
 	}
 	return nil
 }
 
 // SkipsDeletion reports whether the remote object must stay for a different instance, and if so
 // adds a warning.
-func (s Steps[S]) SkipsDeletion(claim claims.Claim) bool {
+func (s SharedSteps[S]) SkipsDeletion(claim claims.Claim) bool {
 	next := s.Private.Replacement
 	// An update that changes an authority's store keeps the old copy, so a replacement does the same.
 	continues := func(name, stateDir string) bool {
 		return claim.Kind == claims.Authority && name == claim.Name && stateDir == claim.StateDir
 	}
 	var reason skipReason
-	for _, applied := range s.Claims.Applied(claim) {
+	for _, applied := range s.Claims.AppliedChanges(claim) {
 		if applied.IDs.Overlap(claim.IDs) {
-			reason = usedByOther
+			reason = usedByOtherResource
 		} else if applied.Intent == claims.Create && continues(applied.Name, applied.StateDir) {
-			reason = cmp.Or(reason, replacedElsewhere)
+			reason = cmp.Or(reason, replacedByOtherObject)
 		}
 	}
 	switch {
-	case next.Unknown:
+	case next.ObjectUnknown:
 		reason = replacementUnknown
 	case next.IDs.Overlap(claim.IDs):
 		reason = usedByReplacement
-	case next.Retains, continues(next.Name, next.StateDir):
-		reason = replacedElsewhere
+	case next.MayRetainOnDestroy, continues(next.Name, next.StateDir):
+		reason = replacedByOtherObject
 	case reason == "":
 		return false
 	}
-	s.Diags.Append(deletionSkipped(claim.Label, reason))
+	s.Diags.Append(deletionSkippedWarning(claim.DisplayName, reason))
 	return true
 }
 
-// checkSuccessors compares an instance that is being destroyed with the creates that ran before
-// Terraform's first call about that instance.
-func (s Steps[S]) checkSuccessors(old claims.Claim, applied []claims.Claim) error {
+// checkAppliedReplacements compares an instance that is being destroyed with the creates that ran
+// before Terraform's first call about that instance.
+func (s SharedSteps[S]) checkAppliedReplacements(old claims.Claim, applied []claims.Claim) error {
 	for _, next := range applied {
 		switch {
-		case next.Intent != claims.Create, !old.SharesKey(&next), old.Accepted == "",
-			old.Accepted == next.Planned, slices.Contains(next.Succeeds, old.Accepted):
-		case next.Source == claims.Generate, old.Kind == claims.Authority && next.Succeeds != nil:
-			return &SuccessorError{old, next.Planned}
+		case next.Intent != claims.Create, !old.SharesKey(&next), old.AcceptedFingerprint == "",
+			old.AcceptedFingerprint == next.PlannedFingerprint,
+			slices.Contains(next.ReplaceableKeys, old.AcceptedFingerprint):
+		case next.KeySource == claims.Generate,
+			old.Kind == claims.Authority && next.ReplaceableKeys != nil:
+			return &KeyReplacedError{old, next.PlannedFingerprint}
 		case old.Kind == claims.GossipKey:
-			s.Diags.Append(successorAdoptedOtherKey(old, next.Planned))
+			s.Diags.Append(otherKeyAdoptedWarning(old, next.PlannedFingerprint))
 		}
 	}
 	return nil
 }
 
-func retains(policy types.String) bool {
+func mayRetainOnDestroy(policy types.String) bool {
 	return policy.IsUnknown() || policy.ValueString() == PolicyRetain
 }

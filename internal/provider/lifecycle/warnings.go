@@ -13,33 +13,34 @@ import (
 type skipReason string
 
 const (
-	usedByOther        skipReason = "another resource created, adopted or updated it during this apply"
-	usedByReplacement  skipReason = "the replacement adopts it"
-	replacementUnknown skipReason = "the replacement may adopt it"
-	replacedElsewhere  skipReason = "the resource continues with a different object"
+	usedByOtherResource skipReason = "another resource created, adopted or updated it " +
+		"during this apply"
+	usedByReplacement     skipReason = "the replacement adopts it"
+	replacementUnknown    skipReason = "the replacement may adopt it"
+	replacedByOtherObject skipReason = "the resource continues with a different object"
 )
 
-func deletionSkipped(label string, reason skipReason) diag.Diagnostic {
+func deletionSkippedWarning(displayName string, reason skipReason) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Deletion skipped", fmt.Sprintf("Terraform did not delete %s "+
-		"because %s. Only the old state entry is removed.", label, reason))
+		"because %s. Only the old state entry is removed.", displayName, reason))
 }
 
-func successorAdoptedOtherKey(old claims.Claim, adopted string) diag.Diagnostic {
+func otherKeyAdoptedWarning(old claims.Claim, adopted string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Replacement adopted a different key", fmt.Sprintf(
 		"The accepted key of %s was %s, and the replacement found %s. Agents with different primary "+
-			"keys cannot communicate.", old.Label, old.Accepted, adopted))
+			"keys cannot communicate.", old.DisplayName, old.AcceptedFingerprint, adopted))
 }
 
-// IdentityUnknown warns that the plan assumes the object in state for unknown arguments.
-func IdentityUnknown(label string, arguments ...string) diag.Diagnostic {
+// UnknownObjectWarning warns that the plan assumes the object in state for unknown arguments.
+func UnknownObjectWarning(displayName string, arguments ...string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Managed object is unknown until apply", fmt.Sprintf(
 		"Not known before apply: %s. The plan assumes %s. If apply finds a different object, it stops "+
 			"without writing, and the next plan shows the replacement.",
-		strings.Join(arguments, ", "), label))
+		strings.Join(arguments, ", "), displayName))
 }
 
-// ChecksDeferred warns that the plan of a create could not read anything.
-func ChecksDeferred(arguments ...string) diag.Diagnostic {
+// ChecksDeferredWarning warns that the plan of a create could not read anything.
+func ChecksDeferredWarning(arguments ...string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Managed object is unknown until apply", fmt.Sprintf(
 		"Not known before apply: %s. Checks are deferred until apply, and so is the effect of any "+
 			"consent.", strings.Join(arguments, ", ")))

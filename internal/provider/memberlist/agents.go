@@ -11,41 +11,43 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// needsAgents reports whether require_healthy_agents covers the change.
-func (in instance) needsAgents(c keys.PrimaryChange) bool {
-	return in.plan.RequireHealthyAgents.ValueBool() && in.history().NeedsEveryAgent(c)
+// needsHealthyAgents reports whether require_healthy_agents covers the change.
+func (inst instance) needsHealthyAgents(change keys.PrimaryChange) bool {
+	return inst.plan.RequireHealthyAgents.ValueBool() && inst.keyHistory().NeedsEveryAgent(change)
 }
 
 // checkAgents refuses a change that needs every agent while an agent is silent.
-func (r *secret) checkAgents(
-	ctx context.Context, in instance, warnings *diag.Diagnostics, c keys.PrimaryChange,
+func (r *secretResource) checkAgents(
+	ctx context.Context, inst instance, warnings *diag.Diagnostics, change keys.PrimaryChange,
 ) error {
-	if !in.needsAgents(c) {
+	if !inst.needsHealthyAgents(change) {
 		return nil
 	}
-	cluster, err := r.connections.Cluster(in.config.Kubernetes)
+	cluster, err := r.connections.Cluster(inst.config.Kubernetes)
 	if err != nil {
 		return err
 	}
 	unchecked, err := agents.Check(ctx, cluster)
 	if unchecked.Off.Count > 0 {
-		warnings.Append(agentsOff(in.subject(), unchecked.Off))
+		warnings.Append(nodesSwitchedOffWarning(inst.messageContext(), unchecked.Off))
 	}
 	if unchecked.Unmonitored.Count > 0 {
-		warnings.Append(agentsUnmonitored(in.subject(), unchecked.Unmonitored))
+		warnings.Append(missingAgentInfoWarning(inst.messageContext(), unchecked.Unmonitored))
 	}
 	if err != nil {
-		return &agentsRefusal{error: err}
+		return &agentCheckError{error: err}
 	}
 	return nil
 }
 
 // awaitAgents waits for every agent after a change that needs every agent.
-func (op *operation) awaitAgents(ctx context.Context, in instance, c keys.PrimaryChange) error {
-	if !in.needsAgents(c) {
+func (op *operation) awaitAgents(
+	ctx context.Context, inst instance, change keys.PrimaryChange,
+) error {
+	if !inst.needsHealthyAgents(change) {
 		return nil
 	}
-	cluster, err := op.connections.Cluster(in.config.Kubernetes)
+	cluster, err := op.connections.Cluster(inst.config.Kubernetes)
 	if err == nil {
 		err = agents.Await(ctx, cluster)
 	}
@@ -56,22 +58,24 @@ func (op *operation) awaitAgents(ctx context.Context, in instance, c keys.Primar
 	if errors.Is(ctx.Err(), context.Canceled) {
 		ending = "the apply was interrupted"
 	}
-	return &unconfirmedError{err, c, slices.Contains(op.plan.liveKeys(), c.Before), ending}
+	return &unconfirmedKeyChangeError{err, change,
+		slices.Contains(op.plan.liveKeys(), change.Before), ending}
 }
 
-// agentsRefusal stops a change before its write, because an agent is silent or may be silent.
-type agentsRefusal struct{ error }
+// agentCheckError stops a change before its write, because an agent is silent or may be silent.
+type agentCheckError struct{ error }
 
-func (e *agentsRefusal) Unwrap() error { return e.error }
+func (e *agentCheckError) Unwrap() error { return e.error }
 
-// unconfirmedError means that the new key is written, but not every agent has reported since. The
-// state must record the new key despite the error, or the trigger would ask for a rotation again.
-type unconfirmedError struct {
+// unconfirmedKeyChangeError means that the new key is written, but not every agent has reported
+// since. The state must record the new key despite the error, or the trigger would ask for a
+// rotation again.
+type unconfirmedKeyChangeError struct {
 	error
 	change     keys.PrimaryChange
 	keptOldKey bool
-	// ending says what ended the wait.
-	ending string
+	// whyWaitEnded says what ended the wait.
+	whyWaitEnded string
 }
 
-func (e *unconfirmedError) Unwrap() error { return e.error }
+func (e *unconfirmedKeyChangeError) Unwrap() error { return e.error }

@@ -14,65 +14,70 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
-// agentsUnchecked explains heartbeats that could not be read. It returns nil for other errors.
-func (in instance) agentsUnchecked(err error) diag.Diagnostic {
-	switch written := as[*unconfirmedError](err); {
-	case is[*agents.SilentError](err):
+// unreadableHeartbeatsError explains heartbeats that could not be read. It returns nil for other
+// errors.
+func (inst instance) unreadableHeartbeatsError(err error) diag.Diagnostic {
+	switch written := errorAs[*unconfirmedKeyChangeError](err); {
+	case hasErrorType[*agents.SilentError](err):
 	case written != nil:
-		return errorAt(agentsAttribute, "Antrea agents were not checked after the key change",
+		return errorAt(healthyAgentsAttribute, "Antrea agents were not checked after the key change",
 			"%s and the state have key %s in place of %s. When %s, the agents' heartbeats could not be "+
 				"read.%s\n\nCheck that every agent has reported since the change:%sTo undo the change: %s",
-			in.subject().inCluster(), written.change.After, written.change.Before, written.ending,
-			whyUnchecked(err), paste.Block("kubectl get antreaagentinfos"), undoSection)
-	case is[*agentsRefusal](err):
-		return errorAt(agentsAttribute, "Antrea agents cannot be checked",
+			inst.messageContext().nameWithCluster(), written.change.After, written.change.Before,
+			written.whyWaitEnded,
+			explainUnreadableHeartbeats(err), paste.Block("kubectl get antreaagentinfos"), undoSection)
+	case hasErrorType[*agentCheckError](err):
+		return errorAt(healthyAgentsAttribute, "Antrea agents cannot be checked",
 			"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
-				"heartbeats. %s%s\n\nSteps: %s", in.subject(), writtenSentence(err), whyUnchecked(err),
+				"heartbeats. %s%s\n\nSteps: %s", inst.messageContext(), writeOutcomeSentence(err),
+			explainUnreadableHeartbeats(err),
 			advice.Section("key-rotation.md#grant-access-to-the-heartbeats"))
 	}
 	return nil
 }
 
-// agentRows names only two nodes, because a cloud's node names take half a line each.
-func (f facts) agentRows() []advice.Fact {
-	silent := as[*agents.SilentError](f.err)
+// silentAgentRows describes the silent agents. The rows name only two nodes, because a cloud's node
+// names take half a line each.
+func (f refusalFacts) silentAgentRows() []advice.Fact {
+	silent := errorAs[*agents.SilentError](f.err)
 	named := silent.Silent
 	named.Names = named.Names[:min(2, len(named.Names))]
 	rows := []advice.Fact{
-		row("Silent", fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named))}
-	if written := as[*unconfirmedError](f.err); written != nil {
-		return append(rows, row("Waited until", written.ending), row("Old key", written.change.Before),
-			row("New key", written.change.After))
+		factRow("Silent",
+			fmt.Sprintf("%d of %d gossiping agents: %s", named.Count, silent.Agents, &named))}
+	if written := errorAs[*unconfirmedKeyChangeError](f.err); written != nil {
+		return append(rows, factRow("Waited until", written.whyWaitEnded),
+			factRow("Old key", written.change.Before), factRow("New key", written.change.After))
 	}
 	return rows
 }
 
-func (f facts) heartbeatsCommand() string {
-	nodes := as[*agents.SilentError](f.err).Silent.Names
+func (f refusalFacts) heartbeatsCommand() string {
+	nodes := errorAs[*agents.SilentError](f.err).Silent.Names
 	return "kubectl get nodes,antreaagentinfos " + paste.Command(nodes...)
 }
 
-func agentsOff(a subject, nodes agents.Nodes) diag.Diagnostic {
-	return warningAt(agentsAttribute, "Nodes are skipped as switched off",
+func nodesSwitchedOffWarning(secret messageContext, nodes agents.Nodes) diag.Diagnostic {
+	return warningAt(healthyAgentsAttribute, "Nodes are skipped as switched off",
 		"Before the key change of %s, these Nodes were not ready and had the taint shutdown or "+
 			"out-of-service, so require_healthy_agents skips them: %s.\n\nAn agent that still runs on "+
 			"such a Node may keep the old key. If the machine is not off, remove the taint.",
-		a.inCluster(), nodes.String())
+		secret.nameWithCluster(), nodes.String())
 }
 
-// agentsUnmonitored is only a warning, because antrea-controller may not be installed yet, or may
-// not have seen a new Node yet.
-func agentsUnmonitored(a subject, nodes agents.Nodes) diag.Diagnostic {
-	return warningAt(agentsAttribute, "Nodes have no AntreaAgentInfo",
+// missingAgentInfoWarning does not stop the change, because antrea-controller may not be installed
+// yet, or may not have seen a new Node yet.
+func missingAgentInfoWarning(secret messageContext, nodes agents.Nodes) diag.Diagnostic {
+	return warningAt(healthyAgentsAttribute, "Nodes have no AntreaAgentInfo",
 		"These Linux Nodes had no AntreaAgentInfo before the key change of %s: %s. Their agents cannot "+
 			"report, so require_healthy_agents does not notice if such an agent is cut off and keeps "+
 			"the old key.\n\nRestart antrea-controller, which then creates the missing objects. A "+
-			"healthy agent fills its object within a minute.", a.inCluster(), nodes.String())
+			"healthy agent fills its object within a minute.", secret.nameWithCluster(), nodes.String())
 }
 
-// warnOfShortTimeout looks at the configuration alone, so that the warning comes long before an
-// unattended apply rotates.
-func warnOfShortTimeout(ctx context.Context, config model) diag.Diagnostic {
+// shortTimeoutWarning warns if timeouts.update is too short for a heartbeat. The check needs only
+// the configuration, so that the warning comes long before an unattended apply rotates.
+func shortTimeoutWarning(ctx context.Context, config model) diag.Diagnostic {
 	timeout, _ := attrs.Timeout(ctx, config.Timeouts.Update) // the schema reports an invalid duration
 	if !config.RequireHealthyAgents.ValueBool() || timeout >= agents.MaxSilence {
 		return nil
@@ -84,8 +89,9 @@ func warnOfShortTimeout(ctx context.Context, config model) diag.Diagnostic {
 		timeout)
 }
 
-// whyUnchecked returns the remedy and the cause for heartbeats that could not be read.
-func whyUnchecked(err error) string {
+// explainUnreadableHeartbeats returns the remedy and the cause for heartbeats that could not be
+// read.
+func explainUnreadableHeartbeats(err error) string {
 	remedy := ""
 	if request, ok := errors.AsType[*kube.RequestError](err); ok {
 		remedy = requestRemedy(err, request,

@@ -28,13 +28,13 @@ func TestAgentsDiagnostic_FitsOneScreenForLargeFleet(t *testing.T) {
 	silent := &agents.SilentError{Agents: 5000, Silent: agents.Nodes{
 		Count: 1200, Names: slices.Repeat([]string{"ip-10-120-130-140.eu-central-1.compute.internal"}, 5)}}
 	discarded := sampleInstance()
-	discarded.target = `context "production" (https://kubernetes.production.example.com:6443)`
+	discarded.clusterDescription = `context "production" (https://kubernetes.production.example.com:6443)`
 	discarded.config.PrimaryKeyFingerprint = types.StringValue(rotation.After)
 	kept := discarded
 	kept.plan.LiveKeyFingerprints = stringList([]string{rotation.After, rotation.Before})
-	unconfirmed := &unconfirmedError{error: silent, change: rotation}
+	unconfirmed := &unconfirmedKeyChangeError{error: silent, change: rotation}
 	for _, d := range slices.Concat(
-		kept.explain(&agentsRefusal{error: silent}), kept.explain(unconfirmed), discarded.explain(unconfirmed),
+		kept.errorDiagnostics(&agentCheckError{error: silent}), kept.errorDiagnostics(unconfirmed), discarded.errorDiagnostics(unconfirmed),
 	) {
 		screen := d.Summary() + "\n\n"
 		for line := range strings.SplitSeq(paste.Tidy(d.Detail()), "\n") {
@@ -54,11 +54,11 @@ func TestWarnOfShortTimeout_WarnsOnlyIfHealthyAgentCanBeMissed(t *testing.T) {
 		"30s": true, "1m": true, "89s": true, "1m30s": false, "2m": false, "0s": false, "-1s": false, "soon": false,
 	} {
 		config := requiringAgents(timeout)
-		if got := warnOfShortTimeout(t.Context(), config) != nil; got != want {
+		if got := shortTimeoutWarning(t.Context(), config) != nil; got != want {
 			t.Errorf("%s: warned: %t, want %t", timeout, got, want)
 		}
 		config.RequireHealthyAgents = types.BoolValue(false)
-		if warnOfShortTimeout(t.Context(), config) != nil {
+		if shortTimeoutWarning(t.Context(), config) != nil {
 			t.Errorf("%s: warned without require_healthy_agents", timeout)
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// setLive sets the attributes that only ever report what was read.
-func (m *model) setLive(live keys.Observation) {
+// setLiveAttributes sets the attributes that only ever report what was read.
+func (m *model) setLiveAttributes(live keys.Observation) {
 	m.UID, m.LiveKeyFingerprints = attrs.OrNull(string(live.UID)), stringList(live.Fingerprints)
 	m.PrimaryKeyBits = bitsOrNull(int64(live.PrimaryBits))
 }
@@ -26,7 +26,7 @@ func bitsOrNull(bits int64) types.Int64 {
 	return types.Int64Value(bits)
 }
 
-func (m *model) copyLive(from model) {
+func (m *model) copyLiveAttributes(from model) {
 	m.UID, m.Origin = from.UID, from.Origin
 	m.LiveKeyFingerprints, m.PrimaryKeyBits = from.LiveKeyFingerprints, from.PrimaryKeyBits
 }
@@ -36,15 +36,15 @@ func (m *model) markLiveUnknown() {
 	m.LiveKeyFingerprints, m.PrimaryKeyBits = types.ListUnknown(types.StringType), types.Int64Unknown()
 }
 
-// withPrimary returns the plan with the primary key, where "" is a key unknown until apply. The key
-// list and length become unknown, because other writers may append keys without harm. A
+// planWithPrimaryKey returns the plan with the primary key, where "" is a key unknown until apply.
+// The key list and length become unknown, because other writers may append keys without harm. A
 // primary_key_fingerprint that the configuration sets keeps its value.
-func (in instance) withPrimary(fingerprint string) model {
-	plan := in.plan
+func (inst instance) planWithPrimaryKey(fingerprint string) model {
+	plan := inst.plan
 	plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 	plan.PrimaryKeyBits = types.Int64Unknown()
 	switch {
-	case !in.config.PrimaryKeyFingerprint.IsNull():
+	case !inst.config.PrimaryKeyFingerprint.IsNull():
 	case fingerprint == "":
 		plan.PrimaryKeyFingerprint = types.StringUnknown()
 	default:
@@ -53,117 +53,122 @@ func (in instance) withPrimary(fingerprint string) model {
 	return plan
 }
 
-// planOf returns the plan of an update that makes the change.
-func (in instance) planOf(c change) model {
-	state, after := in.state, c.after()
-	plan := in.withPrimary(keys.Primary(after))
+// planFromDecision returns the plan of an update that makes the change.
+func (inst instance) planFromDecision(decision keyDecision) model {
+	state, after := inst.state, decision.fingerprintsAfter()
+	plan := inst.planWithPrimaryKey(keys.Primary(after))
 	plan.ID, plan.UID, plan.Origin = state.ID, state.UID, state.Origin
 	if len(after) > 0 && !slices.Contains(after, "") {
 		plan.LiveKeyFingerprints = stringList(after)
 	}
 	switch {
-	case !c.action.Writes():
-		plan.copyLive(state)
-	case c.action == keys.Append, c.action == keys.Drop:
+	case !decision.action.Writes():
+		plan.copyLiveAttributes(state)
+	case decision.action == keys.Append, decision.action == keys.Drop:
 		plan.PrimaryKeyBits = state.PrimaryKeyBits
-	case c.action != keys.Promote && slices.Index(c.supply.fingerprints, keys.Primary(after)) == 0:
-		plan.PrimaryKeyBits = types.Int64Value(c.supply.bits)
+	case decision.action != keys.Promote &&
+		slices.Index(decision.supplied.fingerprints, keys.Primary(after)) == 0:
+		plan.PrimaryKeyBits = types.Int64Value(decision.supplied.primaryKeyBits)
 	}
-	if c.action.Writes() && state.UID.IsNull() {
+	if decision.action.Writes() && state.UID.IsNull() {
 		plan.UID = types.StringUnknown()
 	}
-	if c.live.Primary() == "" {
+	if decision.live.Primary() == "" {
 		plan.Origin = types.StringUnknown()
 	}
 
-	in.plan = plan
+	inst.plan = plan
 	switch {
-	case !in.mayDoMore(c):
-	case in.config.PromoteKey.IsUnknown(), compareTriggers(plan, state) == triggerUnknown:
-		plan = in.withPrimary("")
+	case !inst.unknownArgumentsMayChangeKeys(decision):
+	case inst.config.PromoteKey.IsUnknown(), compareTriggers(plan, state) == triggerUnknown:
+		plan = inst.planWithPrimaryKey("")
 	case plan.KeepPreviousKey.IsUnknown():
 		plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 	}
-	if in.mayChangeCluster() && plan.PrimaryKeyFingerprint.IsUnknown() {
+	if inst.allowsNewCluster() && plan.PrimaryKeyFingerprint.IsUnknown() {
 		plan.markLiveUnknown() // the rotation's trigger may be a rebuild of the cluster
 	}
 	return plan
 }
 
-// mayDoMore reports whether an unknown argument can add to the change. An apply that accepts a
-// different writer's key neither rotates nor drops, but it can promote.
-func (in instance) mayDoMore(c change) bool {
-	return c.action != keys.Accept && c.action != keys.Adopt || in.config.PromoteKey.IsUnknown()
+// unknownArgumentsMayChangeKeys reports whether an unknown argument can add to the change. An apply
+// that accepts a different writer's key neither rotates nor drops, but it can promote.
+func (inst instance) unknownArgumentsMayChangeKeys(decision keyDecision) bool {
+	return decision.action != keys.Accept && decision.action != keys.Adopt ||
+		inst.config.PromoteKey.IsUnknown()
 }
 
-// hideLiveValues keeps what the plan itself read out of the plan. Apply reads again, and Terraform
-// would reject a harmless difference such as a new UID.
-func hideLiveValues(plan, state, live model) model {
+// planWithoutLiveValues keeps what the plan itself read out of the plan. Apply reads again, and
+// Terraform would reject a harmless difference such as a new UID.
+func planWithoutLiveValues(plan, state, live model) model {
 	inSync := plan.LiveKeyFingerprints.Equal(live.LiveKeyFingerprints) &&
 		plan.Labels.Equal(live.Labels) && plan.Annotations.Equal(live.Annotations)
-	plan.copyLive(state)
+	plan.copyLiveAttributes(state)
 	if !inSync || !reflect.DeepEqual(plan, state) {
 		plan.markLiveUnknown()
 	}
 	return plan
 }
 
-// planUnread plans an update for a Secret that only apply can read. unknown names the settings
-// that are the reason. Without an update, apply would never read, and a replaced cluster would lack
-// the Secret.
-func (in instance) planUnread(unknown []string) (p proposal) {
-	a, consented, warn := in.subject(), in.input().Settings.AllowReplacing, p.warnings.Append
-	accepted, inUse := a.history.Accepted, a.history.InUse()
+// planWithoutReading plans an update for a Secret that only apply can read. unknown names the
+// settings that are the reason. Without an update, apply would never read, and a replaced cluster
+// would lack the Secret.
+func (inst instance) planWithoutReading(unknown []string) (result planResult) {
+	secret := inst.messageContext()
+	consented := inst.decisionInput().Settings.AllowReplacing
+	warn := result.warnings.Append
+	accepted, inUse := secret.history.Accepted, secret.history.InUse()
 	switch {
-	case len(unknown) == 0, in.refresh() == lifecycle.ConnectionUnknown: // the refresh has warned
-	case in.config.Kubernetes.IsNull() && in.state.Kubernetes.IsNull():
-		warn(checksMayBeSkipped(unknown))
+	case len(unknown) == 0, inst.refreshStatus() == lifecycle.ConnectionUnknown: // already warned
+	case inst.config.Kubernetes.IsNull() && inst.state.Kubernetes.IsNull():
+		warn(checksMayBeSkippedWarning(unknown))
 	default:
-		warn(clusterUnknown(unknown))
+		warn(clusterUnknownWarning(unknown))
 	}
 	if accepted != "" && len(unknown) > 0 {
-		warn(in.rebuildWarning())
+		warn(inst.clusterMayBeRebuiltWarning())
 	}
-	mayRotate := compareTriggers(in.plan, in.state) != triggerUnchanged
-	mayPromote := in.config.PromoteKey.IsUnknown() ||
-		a.promote.Unspent() != "" && !a.promote.Allows(accepted)
-	mayReplace := in.config.AllowReplacingKey.IsUnknown() || consented != ""
+	mayRotate := compareTriggers(inst.plan, inst.state) != triggerUnchanged
+	mayPromote := inst.config.PromoteKey.IsUnknown() ||
+		secret.promoteKey.UnspentFingerprint() != "" && !secret.promoteKey.Allows(accepted)
+	mayReplace := inst.config.AllowReplacingKey.IsUnknown() || consented != ""
 	if mayRotate {
-		warn(possibleRotation(a, "the cluster's current key"))
+		warn(possibleRotationWarning(secret, "the cluster's current key"))
 	}
 	if mayPromote {
-		warn(mayPromoteKey(a))
+		warn(possiblePromotionWarning(secret))
 	}
 	if mayReplace && accepted != "" {
-		warn(mayReplaceKey(a, cmp.Or(consented, inUse), supplyOf(in.config)))
+		warn(possibleNewKeyWarning(secret, cmp.Or(consented, inUse), suppliedKeysOf(inst.config)))
 	}
-	if kept := a.history.Kept; len(kept) > 0 && !a.keep.ValueBool() {
-		warn(mayDrop(a, kept))
+	if kept := secret.history.Kept; len(kept) > 0 && !secret.keepPreviousKey.ValueBool() {
+		warn(possibleKeyRemovalWarning(secret, kept))
 	}
 
 	// A planned primary key makes apply stop at any other key. A key is planned only under
 	// ConnectionUnknown. In every other case the second plan reads the Secret, and Terraform would
 	// reject a different key as a provider bug.
-	primary := in.keyUnlessChanged()
-	if mayRotate || mayPromote || mayReplace || in.refresh() != lifecycle.ConnectionUnknown ||
-		in.mayChangeCluster() && in.clusterUID == "" {
+	primary := inst.primaryKeyWithoutRotation()
+	if mayRotate || mayPromote || mayReplace || inst.refreshStatus() != lifecycle.ConnectionUnknown ||
+		inst.allowsNewCluster() && inst.clusterUID == "" {
 		primary = ""
 	}
-	p.plan = in.withPrimary(primary)
-	p.plan.ID = in.state.id()
-	p.plan.markLiveUnknown()
-	return p
+	result.plan = inst.planWithPrimaryKey(primary)
+	result.plan.ID = inst.state.id()
+	result.plan.markLiveUnknown()
+	return result
 }
 
-// keyUnlessChanged returns the primary key after an apply that is asked for no change of key: the
-// key that the decision table would restore to a lost Secret, or else the accepted key. It returns
-// "" if an unknown keys_wo decides between two keys. The plan during apply then names the key.
-func (in instance) keyUnlessChanged() string {
-	history, offered := in.history(), supplyOf(in.config)
-	switch ifLost, _ := keys.Decide(keys.Observation{}, offered.fingerprints, in.input()); {
+// primaryKeyWithoutRotation returns the primary key after an apply that is asked for no change of
+// key: the key that the decision table would restore to a lost Secret, or else the accepted key. It
+// returns "" if an unknown keys_wo decides between two keys. The plan during apply then names the
+// key.
+func (inst instance) primaryKeyWithoutRotation() string {
+	history, supplied := inst.keyHistory(), suppliedKeysOf(inst.config)
+	switch ifLost, _ := keys.Decide(keys.Observation{}, supplied.fingerprints, inst.decisionInput()); {
 	case ifLost == keys.Restore:
 		return history.InUse()
-	case !offered.known && history.InUse() != history.Accepted:
+	case !supplied.known && history.InUse() != history.Accepted:
 		return ""
 	}
 	return history.Accepted
@@ -172,7 +177,7 @@ func (in instance) keyUnlessChanged() string {
 // setAppliedValues sets the attributes that the plan left unknown. before is the prior state.
 func (m *model) setAppliedValues(result keys.Result, before model) {
 	var actual model
-	actual.setLive(result.Observation)
+	actual.setLiveAttributes(result.Observation)
 	origin := types.StringValue(originAdopted)
 	switch {
 	case actual.UID.Equal(before.UID) &&

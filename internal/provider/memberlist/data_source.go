@@ -22,8 +22,8 @@ func NewDataSource() datasource.DataSource { return &dataSource{} }
 
 type dataSource struct{ connection.DataSource }
 
-type dataModel struct {
-	source
+type dataSourceModel struct {
+	readArguments
 	ID                    types.String `tfsdk:"id"`
 	Exists                types.Bool   `tfsdk:"exists"`
 	Valid                 types.Bool   `tfsdk:"valid"`
@@ -44,7 +44,7 @@ func (d *dataSource) Metadata(
 func (d *dataSource) Schema(
 	_ context.Context, _ datasource.SchemaRequest, resp *datasource.SchemaResponse,
 ) {
-	attributes := attrs.With(sourceFields(
+	attributes := attrs.With(readArgumentFields(
 		"A timeout is a warning.",
 		"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are null in state, but a "+
 			"saved plan may hold them. To avoid that, use `config_path`, or `exec` without `env`.",
@@ -58,7 +58,8 @@ func (d *dataSource) Schema(
 		"uid":     attrs.Computed("UID of the Secret; null when it does not exist."),
 		"fingerprints": {Kind: attrs.Texts, Computed: true, Description: "Fingerprints of the " +
 			"keys, primary first. Empty without valid keys."},
-		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "; null when there is none."),
+		"primary_key_fingerprint": attrs.Computed(primaryFingerprintDescription +
+			"; null when there is none."),
 		"key_count": {Kind: attrs.Number, Computed: true,
 			Description: "Number of valid keys."},
 		"primary_key_bits": {Kind: attrs.Number, Computed: true, Description: "Length of the primary " +
@@ -75,7 +76,7 @@ func (d *dataSource) Schema(
 func (d *dataSource) ValidateConfig(
 	ctx context.Context, req datasource.ValidateConfigRequest, resp *datasource.ValidateConfigResponse,
 ) {
-	var config dataModel
+	var config dataSourceModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	resp.Diagnostics.Append(config.validate()...)
 }
@@ -83,7 +84,7 @@ func (d *dataSource) ValidateConfig(
 func (d *dataSource) Read(
 	ctx context.Context, req datasource.ReadRequest, resp *datasource.ReadResponse,
 ) {
-	var model dataModel
+	var model dataSourceModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &model)...)
 	if unknown := d.Connections.UnknownCluster(model.Kubernetes); len(unknown) > 0 {
 		resp.Diagnostics.Append(connection.CannotReadYet("kubernetes", unknown))
@@ -91,31 +92,31 @@ func (d *dataSource) Read(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	model.fill()
-	live, _, err := reveal(ctx, d.Connections, model.source)
-	subject := model.subject(d.Connections)
+	model.setDefaults()
+	live, _, err := readOrAwaitKeys(ctx, d.Connections, model.readArguments)
+	subject := model.messageContext(d.Connections)
 	if err != nil && !errors.Is(err, keys.ErrInvalidSecret) {
-		resp.Diagnostics.Append(diagnostics(subject, err)...)
+		resp.Diagnostics.Append(secretErrorDiagnostics(subject, err)...)
 		return
 	}
 	if live.Terminating() {
-		resp.Diagnostics.Append(beingDeleted(subject, live))
+		resp.Diagnostics.Append(beingDeletedWarning(subject, live))
 	}
-	model.setFrom(live, err)
-	if live.Primary() == "" && model.wait() > 0 {
-		resp.Diagnostics.Append(waitExpired(
+	model.setFromObservation(live, err)
+	if live.Primary() == "" && model.waitDuration() > 0 {
+		resp.Diagnostics.Append(waitExpiredWarning(
 			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString(), live))
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)
 }
 
-// setFrom fills the model from the read, and removes what must not reach the state.
-func (m *dataModel) setFrom(live keys.Observation, invalid error) {
-	namespace, name := m.where()
+// setFromObservation fills the model from the read, and removes what must not reach the state.
+func (m *dataSourceModel) setFromObservation(live keys.Observation, invalid error) {
+	namespace, name := m.namespaceAndName()
 	m.ID = types.StringValue(namespace + "/" + name)
 	m.Exists = types.BoolValue(live.Exists)
 	m.Valid = types.BoolValue(live.Primary() != "" && live.Deleting.IsZero())
-	m.Problem = attrs.OrNull(problemOf(live, invalid))
+	m.Problem = attrs.OrNull(whySecretIsInvalid(live, invalid))
 	m.UID = attrs.OrNull(string(live.UID))
 	m.PrimaryKeyFingerprint = attrs.OrNull(live.Primary())
 	m.KeyCount = types.Int64Value(int64(len(live.Fingerprints)))

@@ -11,22 +11,23 @@ import (
 )
 
 func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
-	claim, next := op.stateClaim(claims.Forget), op.private.Replacement
-	if next.MayManage(claim.IDs) {
+	claim, next := op.claimFromState(claims.Forget), op.private.Replacement
+	if next.MayManageObject(claim.IDs) {
 		claim.IDs = append(claim.IDs, next.IDs...) // a tainted instance has lost its recorded IDs
 	}
 	defer op.claims.Lock(claim.IDs)()
-	prior := op.asPrior()
-	prior.Destroyed = prior.Accepted != ""
-	op.claims.RecordPrior(claim.IDs, prior)
+	predecessor := op.recordForReplacement()
+	predecessor.Destroyed = predecessor.AcceptedFingerprint != ""
+	op.claims.RecordPredecessor(claim.IDs, predecessor)
 	if err := op.checkReplacement(ctx, claim); err != nil {
 		return err
 	}
-	switch err := op.steps().BeforeDelete(claim, func() bool { return op.isMissing(ctx) }); {
-	case err != nil, !deletes(op.state), op.steps().SkipsDeletion(claim):
+	isKeyMissing := func() bool { return op.isKeyMissing(ctx) }
+	switch err := op.sharedSteps().CheckBeforeDelete(claim, isKeyMissing); {
+	case err != nil, !destroyDeletesSecret(op.state), op.sharedSteps().SkipsDeletion(claim):
 		return err
-	case op.refresh() == lifecycle.NoCredentials:
-		return refusal{deleteLacksCredentials}
+	case op.refreshStatus() == lifecycle.NoCredentials:
+		return refusalError{deleteLacksCredentials}
 	}
 
 	cluster, err := op.connections.Cluster(op.state.Kubernetes)
@@ -35,13 +36,13 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	namespace, name := op.state.where()
+	namespace, name := op.state.namespaceAndName()
 	deleted, err := keys.DeleteAccepted(ctx, cluster.Secrets(namespace), namespace, name,
-		keys.Deletion{UID: op.state.uid(), Accepted: claim.Accepted})
-	prior.State.deletedKeys = deleted.Keys
-	op.claims.RecordPrior(claim.IDs, prior)
+		keys.Deletion{UID: op.state.uid(), Accepted: claim.AcceptedFingerprint})
+	predecessor.State.deletedKeys = deleted.Keys
+	op.claims.RecordPredecessor(claim.IDs, predecessor)
 	if err == nil {
-		op.diags.Append(deletionWarnings(op.subject(), deleted)...)
+		op.diags.Append(deletionWarnings(op.messageContext(), deleted)...)
 		return nil
 	}
 	op.instance = op.afterFailedDelete(err)
@@ -49,16 +50,16 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	return err
 }
 
-// isMissing reports whether the key is known to be gone or about to go. Without the resource's
+// isKeyMissing reports whether the key is known to be gone or about to go. Without the resource's
 // write-only credentials nothing is read: the environment's credentials are for a different
 // cluster.
-func (op *operation) isMissing(ctx context.Context) bool {
-	if op.refresh() == lifecycle.NoCredentials {
+func (op *operation) isKeyMissing(ctx context.Context) bool {
+	if op.refreshStatus() == lifecycle.NoCredentials {
 		return false
 	}
-	live, err := op.observe(ctx)
+	live, err := op.readSecret(ctx)
 	return err == nil && (live.Primary() == "" || live.Terminating()) &&
-		(op.identifyCluster(ctx) != nil || !op.inNewCluster())
+		(op.readClusterUID(ctx) != nil || !op.inNewCluster())
 }
 
 // checkReplacement keeps the instance in state if the create that follows would be refused or
@@ -66,36 +67,40 @@ func (op *operation) isMissing(ctx context.Context) bool {
 func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) error {
 	next := op.private.Replacement
 	switch {
-	case next.IsZero(), claim.Accepted == "", op.refresh() == lifecycle.NoCredentials,
+	case next.IsZero(), claim.AcceptedFingerprint == "", op.refreshStatus() == lifecycle.NoCredentials,
 		op.connections.HasUnusableSettings(op.state.Kubernetes):
 		return nil
-	case !next.MayManage(claim.IDs): // two connections can still lead to one cluster
-		if next.Name == claim.Name && next.Found == "" && op.isMissing(ctx) {
-			return lifecycle.MissingKey(claim)
+	case !next.MayManageObject(claim.IDs): // two connections can still lead to one cluster
+		if next.Name == claim.Name && next.PrimaryKeyAtPlan == "" && op.isKeyMissing(ctx) {
+			return lifecycle.MissingKeyError(claim)
 		}
 		return nil
 	}
-	live, err := op.observe(ctx)
+	live, err := op.readSecret(ctx)
 	switch {
-	case err != nil && op.refresh() == lifecycle.ConnectionUnusable:
+	case err != nil && op.refreshStatus() == lifecycle.ConnectionUnusable:
 		return nil // the refresh failed too, and only the create has the corrected connection
-	case err != nil && !next.IDs.Overlap(op.claimOn(op.state.Kubernetes, op.state, "").IDs):
+	case err != nil && !next.IDs.Overlap(op.newClaim(op.state.Kubernetes, op.state, "").IDs):
 		return nil // the cluster may be replaced too, or have a new address
 	case err != nil:
 		return err
 	}
-	switch err := op.identifyCluster(ctx); {
+	switch err := op.readClusterUID(ctx); {
 	case err != nil, op.inNewCluster():
 		return err
 	case live.Primary() == "":
-		return lifecycle.MissingKey(claim)
+		return lifecycle.MissingKeyError(claim)
 	}
-	_, err = keys.Decide(live, nil, keys.Input{Reviewed: keys.Reviewed{Primary: next.Found}})
+	_, err = keys.Decide(live, nil,
+		keys.Input{Reviewed: keys.Reviewed{Primary: next.PrimaryKeyAtPlan}})
 	return err
 }
 
-// changedBeforeDestroy predicts the refusal that the delete would meet.
-func changedBeforeDestroy(state model, found keys.Observation) error {
+// changedBeforeDestroyError predicts the refusal that the delete would meet.
+func changedBeforeDestroyError(state model, found keys.Observation) error {
 	return &keys.ObservedError{Found: found, Err: &keys.NotAcceptedError{
-		Accepted: state.accepted(), Live: found.Primary(), Recreated: found.UID != state.uid()}}
+		Accepted:  state.acceptedFingerprint(),
+		Live:      found.Primary(),
+		Recreated: found.UID != state.uid(),
+	}}
 }

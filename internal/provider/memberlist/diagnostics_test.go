@@ -45,8 +45,8 @@ func sampleInstance() instance {
 	}
 	state.ID = state.id()
 	return instance{
-		state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, target: `context "prod"`,
-		private: privateState{History: keys.History{AcceptedUID: "UID-1"}, IDs: claims.IDs{"https://prod.test  Secret a/b"}},
+		state: state, plan: model{Namespace: state.Namespace, Name: state.Name}, clusterDescription: `context "prod"`,
+		private: privateState{History: keys.History{AcceptedUID: "UID-1"}, AppliedSecretIDs: claims.ObjectIDs{"https://prod.test  Secret a/b"}},
 	}
 }
 
@@ -142,125 +142,125 @@ var sampleNodes = agents.Nodes{Count: 3, Names: []string{"node-1", "node-2"}}
 
 func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
 	_, err := agents.Check(t.Context(), sampleCluster(t, response))
-	return &agentsRefusal{error: err}
+	return &agentCheckError{error: err}
 }
 
 func TestErrors_MatchGoldenFile(t *testing.T) {
-	in := sampleInstance()
-	a := in.subject()
+	inst := sampleInstance()
+	secret := inst.messageContext()
 	updateInDoubt, deletionInDoubt := writesInDoubt(t)
 	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
 	var diags diag.Diagnostics
 	for _, err := range []error{
 		keys.ErrRace, context.Canceled,
-		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), failedRead(t, proxyDenial), errWaiting,
+		updateInDoubt, deletionInDoubt, failedRead(t, unauthorized), failedRead(t, proxyDenial), errWaitInterrupted,
 		uncheckedAgents(t, deny("list", "nodes")), uncheckedAgents(t, proxyDenial),
-		&unconfirmedError{error: unread, change: sampleRotation, ending: "timeouts.update ran out"},
+		&unconfirmedKeyChangeError{error: unread, change: sampleRotation, whyWaitEnded: "timeouts.update ran out"},
 	} {
-		diags = append(diags, in.explain(err)...)
+		diags = append(diags, inst.errorDiagnostics(err)...)
 	}
 	_, err := sampleCluster(t, deny("get", "namespaces")).UID(t.Context())
 	namespace, _ := errors.AsType[*kube.RequestError](err)
 	key, problems := "0123456789abcdef", []string{"must not contain dots"}
-	in.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
+	inst.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
-		identityDenied(a, namespace), noKeys(a, keys.Observation{}),
-		badImportID(problems), badImportIdentity(problems), notMovable("terraform_data", problems),
-		notManaged("annotations"),
-	}, in.plan.rejectStoredKeys([][]byte{[]byte(key)}),
-		listDiagnostics(in.state, failedList(t, deny("list", "secrets"))),
-		listDiagnostics(in.state, failedList(t, proxyDenial))))
+		clusterUIDDeniedError(secret, namespace), noKeysError(secret, keys.Observation{}),
+		badImportIDError(problems), badImportIdentityError(problems), notMovableError("terraform_data", problems),
+		lastAppliedAnnotationError("annotations"),
+	}, inst.plan.rejectKeysInStoredArguments([][]byte{[]byte(key)}),
+		listDiagnostics(inst.state, failedList(t, deny("list", "secrets"))),
+		listDiagnostics(inst.state, failedList(t, proxyDenial))))
 }
 
 func TestWarnings_MatchGoldenFile(t *testing.T) {
-	in := sampleInstance()
-	a, state, unknown := in.subject(), in.state, []string{"host"}
+	inst := sampleInstance()
+	secret, state, unknown := inst.messageContext(), inst.state, []string{"host"}
 	both := keys.Observation{UID: "UID-1", Fingerprints: []string{oldKey, newKey}}
 	rotated := keys.Observation{UID: "UID-1", Fingerprints: []string{newKey}}
-	deleting, renamed, promotes := state, state, in
+	deleting, renamed, promotes := state, state, inst
 	promotes.config.PromoteKey = types.StringValue(newKey)
 	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(policyDelete), types.StringValue("antrea")
-	moves := in
+	moves := inst
 	moves.plan = renamed
 	movesAndDeletes := moves
 	movesAndDeletes.state = deleting
-	pinsLive := in
+	pinsLive := inst
 	pinsLive.config.PrimaryKeyFingerprint = types.StringValue(newKey)
 	movesPinned := pinsLive
 	movesPinned.plan = renamed
 	mayIgnorePin := movesPinned
-	mayIgnorePin.config.PrimaryKeyFingerprint = in.state.PrimaryKeyFingerprint
+	mayIgnorePin.config.PrimaryKeyFingerprint = inst.state.PrimaryKeyFingerprint
 	spent := promotes
 	spent.private.Consents.Ledger = spent.private.Consents.Ledger.Spend(consent.Use{
 		Attribute: promoteAttribute, Consent: consent.Consent{Fingerprint: newKey, Number: 1}}, sampleTime)
-	rotates := in
+	rotates := inst
 	rotates.state.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "1"})
 	rotates.plan.RotateWhenChanged, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"at": "2"})
 	supplied := rotates
 	supplied.config.KeysWO = types.ListUnknown(types.StringType)
-	restores := func(backup ...string) change {
-		return change{action: keys.Restore, input: in.input(), supply: supply{known: backup != nil, fingerprints: backup}}
+	restores := func(backup ...string) keyDecision {
+		return keyDecision{action: keys.Restore, input: inst.decisionInput(), supplied: suppliedKeys{known: backup != nil, fingerprints: backup}}
 	}
-	generates := change{supply: supply{known: true}}
-	returned := in
+	generates := keyDecision{supplied: suppliedKeys{known: true}}
+	returned := inst
 	returned.private.History.Previous = oldKey
 	expired, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	golden.Check(t, "memberlist_warnings", slices.Concat(diag.Diagnostics{
-		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}}),
-		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
-		changedOutside(a, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
-		changedOutside(pinsLive.subject(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		standingConsent(a, oldKey), mayReplaceKey(a, oldKey, generates.supply), newKeyWarning(a, oldKey, generates),
-		newKeyWarning(a, oldKey, restores(newKey)), newKeyWarning(a, oldKey, restores(newKey, oldKey)),
-		rotationWarning(rotates.subject(), generates.supply), possibleRotation(a, rotateAttribute), possibleRotation(supplied.subject(), "keys_wo"),
-		rotationWarning(rotates.subject(), supply{fingerprints: both.Fingerprints}),
-		controllerWarning(a, "SealedSecret/gossip"), keyOutlivesReplacement(a, oldKey),
-		lifecycle.Conditional(newKeyWarning(a, oldKey, generates), consentAttribute),
-		rotationSkippedByRestore(a, oldKey), rotationSkippedByReplacement(a, oldKey), firstTrigger(oldKey),
-		promotionWarning(a, change{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), mayPromoteKey(a),
-		promotionWarning(a, change{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
-		spentPromotion(spent.subject(), both), rotationNotStaged(spent.subject(), newKey),
-		secondaryKeysWarning(a, change{action: keys.Append, live: both}), mayDrop(a, []string{newKey}),
-		secondaryKeysWarning(a, change{action: keys.Drop, live: both, input: keys.Input{Prior: keys.Prior{Drop: []string{newKey}}}}),
-		keysNotUsed(a, []string{oldKey}, supply{fingerprints: []string{newKey}}), keysNotUsed(a, []string{oldKey}, supply{fingerprints: both.Fingerprints}),
-		clusterUnknown(unknown), checksMayBeSkipped(unknown), refreshDeferred(unknown),
-		refreshFailed(a, failedRead(t, unauthorized)),
-		refreshSkipped(errors.New("open /home/ci/kubeconfig: no such file or directory")), ignoredCredentials(),
-		in.rebuildWarning(), newClusterWarning(a, "UID-1", "UID-2", generates), metadataOverridden(a),
-		importedFromOwnCluster(a, both), notToImport(a),
-		heldWarning(a, &keys.RestoredError{Namespace: a.namespace, Name: a.name, Fingerprint: oldKey, Deleted: true}),
-		heldWarning(subject{namespace: a.namespace, name: a.name, needs: []string{"get", "list", "watch"}},
+		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}}),
+		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
+		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
+		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
+		externalKeyChangeWarning(pinsLive.messageContext(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
+		unspentConsentWarning(secret, oldKey), possibleNewKeyWarning(secret, oldKey, generates.supplied), newKeyWarning(secret, oldKey, generates),
+		newKeyWarning(secret, oldKey, restores(newKey)), newKeyWarning(secret, oldKey, restores(newKey, oldKey)),
+		rotationWarning(rotates.messageContext(), generates.supplied), possibleRotationWarning(secret, rotateAttribute), possibleRotationWarning(supplied.messageContext(), "keys_wo"),
+		rotationWarning(rotates.messageContext(), suppliedKeys{fingerprints: both.Fingerprints}),
+		controllerOwnerWarning(secret, "SealedSecret/gossip"), replacementKeepsKeyWarning(secret, oldKey),
+		lifecycle.WordAsPossible(newKeyWarning(secret, oldKey, generates), allowReplacingAttribute),
+		rotationSkippedByRestoreWarning(secret, oldKey), rotationSkippedByReplacementWarning(secret, oldKey), firstTriggerValueWarning(oldKey),
+		promotionWarning(secret, keyDecision{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), possiblePromotionWarning(secret),
+		promotionWarning(secret, keyDecision{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
+		spentPromoteKeyWarning(spent.messageContext(), both), rotationNotStagedWarning(spent.messageContext(), newKey),
+		secondaryKeysWarning(secret, keyDecision{action: keys.Append, live: both}), possibleKeyRemovalWarning(secret, []string{newKey}),
+		secondaryKeysWarning(secret, keyDecision{action: keys.Drop, live: both, input: keys.Input{Prior: keys.Prior{Drop: []string{newKey}}}}),
+		unusedKeysWOWarning(secret, []string{oldKey}, suppliedKeys{fingerprints: []string{newKey}}), unusedKeysWOWarning(secret, []string{oldKey}, suppliedKeys{fingerprints: both.Fingerprints}),
+		clusterUnknownWarning(unknown), checksMayBeSkippedWarning(unknown), refreshDeferredWarning(unknown),
+		refreshFailedWarning(secret, failedRead(t, unauthorized)),
+		refreshSkippedWarning(errors.New("open /home/ci/kubeconfig: no such file or directory")), ignoredCredentialsWarning(),
+		inst.clusterMayBeRebuiltWarning(), newClusterWarning(secret, "UID-1", "UID-2", generates), metadataOverriddenWarning(secret),
+		importedFromOwnClusterWarning(secret, both), nothingToImportWarning(secret),
+		holdForWarning(secret, &keys.RestoredError{Namespace: secret.namespace, Name: secret.name, Fingerprint: oldKey, Deleted: true}),
+		holdForWarning(messageContext{namespace: secret.namespace, name: secret.name, requiredVerbs: []string{"get", "list", "watch"}},
 			failedWatch(t, deny("list", "secrets"))),
-		heldWarning(a, failedWatch(t, proxyDenial)),
-		heldWarning(a, failedRead(t, unauthorized)), waitExpired(a.where(), "2m", problemOf(keys.Observation{}, nil), keys.Observation{}),
-		destroyWarning(state, a.target), destroyWarning(deleting, a.target),
-		moves.secretChanges(destination{read: &readResult{live: rotated}}, a.target),
-		movesAndDeletes.secretChanges(destination{read: &readResult{}}, a.target), moves.secretChanges(destination{}, a.target),
-		movesPinned.secretChanges(destination{read: &readResult{}}, a.target),
-		mayIgnorePin.secretChanges(destination{read: &readResult{}}, a.target),
-		rotationWarning(supplied.subject(), supply{known: true, fingerprints: []string{newKey}}),
-		restoredAfterDelete(a, keys.Result{Observation: both}),
-		agentsOff(a, sampleNodes), agentsUnmonitored(a, sampleNodes), warnOfShortTimeout(t.Context(), requiringAgents("30s")),
+		holdForWarning(secret, failedWatch(t, proxyDenial)),
+		holdForWarning(secret, failedRead(t, unauthorized)), waitExpiredWarning(secret.namespacedName(), "2m", whySecretIsInvalid(keys.Observation{}, nil), keys.Observation{}),
+		destroyWarning(state, secret.clusterDescription), destroyWarning(deleting, secret.clusterDescription),
+		moves.replacementWarning(replacementTarget{newSecretRead: &readResult{live: rotated}}, secret.clusterDescription),
+		movesAndDeletes.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription), moves.replacementWarning(replacementTarget{}, secret.clusterDescription),
+		movesPinned.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription),
+		mayIgnorePin.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription),
+		rotationWarning(supplied.messageContext(), suppliedKeys{known: true, fingerprints: []string{newKey}}),
+		restoredAfterDeleteWarning(secret, keys.Result{Observation: both}),
+		nodesSwitchedOffWarning(secret, sampleNodes), missingAgentInfoWarning(secret, sampleNodes), shortTimeoutWarning(t.Context(), requiringAgents("30s")),
 	},
-		deletionWarnings(a, keys.Deleted{Successor: "UID-2"}), deletionWarnings(a, keys.Deleted{Outcome: keys.WasGone}),
-		deletionWarnings(a, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
-		diag.Diagnostics{notPromoted(promotes.subject(), both), nothingToPromote(promotes.subject(), supply{known: true})},
-		in.targetWarnings(nil), in.targetWarnings(&change{live: both}),
-		in.targetWarnings(&change{supply: supply{known: true}}), in.targetWarnings(&change{action: keys.Provide,
+		deletionWarnings(secret, keys.Deleted{Successor: "UID-2"}), deletionWarnings(secret, keys.Deleted{Outcome: keys.WasGone}),
+		deletionWarnings(secret, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
+		diag.Diagnostics{notPromotedWarning(promotes.messageContext(), both), nothingToPromoteWarning(promotes.messageContext(), suppliedKeys{known: true})},
+		inst.targetClusterWarnings(nil), inst.targetClusterWarnings(&keyDecision{live: both}),
+		inst.targetClusterWarnings(&keyDecision{supplied: suppliedKeys{known: true}}), inst.targetClusterWarnings(&keyDecision{action: keys.Provide,
 			live: keys.Observation{UID: "UID-1", OtherEntries: []string{"gossip.key"}}}),
 		diag.Diagnostics{
-			restoredUnplanned(a, oldKey),
-			backupMayBeNewer(a, restores(newKey, oldKey)),
-			promotionSkippedByRestore(promotes.subject(), restores(oldKey, newKey)),
-			promotionSkippedByRestore(promotes.subject(), restores(oldKey)),
-			promotionSkippedByRestore(promotes.subject(), restores()),
-			changedOutside(returned.subject(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
+			unplannedRestoreWarning(secret, oldKey),
+			backupMayBeNewerWarning(secret, restores(newKey, oldKey)),
+			promotionSkippedByRestoreWarning(promotes.messageContext(), restores(oldKey, newKey)),
+			promotionSkippedByRestoreWarning(promotes.messageContext(), restores(oldKey)),
+			promotionSkippedByRestoreWarning(promotes.messageContext(), restores()),
+			externalKeyChangeWarning(returned.messageContext(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
 				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}}),
-			changedOutside(returned.subject(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
+			externalKeyChangeWarning(returned.messageContext(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
 				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}, Settings: keys.Settings{Rotate: true}}),
-			changedOutside(a, rotated,
+			externalKeyChangeWarning(secret, rotated,
 				keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}, Settings: keys.Settings{Rotate: true}}),
 		},
 		report.TimedOut(expired, time.Minute),
@@ -269,7 +269,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 
 func TestFailedRead_OffersATeardownOnlyIfTheClusterMayBeGone(t *testing.T) {
 	for cause := failure.Other; cause <= failure.Cancelled; cause++ {
-		says := sampleInstance().explain(&failure.Error{Cause: cause, Outcome: failure.NotSent,
+		says := sampleInstance().errorDiagnostics(&failure.Error{Cause: cause, Outcome: failure.NotSent,
 			Err: &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: "kube-system"}})[0].Detail()
 		answered := slices.Contains([]failure.Cause{failure.Unauthenticated, failure.Unauthorised, failure.Rejected,
 			failure.Changed, failure.Busy, failure.Failing}, cause)

@@ -1,17 +1,16 @@
 // Package memberlist implements billet_memberlist_secret (resource, data source and list) and the
 // ephemeral billet_memberlist_keys. Package keys decides which key may be written.
 //
-// An operation sends the requests, registers the claims and orders the steps. The operation's
-// knowledge is an instance, a value from which decision inputs, plans and messages derive.
+// "The Terraform layer" in DESIGN.md defines the terms that this package uses.
 // transitions.go says what each step leaves in state and private state.
 //
 // # What an update is planned from
 //
-// [lifecycle.Refresh] says how the state was read:
+// [lifecycle.RefreshStatus] says how the state was read:
 //
-//	Refresh             Live attributes             The plan
+//	RefreshStatus       Live attributes             The plan
 //	Refreshed           current                     decides from the state
-//	OtherConnection     may be of another cluster   reads
+//	ConnectionChanged   may be of another cluster   reads
 //	NoCredentials       from the last apply         reads, with the write-only credentials
 //	ConnectionUnusable  null                        reads
 //	ConnectionFailed    null                        reads through a changed connection, or fails

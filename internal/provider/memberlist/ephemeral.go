@@ -15,16 +15,16 @@ import (
 )
 
 var (
-	_ ephemeral.EphemeralResourceWithConfigure      = (*keysOpened)(nil)
-	_ ephemeral.EphemeralResourceWithValidateConfig = (*keysOpened)(nil)
+	_ ephemeral.EphemeralResourceWithConfigure      = (*ephemeralKeys)(nil)
+	_ ephemeral.EphemeralResourceWithValidateConfig = (*ephemeralKeys)(nil)
 )
 
-func NewEphemeral() ephemeral.EphemeralResource { return &keysOpened{} }
+func NewEphemeral() ephemeral.EphemeralResource { return &ephemeralKeys{} }
 
-type keysOpened struct{ connection.Ephemeral }
+type ephemeralKeys struct{ connection.Ephemeral }
 
-type keysModel struct {
-	source
+type ephemeralModel struct {
+	readArguments
 	Keys                  types.List   `tfsdk:"keys"`
 	PrimaryKey            types.String `tfsdk:"primary_key"`
 	Text                  types.String `tfsdk:"text"`
@@ -32,16 +32,16 @@ type keysModel struct {
 	PrimaryKeyFingerprint types.String `tfsdk:"primary_key_fingerprint"`
 }
 
-func (e *keysOpened) Metadata(
+func (e *ephemeralKeys) Metadata(
 	_ context.Context, req ephemeral.MetadataRequest, resp *ephemeral.MetadataResponse,
 ) {
 	resp.TypeName = req.ProviderTypeName + "_memberlist_keys"
 }
 
-func (e *keysOpened) Schema(
+func (e *ephemeralKeys) Schema(
 	_ context.Context, _ ephemeral.SchemaRequest, resp *ephemeral.SchemaResponse,
 ) {
-	attributes := attrs.With(sourceFields("A timeout is an error.", ""), map[string]attrs.Field{
+	attributes := attrs.With(readArgumentFields("A timeout is an error.", ""), map[string]attrs.Field{
 		"keys": {Kind: attrs.Texts, Computed: true, Sensitive: true,
 			Description: "The keys in file order, each in base64 with padding."},
 		"primary_key": {Computed: true, Sensitive: true,
@@ -50,7 +50,7 @@ func (e *keysOpened) Schema(
 			Description: "The keys in Antrea's format, one per line."},
 		"fingerprints": {Kind: attrs.Texts, Computed: true,
 			Description: "Fingerprints of the keys in file order."},
-		"primary_key_fingerprint": attrs.Computed(fingerprintOfPrimary + "."),
+		"primary_key_fingerprint": attrs.Computed(primaryFingerprintDescription + "."),
 	})
 	resp.Schema = schema.Schema{
 		MarkdownDescription: "Reads Antrea's gossip keys without storing them in state or plan. A " +
@@ -61,54 +61,54 @@ func (e *keysOpened) Schema(
 }
 
 // ValidateConfig checks the resource's own connection.
-func (e *keysOpened) ValidateConfig(
+func (e *ephemeralKeys) ValidateConfig(
 	ctx context.Context, req ephemeral.ValidateConfigRequest, resp *ephemeral.ValidateConfigResponse,
 ) {
-	var config keysModel
+	var config ephemeralModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &config)...)
 	resp.Diagnostics.Append(config.validate()...)
 }
 
 // Open only reads. Terraform skips Open while an argument is unknown, but calls Open while a
 // provider setting is unknown. Open then returns unknown values, and runs again at apply.
-func (e *keysOpened) Open(
+func (e *ephemeralKeys) Open(
 	ctx context.Context, req ephemeral.OpenRequest, resp *ephemeral.OpenResponse,
 ) {
-	var model keysModel
+	var model ephemeralModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &model)...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	model.fill()
+	model.setDefaults()
 	if unknown := e.Connections.UnknownCluster(model.Kubernetes); len(unknown) > 0 {
-		model.unknown()
+		model.markKeysUnknown()
 		resp.Diagnostics.Append(connection.OpenedAtApply("kubernetes", unknown))
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
 		return
 	}
-	live, found, err := reveal(ctx, e.Connections, model.source)
-	subject := model.subject(e.Connections)
+	live, found, err := readOrAwaitKeys(ctx, e.Connections, model.readArguments)
+	subject := model.messageContext(e.Connections)
 	if live.Terminating() {
-		resp.Diagnostics.Append(beingDeleted(subject, live))
+		resp.Diagnostics.Append(beingDeletedWarning(subject, live))
 	}
 	switch {
 	case err != nil:
-		resp.Diagnostics.Append(diagnostics(subject, err)...)
+		resp.Diagnostics.Append(secretErrorDiagnostics(subject, err)...)
 	case len(found) == 0:
-		resp.Diagnostics.Append(noKeys(subject, live))
+		resp.Diagnostics.Append(noKeysError(subject, live))
 	default:
-		resp.Diagnostics.Append(model.reveal(ctx, live, found)...)
+		resp.Diagnostics.Append(model.setKeys(ctx, live, found)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
 	}
 }
 
-func (m *keysModel) unknown() {
+func (m *ephemeralModel) markKeysUnknown() {
 	m.Keys, m.Fingerprints = types.ListUnknown(types.StringType), types.ListUnknown(types.StringType)
 	m.PrimaryKey, m.Text = types.StringUnknown(), types.StringUnknown()
 	m.PrimaryKeyFingerprint = types.StringUnknown()
 }
 
-func (m *keysModel) reveal(
+func (m *ephemeralModel) setKeys(
 	ctx context.Context, live keys.Observation, found [][]byte,
 ) diag.Diagnostics {
 	encoded := make([]string, len(found))

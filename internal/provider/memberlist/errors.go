@@ -27,32 +27,32 @@ var (
 	errClusterUnidentified = errors.New("allow_new_cluster cannot identify the cluster")
 )
 
-// secondWriterError is the failure of a resource that expected the key which a different resource
-// wrote or accepted at the same address earlier in this apply.
-type secondWriterError struct{ error }
+// otherResourceWroteKeyError is the failure of a resource that expected the key which a different
+// resource wrote or accepted at the same address earlier in this apply.
+type otherResourceWroteKeyError struct{ error }
 
-func (e secondWriterError) Unwrap() error { return e.error }
+func (e otherResourceWroteKeyError) Unwrap() error { return e.error }
 
-// explain turns the error of an operation into diagnostics.
-func (in instance) explain(err error) diag.Diagnostics {
+// errorDiagnostics turns the error of an operation into diagnostics.
+func (inst instance) errorDiagnostics(err error) diag.Diagnostics {
 	if err == nil {
 		return nil
 	}
-	if known := cmp.Or(lifecycle.Diagnostic(err), in.agentsUnchecked(err)); known != nil {
+	if known := cmp.Or(lifecycle.Diagnostic(err), inst.unreadableHeartbeatsError(err)); known != nil {
 		return report.One(known)
 	}
-	diags := diagnostics(in.subject(), err)
-	if in.state.accepted() != "" && isUnreadable(err) {
+	diags := secretErrorDiagnostics(inst.messageContext(), err)
+	if inst.state.acceptedFingerprint() != "" && clusterMayBeGone(err) {
 		last := len(diags) - 1
-		diags[last] = withParagraph(diags[last], howToTearDown(in.state))
+		diags[last] = withParagraph(diags[last], teardownAdvice(inst.state))
 	}
 	return diags
 }
 
-// isUnreadable reports whether err could mean that the cluster was removed: its address does not
-// respond or belongs to a different server, or its tunnel, the credential's source or the
+// clusterMayBeGone reports whether err could mean that the cluster was removed: its address does
+// not respond or belongs to a different server, or its tunnel, the credential's source or the
 // kubeconfig was removed too.
-func isUnreadable(err error) bool {
+func clusterMayBeGone(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
 	mayBeGone := failed && request.ProxyGone || slices.Contains([]failure.Cause{
 		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted,
@@ -62,52 +62,53 @@ func isUnreadable(err error) bool {
 		(connection.IsSettingsError(err) || failed && request.Verb == "get" && mayBeGone)
 }
 
-func identityDenied(a subject, request *kube.RequestError) diag.Diagnostic {
+func clusterUIDDeniedError(secret messageContext, request *kube.RequestError) diag.Diagnostic {
 	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s %s\n\nCause: %s\n\nSteps: %s",
-		a, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
+		secret, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
 		connection.NewClusterRemedy, request, report.GrantSection)
 }
 
-// diagnostics explains an error about the Secret.
-func diagnostics(a subject, err error) diag.Diagnostics {
-	if diags := connection.Diagnostics(a.own, err); diags != nil {
+// secretErrorDiagnostics explains an error about the Secret.
+func secretErrorDiagnostics(secret messageContext, err error) diag.Diagnostics {
+	if diags := connection.Diagnostics(secret.resourceConnection, err); diags != nil {
 		return diags
 	}
-	return report.One(cmp.Or(factsOf(a, err).message(), failureDiagnostic(a, err)))
+	return report.One(cmp.Or(collectRefusalFacts(secret, err).message(),
+		failureDiagnostic(secret, err)))
 }
 
-// as returns the error of type E that err holds, or the zero E.
-func as[E error](err error) E {
+// errorAs returns the error of type E that err holds, or the zero E.
+func errorAs[E error](err error) E {
 	typed, _ := errors.AsType[E](err)
 	return typed
 }
 
-func is[E error](err error) bool { return errors.As(err, new(E)) }
+func hasErrorType[E error](err error) bool { return errors.As(err, new(E)) }
 
 // failureDiagnostic explains an error that is not a refusal.
-func failureDiagnostic(a subject, err error) diag.Diagnostic {
+func failureDiagnostic(secret messageContext, err error) diag.Diagnostic {
 	switch request, requested := errors.AsType[*kube.RequestError](err); {
-	case is[*keys.InDoubtError](err):
-		return doubtDiagnostic(a, err, as[*keys.InDoubtError](err))
+	case hasErrorType[*keys.InDoubtError](err):
+		return unknownWriteOutcomeError(secret, err, errorAs[*keys.InDoubtError](err))
 	case requested && failure.CauseOf(err) == failure.Unauthorised:
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
-			return identityDenied(a, request)
+			return clusterUIDDeniedError(secret, request)
 		}
-		return connection.Denied(request, writtenSentence(err), a.roleManifest(request))
+		return connection.Denied(request, writeOutcomeSentence(err), secret.roleManifest(request))
 	case requested:
-		return requestFailed(a, err, request)
-	case errors.Is(err, errWaiting):
-		return errorf("Wait for the Secret was interrupted", "%s: %s. Run Terraform again.", a, err)
+		return requestFailedError(secret, err, request)
+	case errors.Is(err, errWaitInterrupted):
+		return errorf("Wait for the Secret was interrupted", "%s: %s. Run Terraform again.", secret, err)
 	case errors.Is(err, keys.ErrRace):
 		return errorf("Secret keeps changing",
 			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
-				"again.\n\nCause: %s\n\nSteps: %s", a, writtenSentence(err), err, planAgainSection)
+				"again.\n\nCause: %s\n\nSteps: %s", secret, writeOutcomeSentence(err), err, planAgainSection)
 	}
 	return errorf("Secret operation failed",
 		"The operation on %s did not complete. %s Plan again.\n\nCause: %s\n\nSteps: %s",
-		a, writtenSentence(err), err, planAgainSection)
+		secret, writeOutcomeSentence(err), err, planAgainSection)
 }
 
 func errorf(summary, format string, values ...any) diag.Diagnostic {
@@ -118,15 +119,15 @@ func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
 	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
 }
 
-// writtenSentence says whether the failed call wrote anything.
-func writtenSentence(err error) string {
+// writeOutcomeSentence says whether the failed call wrote anything.
+func writeOutcomeSentence(err error) string {
 	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
 }
 
-func howToTearDown(state model) string {
-	const removal = "If the cluster is gone for good, " + removeInstance
-	if deletes(state) {
-		return removal + paste.Block(forget)
+func teardownAdvice(state model) string {
+	const removal = "If the cluster is gone for good, " + removeInstanceAdvice
+	if destroyDeletesSecret(state) {
+		return removal + paste.Block(stateRmCommand)
 	}
 	return removal + paste.Block("terraform apply -refresh=false") +
 		"To destroy the whole configuration, use:" + paste.Block("terraform destroy -refresh=false")
@@ -149,10 +150,12 @@ func requestRemedy(err error, request *kube.RequestError, grant string) string {
 	return " " + cmp.Or(connection.IdentityRemedy(request), grant)
 }
 
-const stateUnchanged = "The state is unchanged."
+const stateUnchangedSentence = "The state is unchanged."
 
-func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagnostic {
-	next := stateUnchanged
+func requestFailedError(
+	secret messageContext, err error, request *kube.RequestError,
+) diag.Diagnostic {
+	next := stateUnchangedSentence
 	switch {
 	case failure.CauseOf(err) == failure.Rejected:
 		next = ""
@@ -160,35 +163,39 @@ func requestFailed(a subject, err error, request *kube.RequestError) diag.Diagno
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
 	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s%s",
-		a, report.Cause(err, "the API server"), writtenSentence(err), next, request,
+		secret, report.Cause(err, "the API server"), writeOutcomeSentence(err), next, request,
 		connection.IfNewCluster(err))
 }
 
-func doubtDiagnostic(a subject, err error, doubt *keys.InDoubtError) diag.Diagnostic {
+func unknownWriteOutcomeError(
+	secret messageContext, err error, doubt *keys.InDoubtError,
+) diag.Diagnostic {
 	summary := "Secret may have been written"
 	remedy := "Plan before you consent or rotate again. A new primary key is not written twice. " +
 		"A staged key can be, so check live_key_fingerprints."
-	if request := as[*keys.RequestError](doubt.WriteErr); request != nil && request.Verb == "delete" {
+	request := errorAs[*keys.RequestError](doubt.WriteErr)
+	if request != nil && request.Verb == "delete" {
 		summary = "Secret may have been deleted"
-		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", a)
+		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", secret)
 	}
 	return report.Refusal(summary, advice.Message{
-		Finding: writtenSentence(err),
+		Finding: writeOutcomeSentence(err),
 		Facts: []advice.Fact{
-			row("Cause", doubt.WriteErr.Error()), row("The follow-up read failed", doubt.ReadErr.Error())},
+			factRow("Cause", doubt.WriteErr.Error()),
+			factRow("The follow-up read failed", doubt.ReadErr.Error())},
 		First: advice.Option{Text: remedy}, Section: planAgainSection})
 }
 
-func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
+func formatTimestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
-// aboutThePlan limits a refusal's claims to the plan, because Terraform repeats warnings after an
-// apply that may have written.
-var aboutThePlan = strings.NewReplacer(
-	failure.NothingWritten, "The plan wrote nothing.", " "+stateUnchanged, "")
+// planWarningRewriter limits a refusal's claims to the plan, because Terraform repeats warnings
+// after an apply that may have written.
+var planWarningRewriter = strings.NewReplacer(
+	failure.NothingWritten, "The plan wrote nothing.", " "+stateUnchangedSentence, "")
 
 func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
 	for _, one := range refusals {
-		diags.AddWarning(one.Summary(), aboutThePlan.Replace(one.Detail()))
+		diags.AddWarning(one.Summary(), planWarningRewriter.Replace(one.Detail()))
 	}
 	return diags
 }

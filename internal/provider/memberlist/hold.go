@@ -15,13 +15,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// hold watches the Secret for hold_for, and restores the keys if they are pruned. It returns the
-// UID of the last Secret that it recreated, or "". The apply has already succeeded, so nothing here
-// is an error, not even an interrupt.
-func hold(
-	ctx context.Context, provisioner *keys.Provisioner, ensured keys.Result, in instance,
+// watchAndRestoreSecret watches the Secret for hold_for, and restores the keys if they are pruned.
+// It returns the UID of the last Secret that it recreated, or "". The apply has already succeeded,
+// so nothing here is an error, not even an interrupt.
+func watchAndRestoreSecret(
+	ctx context.Context, provisioner *keys.Provisioner, ensured keys.Result, inst instance,
 ) (ktypes.UID, diag.Diagnostics) {
-	length := holdDuration(in.plan.HoldFor)
+	length := parseHoldFor(inst.plan.HoldFor)
 	if length == 0 {
 		return "", nil
 	}
@@ -36,7 +36,7 @@ func hold(
 		if restored, ok := errors.AsType[*keys.RestoredError](err); ok && restored.Deleted {
 			recreated = restored.UID
 		}
-		warnings.Append(heldWarning(in.subject(), err)) // Append drops repetitions
+		warnings.Append(holdForWarning(inst.messageContext(), err)) // Append drops repetitions
 	}
 	provisioner.Run(ctx, ensured, keys.RunOptions{Report: report, FieldManager: setting.Product})
 	mu.Lock()
@@ -44,8 +44,8 @@ func hold(
 	return recreated, slices.Clone(warnings)
 }
 
-// heldWarning reports an event during hold_for. Apply has succeeded by then, so it never fails.
-func heldWarning(a subject, err error) diag.Diagnostic {
+// holdForWarning reports an event during hold_for. Apply has succeeded by then, so it never fails.
+func holdForWarning(secret messageContext, err error) diag.Diagnostic {
 	if restored, ok := errors.AsType[*keys.RestoredError](err); ok {
 		writer := ""
 		if restored.By == "" {
@@ -58,9 +58,11 @@ func heldWarning(a subject, err error) diag.Diagnostic {
 	if request, ok := errors.AsType[*kube.RequestError](err); ok && apierrors.IsForbidden(err) {
 		return warningAt("hold_for", "Secret could not be watched",
 			"The keys of %s were applied, but hold_for has no effect: the %s request as %s was "+
-				"refused.%s\n\nCause: %s", a, request.Verb, request.Identity,
-			requestRemedy(err, request, "Grant this role:"+request.RoleManifest(a.needs...)), request)
+				"refused.%s\n\nCause: %s", secret, request.Verb, request.Identity,
+			requestRemedy(err, request, "Grant this role:"+request.RoleManifest(secret.requiredVerbs...)),
+			request)
 	}
 	return warningAt("hold_for", "Error during hold_for",
-		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s", a, err)
+		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s",
+		secret, err)
 }

@@ -17,21 +17,21 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// identity identifies a Secret within its cluster.
-type identity struct {
+// resourceIdentity identifies a Secret within its cluster.
+type resourceIdentity struct {
 	Namespace types.String `tfsdk:"namespace"`
 	Name      types.String `tfsdk:"name"`
 }
 
-func secretIdentity(namespace, name string) identity {
-	return identity{types.StringValue(namespace), types.StringValue(name)}
+func secretIdentity(namespace, name string) resourceIdentity {
+	return resourceIdentity{types.StringValue(namespace), types.StringValue(name)}
 }
 
-func (m *model) identity() identity {
-	return identity{m.Namespace, m.Name}
+func (m *model) identity() resourceIdentity {
+	return resourceIdentity{m.Namespace, m.Name}
 }
 
-func (r *secret) IdentitySchema(
+func (r *secretResource) IdentitySchema(
 	_ context.Context, _ resource.IdentitySchemaRequest, resp *resource.IdentitySchemaResponse,
 ) {
 	resp.IdentitySchema = identityschema.Schema{Attributes: map[string]identityschema.Attribute{
@@ -45,68 +45,70 @@ func (r *secret) IdentitySchema(
 }
 
 // ImportState takes an identity, namespace/name, or a namespace alone for Antrea's own Secret.
-func (r *secret) ImportState(
+func (r *secretResource) ImportState(
 	ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse,
 ) {
-	namespace, name, diags := importedSecret(ctx, req)
+	namespace, name, diags := parseImportRequest(ctx, req)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
 	resp.Diagnostics.Append((&privateState{Imported: true}).Save(ctx, resp.Private)...)
-	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, secretIdentity(namespace, name))...)
-	resp.Diagnostics.Append(lifecycle.TakeOver(ctx, &resp.State, map[string]any{
+	resp.Diagnostics.Append(
+		lifecycle.SetIdentity(ctx, resp.Identity, secretIdentity(namespace, name))...)
+	resp.Diagnostics.Append(lifecycle.SetStateWithDefaults(ctx, &resp.State, map[string]any{
 		"namespace": namespace, "name": name, "origin": originImported,
 	})...)
 }
 
-func importedSecret(
+func parseImportRequest(
 	ctx context.Context, req resource.ImportStateRequest,
 ) (namespace, name string, diags diag.Diagnostics) {
-	invalid := badImportID
+	invalid := badImportIDError
 	if req.ID == "" && req.Identity != nil && !req.Identity.Raw.IsFullyNull() {
-		var identity identity
+		var identity resourceIdentity
 		diags = req.Identity.Get(ctx, &identity)
 		namespace, name = identity.Namespace.ValueString(), identity.Name.ValueString()
 		if identity.Name.IsNull() {
 			name = keys.DefaultName
 		}
-		invalid = badImportIdentity
+		invalid = badImportIdentityError
 	} else {
 		var named bool
 		if namespace, name, named = strings.Cut(req.ID, "/"); !named {
 			name = keys.DefaultName
 		}
 	}
-	if problems := secretProblems(namespace, name); len(problems) > 0 {
+	if problems := validateSecretName(namespace, name); len(problems) > 0 {
 		diags.Append(invalid(problems))
 	}
 	return namespace, name, diags
 }
 
-func secretProblems(namespace, name string) []string {
+func validateSecretName(namespace, name string) []string {
 	return slices.Concat(validation.IsDNS1123Label(namespace), validation.IsDNS1123Subdomain(name))
 }
 
 const importIDSection advice.Section = "import.md#import-by-id-or-identity"
 
-func badImportID(problems []string) diag.Diagnostic {
+func badImportIDError(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", fmt.Sprintf(
 		"The ID must be namespace/name, such as kube-system/%s, or a namespace alone: %s\n\nSteps: %s",
 		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
 }
 
-func badImportIdentity(problems []string) diag.Diagnostic {
+func badImportIdentityError(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", fmt.Sprintf(
 		"The identity must be a namespace and a name, such as kube-system and %s, or a "+
 			"namespace alone: %s\n\nSteps: %s",
 		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
 }
 
-// notToImport names the cluster, which Terraform's own error for a missing import does not.
-func notToImport(a subject) diag.Diagnostic {
+// nothingToImportWarning names the cluster, which Terraform's own error for a missing import does
+// not.
+func nothingToImportWarning(secret messageContext) diag.Diagnostic {
 	return warningf("Provider's cluster has no such Secret",
 		"%s does not exist. An import reads only the provider's cluster. If the resource has its "+
 			"own kubernetes argument, leave the import out: apply adopts an existing Secret.",
-		a.inCluster())
+		secret.nameWithCluster())
 }

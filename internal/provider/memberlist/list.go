@@ -19,21 +19,21 @@ import (
 )
 
 var (
-	_ list.ListResourceWithConfigure = (*secrets)(nil)
+	_ list.ListResourceWithConfigure = (*secretListResource)(nil)
 )
 
-func NewList() list.ListResource { return &secrets{} }
+func NewList() list.ListResource { return &secretListResource{} }
 
-// secrets lists the Secrets that may be imported. It shares type name and connections with
-// the resource.
-type secrets struct{ secret }
+// secretListResource lists the Secrets that may be imported. It shares type name and connections
+// with the resource.
+type secretListResource struct{ secretResource }
 
 type listModel struct {
 	Namespace types.String `tfsdk:"namespace"`
 	Name      types.String `tfsdk:"name"`
 }
 
-func (l *secrets) ListResourceConfigSchema(
+func (l *secretListResource) ListResourceConfigSchema(
 	_ context.Context, _ list.ListResourceSchemaRequest, resp *list.ListResourceSchemaResponse,
 ) {
 	resp.Schema = schema.Schema{
@@ -41,12 +41,12 @@ func (l *secrets) ListResourceConfigSchema(
 			"`list` on Secrets of this name, which `resourceNames` can grant.",
 		Attributes: map[string]schema.Attribute{
 			"namespace": schema.StringAttribute{
-				Optional: true, Validators: []validator.String{isNamespace()},
+				Optional: true, Validators: []validator.String{namespaceValidator()},
 				MarkdownDescription: "Namespace to search. Default: all namespaces, which needs a " +
 					"ClusterRole.",
 			},
 			"name": schema.StringAttribute{
-				Optional: true, Validators: []validator.String{isSecretName()},
+				Optional: true, Validators: []validator.String{secretNameValidator()},
 				MarkdownDescription: "Name of the Secrets. Default `" + keys.DefaultName + "`.",
 			},
 		},
@@ -54,7 +54,9 @@ func (l *secrets) ListResourceConfigSchema(
 }
 
 // List sends a LIST of metadata and reads no key.
-func (l *secrets) List(ctx context.Context, req list.ListRequest, stream *list.ListResultsStream) {
+func (l *secretListResource) List(
+	ctx context.Context, req list.ListRequest, stream *list.ListResultsStream,
+) {
 	var config listModel
 	// Without a config block there is no object to read.
 	if !req.Config.Raw.IsNull() {
@@ -66,7 +68,7 @@ func (l *secrets) List(ctx context.Context, req list.ListRequest, stream *list.L
 	if config.Name.IsNull() {
 		config.Name = types.StringValue(keys.DefaultName)
 	}
-	found, err := l.find(ctx, config, req.Limit)
+	found, err := l.findSecrets(ctx, config, req.Limit)
 	if err != nil {
 		model := model{Namespace: config.Namespace, Name: config.Name}
 		stream.Results = list.ListResultsStreamDiagnostics(listDiagnostics(model, err))
@@ -74,14 +76,14 @@ func (l *secrets) List(ctx context.Context, req list.ListRequest, stream *list.L
 	}
 	stream.Results = func(push func(list.ListResult) bool) {
 		for _, secret := range found {
-			if !push(listed(ctx, req, secret)) {
+			if !push(newListResult(ctx, req, secret)) {
 				return
 			}
 		}
 	}
 }
 
-func (l *secrets) find(
+func (l *secretListResource) findSecrets(
 	ctx context.Context, config listModel, limit int64,
 ) ([]kube.SecretName, error) {
 	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
@@ -93,23 +95,26 @@ func (l *secrets) find(
 	return cluster.SecretsNamed(ctx, config.Namespace.ValueString(), config.Name.ValueString(), limit)
 }
 
-// listed describes one Secret for an import. The keys are not read, so there are no fingerprints.
-func listed(ctx context.Context, req list.ListRequest, secret kube.SecretName) list.ListResult {
+// newListResult describes one Secret for an import. The keys are not read, so there are no
+// fingerprints.
+func newListResult(
+	ctx context.Context, req list.ListRequest, secret kube.SecretName,
+) list.ListResult {
 	result := req.NewListResult(ctx)
 	result.DisplayName = secret.Namespace + "/" + secret.Name
-	result.Diagnostics.Append(lifecycle.Identify(ctx, result.Identity, secretIdentity(secret.Namespace,
-		secret.Name))...)
+	result.Diagnostics.Append(
+		lifecycle.SetIdentity(ctx, result.Identity, secretIdentity(secret.Namespace, secret.Name))...)
 	if req.IncludeResource {
-		result.Diagnostics.Append(includeSecret(ctx, result.Resource, secret)...)
+		result.Diagnostics.Append(setListedResourceState(ctx, result.Resource, secret)...)
 	}
 	return result
 }
 
-func includeSecret(
+func setListedResourceState(
 	ctx context.Context, into *tfsdk.Resource, secret kube.SecretName,
 ) diag.Diagnostics {
 	state := tfsdk.State{Raw: into.Raw, Schema: into.Schema}
-	diags := lifecycle.TakeOver(ctx, &state, map[string]any{
+	diags := lifecycle.SetStateWithDefaults(ctx, &state, map[string]any{
 		"namespace": secret.Namespace, "name": secret.Name, "uid": secret.UID,
 		"id": secret.Namespace + "/" + secret.Name, "origin": originImported,
 	})
@@ -121,8 +126,10 @@ func includeSecret(
 func listDiagnostics(model model, err error) diag.Diagnostics {
 	var request *kube.RequestError
 	if !errors.As(err, &request) || request.PluginFailed() {
-		return diagnostics(subject{
-			namespace: model.Namespace.ValueString(), name: model.Name.ValueString(), own: model.Kubernetes,
+		return secretErrorDiagnostics(messageContext{
+			namespace:          model.Namespace.ValueString(),
+			name:               model.Name.ValueString(),
+			resourceConnection: model.Kubernetes,
 		}, err)
 	}
 	where, grant := "namespace "+model.Namespace.ValueString(), "This role grants the denied access:"

@@ -41,7 +41,7 @@ type model struct {
 	RefreshFailedAt       types.String   `tfsdk:"refresh_failed_at"`
 }
 
-func (m model) where() (namespace, name string) {
+func (m model) namespaceAndName() (namespace, name string) {
 	return m.Namespace.ValueString(), m.Name.ValueString()
 }
 
@@ -49,21 +49,22 @@ func (m *model) id() types.String {
 	return types.StringValue(m.Namespace.ValueString() + "/" + m.Name.ValueString())
 }
 
-// deletes reports whether destroy deletes the Secret. An adopted Secret is never deleted.
-func deletes(state model) bool {
+// destroyDeletesSecret reports whether destroy deletes the Secret. An adopted Secret is never
+// deleted.
+func destroyDeletesSecret(state model) bool {
 	return state.DeletionPolicy.ValueString() == policyDelete &&
 		state.Origin.ValueString() == originCreated && state.UID.ValueString() != ""
 }
 
-// foundMissing reports whether the last read found no Secret. The live keys are null after a create
-// that failed before its read, and empty for a missing Secret.
-func (m *model) foundMissing() bool {
-	return !m.LiveKeyFingerprints.IsNull() && m.uid() == "" && m.livePrimary() == ""
+// wasMissingAtLastRead reports whether the last read found no Secret. The live keys are null after
+// a create that failed before its read, and empty for a missing Secret.
+func (m *model) wasMissingAtLastRead() bool {
+	return !m.LiveKeyFingerprints.IsNull() && m.uid() == "" && m.livePrimaryKey() == ""
 }
 
-// withKnownName replaces an unknown namespace or name by the value in state, and names those
-// arguments.
-func (m model) withKnownName(state model) (model, []string) {
+// withUnknownNameFromState replaces an unknown namespace or name by the value in state, and names
+// those arguments.
+func (m model) withUnknownNameFromState(state model) (model, []string) {
 	var unknown []string
 	if m.Namespace.IsUnknown() {
 		unknown = append(unknown, "namespace")
@@ -76,20 +77,20 @@ func (m model) withKnownName(state model) (model, []string) {
 	return m, unknown
 }
 
-// accepted is primary_key_fingerprint, which in a configuration is the pin.
-func (m *model) accepted() string { return attrs.Fingerprint(m.PrimaryKeyFingerprint) }
+// acceptedFingerprint is primary_key_fingerprint, which in a configuration is the pin.
+func (m *model) acceptedFingerprint() string { return attrs.Fingerprint(m.PrimaryKeyFingerprint) }
 
 func (m *model) uid() ktypes.UID { return ktypes.UID(m.UID.ValueString()) }
 
 // liveKeys are the keys as last read, the primary key first.
 func (m *model) liveKeys() []string { return attrs.KnownTexts(m.LiveKeyFingerprints.Elements()) }
 
-func (m *model) livePrimary() string { return keys.Primary(m.liveKeys()) }
+func (m *model) livePrimaryKey() string { return keys.Primary(m.liveKeys()) }
 
-// moved reports whether the state comes from a moved block and has not been refreshed.
-func (m *model) moved() bool {
+// isUnrefreshedMove reports whether the state comes from a moved block and has not been refreshed.
+func (m *model) isUnrefreshedMove() bool {
 	return m.Origin.ValueString() == originAdopted && m.PrimaryKeyBits.IsNull() &&
-		(m.PrimaryKeyFingerprint.IsNull() || m.livePrimary() != "")
+		(m.PrimaryKeyFingerprint.IsNull() || m.livePrimaryKey() != "")
 }
 
 // keyNeverRead reports whether no key of an imported or moved Secret was ever read. An imported
@@ -100,10 +101,10 @@ func (m *model) keyNeverRead() bool {
 }
 
 const (
-	consentAttribute = "allow_replacing_key"
-	promoteAttribute = "promote_key"
-	rotateAttribute  = "rotate_when_changed"
-	agentsAttribute  = "require_healthy_agents"
+	allowReplacingAttribute = "allow_replacing_key"
+	promoteAttribute        = "promote_key"
+	rotateAttribute         = "rotate_when_changed"
+	healthyAgentsAttribute  = "require_healthy_agents"
 
 	policyDelete = "delete"
 
@@ -113,22 +114,22 @@ const (
 	originImported = "imported"
 )
 
-// noHold is the default of hold_for.
-const noHold = "0s"
+// defaultHoldFor is the default of hold_for.
+const defaultHoldFor = "0s"
 
-// observation returns the last observation of the Secret, from state.
-func (in instance) observation() keys.Observation {
-	namespace, name := in.state.where()
-	o := in.private.Obstacles
+// observationFromState returns the last observation of the Secret, from state.
+func (inst instance) observationFromState() keys.Observation {
+	namespace, name := inst.state.namespaceAndName()
+	o := inst.private.WriteObstacles
 	return keys.Observation{
-		Namespace: namespace, Name: name, UID: in.state.uid(), Fingerprints: in.state.liveKeys(),
+		Namespace: namespace, Name: name, UID: inst.state.uid(), Fingerprints: inst.state.liveKeys(),
 		Immutable: o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
-		Controller: in.lastRead.Controller, OtherEntries: in.lastRead.OtherEntries,
+		Controller: inst.lastRead.Controller, OtherEntries: inst.lastRead.OtherEntries,
 	}
 }
 
-// holdDuration parses hold_for. An invalid value, which validation refuses, gives 0.
-func holdDuration(duration types.String) time.Duration {
+// parseHoldFor parses hold_for. An invalid value, which validation refuses, gives 0.
+func parseHoldFor(duration types.String) time.Duration {
 	length, err := time.ParseDuration(duration.ValueString())
 	if err != nil {
 		return 0
@@ -141,15 +142,15 @@ func (m *model) hasWriteOnlyCredentials() bool {
 		attrs.SecretsIn(connection.KubernetesField("").Fields, m.Kubernetes)
 }
 
-// refreshOnceApplied says how the state is read after this configuration has been applied.
-func (m *model) refreshOnceApplied() lifecycle.Refresh {
+// refreshStatusAfterApply says how the state is read after this configuration has been applied.
+func (m *model) refreshStatusAfterApply() lifecycle.RefreshStatus {
 	if m.hasWriteOnlyCredentials() {
 		return lifecycle.NoCredentials
 	}
 	return lifecycle.Refreshed
 }
 
-// location is the text of the arguments that select the Secret. A plan holds no credentials.
-func (m *model) location() string {
+// locationKey is the text of the arguments that select the Secret. A plan holds no credentials.
+func (m *model) locationKey() string {
 	return fmt.Sprint([]attr.Value{m.Namespace, m.Name, m.Kubernetes})
 }

@@ -17,100 +17,112 @@ import (
 )
 
 var (
-	kubernetesSecret = lifecycle.MoveSource{
+	kubernetesSecretSource = lifecycle.MoveSource{
 		Provider: "hashicorp/kubernetes", Types: []string{"kubernetes_secret_v1", "kubernetes_secret"},
 	}
-	terraformData = lifecycle.MoveSource{
+	terraformDataSource = lifecycle.MoveSource{
 		Provider: "builtin/terraform", Types: []string{"terraform_data"},
 	}
 )
 
 // movedSecret describes the Secret in the source resource's state, without the keys.
-type movedSecret struct{ namespace, name, uid, primary string }
+type movedSecret struct{ namespace, name, uid, primaryFingerprint string }
 
 // MoveState takes over a Secret from a different resource type, and sends no request. The
 // accepted fingerprint comes from the source's state, so that the plan shows any difference.
-func (r *secret) MoveState(context.Context) []resource.StateMover {
-	return lifecycle.Movers(
-		lifecycle.Movable[movedSecret]{MoveSource: kubernetesSecret, Read: secretOfKubernetes},
-		lifecycle.Movable[movedSecret]{MoveSource: terraformData, Read: secretOfData},
+func (r *secretResource) MoveState(context.Context) []resource.StateMover {
+	return lifecycle.StateMovers(
+		lifecycle.MoveDecoder[movedSecret]{
+			MoveSource: kubernetesSecretSource, Decode: decodeKubernetesSecretState,
+		},
+		lifecycle.MoveDecoder[movedSecret]{
+			MoveSource: terraformDataSource, Decode: decodeTerraformDataState,
+		},
 	)
 }
 
-// Into fills the state. Without a fingerprint the id stays null, so that the first Read accepts the
-// key that it finds. A Secret without a key is then refused.
-func (m movedSecret) Into(
+// WriteTargetState fills the state. Without a fingerprint the id stays null, so that the first Read
+// accepts the key that it finds. A Secret without a key is then refused.
+func (m movedSecret) WriteTargetState(
 	ctx context.Context, source string, resp *resource.MoveStateResponse,
 ) diag.Diagnostics {
-	if problems := secretProblems(m.namespace, m.name); len(problems) > 0 {
-		return report.One(notMovable(source, problems))
+	if problems := validateSecretName(m.namespace, m.name); len(problems) > 0 {
+		return report.One(notMovableError(source, problems))
 	}
 	values := map[string]any{"namespace": m.namespace, "name": m.name, "origin": originAdopted}
 	if m.uid != "" {
 		values["uid"] = m.uid
 	}
-	if m.primary != "" {
-		values["primary_key_fingerprint"] = m.primary
+	if m.primaryFingerprint != "" {
+		values["primary_key_fingerprint"] = m.primaryFingerprint
 		values["id"] = m.namespace + "/" + m.name
-		values["live_key_fingerprints"] = []string{m.primary}
+		values["live_key_fingerprints"] = []string{m.primaryFingerprint}
 	}
-	diags := lifecycle.TakeOver(ctx, &resp.TargetState, values)
-	if m.primary == "" { // the first key must be read through the resource's own connection
+	diags := lifecycle.SetStateWithDefaults(ctx, &resp.TargetState, values)
+	if m.primaryFingerprint == "" { // the first key must be read through the resource's own connection
 		diags.Append((&privateState{Imported: true}).Save(ctx, resp.TargetPrivate)...)
 	}
-	diags.Append(lifecycle.Identify(ctx, resp.TargetIdentity, secretIdentity(m.namespace, m.name))...)
+	diags.Append(lifecycle.SetIdentity(ctx, resp.TargetIdentity,
+		secretIdentity(m.namespace, m.name))...)
 	return diags
 }
 
-// secretOfKubernetes reads a state of hashicorp/kubernetes. There, data is plain text, binary_data
-// is base64, and write-only data is absent.
-func secretOfKubernetes(state lifecycle.RawObject) movedSecret {
-	metadata := state.Block("metadata")
+// decodeKubernetesSecretState reads a state of hashicorp/kubernetes. There, data is plain text,
+// binary_data is base64, and write-only data is absent.
+func decodeKubernetesSecretState(state lifecycle.RawObject) movedSecret {
+	metadata, data := state.NestedBlock("metadata"), state.NestedBlock("data")
 	moved := movedSecret{
-		namespace: metadata.Text("namespace"), name: metadata.Text("name"), uid: metadata.Text("uid"),
-		primary: primaryIn([]byte(state.Block("data").Text("keys"))),
+		namespace:          metadata.StringAttribute("namespace"),
+		name:               metadata.StringAttribute("name"),
+		uid:                metadata.StringAttribute("uid"),
+		primaryFingerprint: primaryFingerprintOf([]byte(data.StringAttribute("keys"))),
 	}
-	if moved.primary == "" {
-		binary, err := base64.StdEncoding.DecodeString(state.Block("binary_data").Text("keys"))
+	if moved.primaryFingerprint == "" {
+		encoded := state.NestedBlock("binary_data").StringAttribute("keys")
+		binary, err := base64.StdEncoding.DecodeString(encoded)
 		if err == nil {
-			moved.primary = primaryIn(binary)
+			moved.primaryFingerprint = primaryFingerprintOf(binary)
 		}
 	}
 	if moved.name == "" {
-		moved.namespace, moved.name, _ = strings.Cut(state.Text("id"), "/")
+		moved.namespace, moved.name, _ = strings.Cut(state.StringAttribute("id"), "/")
 	}
 	return moved
 }
 
-// primaryIn returns the fingerprint of the first key, or "" if the value is not a list of keys.
-func primaryIn(data []byte) string {
+// primaryFingerprintOf returns the fingerprint of the first key, or "" if the value is not a list
+// of keys.
+func primaryFingerprintOf(data []byte) string {
 	if parsed, err := keys.ParseKeys(data); err == nil && len(parsed) > 0 {
 		return keys.Fingerprint(parsed[0])
 	}
 	return ""
 }
 
-// secretOfData takes namespace and name, or namespace/name, from a terraform_data's input.
-func secretOfData(state lifecycle.RawObject) movedSecret {
+// decodeTerraformDataState takes namespace and name, or namespace/name, from a terraform_data's
+// input.
+func decodeTerraformDataState(state lifecycle.RawObject) movedSecret {
 	for _, attribute := range []string{"input", "triggers_replace"} {
 		// Terraform stores a dynamic value together with its type.
-		value := lifecycle.ObjectIn(state[attribute])["value"]
-		if moved := secretOfValue(value); moved.name != "" {
+		value := lifecycle.DecodeObject(state[attribute])["value"]
+		if moved := decodeSecretName(value); moved.name != "" {
 			return moved
 		}
 	}
 	return movedSecret{}
 }
 
-func secretOfValue(value json.RawMessage) movedSecret {
-	if object := lifecycle.ObjectIn(value); object != nil {
-		return movedSecret{namespace: object.Text("namespace"), name: object.Text("name")}
+func decodeSecretName(value json.RawMessage) movedSecret {
+	if object := lifecycle.DecodeObject(value); object != nil {
+		return movedSecret{
+			namespace: object.StringAttribute("namespace"), name: object.StringAttribute("name"),
+		}
 	}
-	namespace, name, _ := strings.Cut(lifecycle.TextIn(value), "/")
+	namespace, name, _ := strings.Cut(lifecycle.DecodeString(value), "/")
 	return movedSecret{namespace: namespace, name: name}
 }
 
-func notMovable(source string, problems []string) diag.Diagnostic {
+func notMovableError(source string, problems []string) diag.Diagnostic {
 	return errorf("Moved resource names no Secret",
 		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
 			"import the Secret. To move a terraform_data, first apply namespace/name as its input."+

@@ -10,16 +10,16 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// mayChangeCluster reports whether a different cluster would be recognised and allowed.
-func (in instance) mayChangeCluster() bool {
-	allow := in.plan.AllowNewCluster
-	return in.private.ClusterUID != "" && (allow.ValueBool() || allow.IsUnknown())
+// allowsNewCluster reports whether a different cluster would be recognised and allowed.
+func (inst instance) allowsNewCluster() bool {
+	allow := inst.plan.AllowNewCluster
+	return inst.private.ClusterUID != "" && (allow.ValueBool() || allow.IsUnknown())
 }
 
-// identifyCluster sets op.clusterUID if allow_new_cluster needs the UID and the connection is
+// readClusterUID sets op.clusterUID if allow_new_cluster needs the UID and the connection is
 // known.
-func (op *operation) identifyCluster(ctx context.Context) error {
-	needed := op.plan.AllowNewCluster.ValueBool() || op.mayChangeCluster()
+func (op *operation) readClusterUID(ctx context.Context) error {
+	needed := op.plan.AllowNewCluster.ValueBool() || op.allowsNewCluster()
 	if !needed || op.clusterUID != "" || len(op.connections.UnknownCluster(op.config.Kubernetes)) > 0 {
 		return nil
 	}
@@ -35,38 +35,39 @@ func (op *operation) identifyCluster(ctx context.Context) error {
 	return nil
 }
 
-// inNewCluster reports whether identifyCluster found a different cluster than the last apply.
-func (in instance) inNewCluster() bool {
-	return claims.DifferentClusters(in.private.ClusterUID, in.clusterUID)
+// inNewCluster reports whether readClusterUID found a different cluster than the last apply.
+func (inst instance) inNewCluster() bool {
+	return claims.DifferentClusters(inst.private.ClusterUID, inst.clusterUID)
 }
 
 // planNewCluster plans an update even if the new cluster already holds the accepted key. Only an
 // apply records the new UID, and with the old UID a lost key would be regenerated.
-func (op *operation) planNewCluster(ctx context.Context) (proposal, error) {
-	live, err := op.observe(ctx)
+func (op *operation) planNewCluster(ctx context.Context) (planResult, error) {
+	live, err := op.readSecret(ctx)
 	if err != nil {
-		return proposal{}, err
+		return planResult{}, err
 	}
-	claim := op.configClaim(claims.Keep, live)
+	claim := op.claimFromConfig(claims.Keep, live)
 	if err := op.claims.Register(claim); err != nil {
-		return proposal{}, err
+		return planResult{}, err
 	}
-	p, err := op.planFirstApply(ctx, op.asFirstApply(), claim, priorRecord{}, live)
+	result, err := op.planFirstApply(ctx, op.withoutAcceptedKey(), claim, predecessorRecord{}, live)
 	if err != nil {
-		return p, err
+		return result, err
 	}
-	p.plan.ID = op.state.id()
-	p.plan.markLiveUnknown()
-	warning := newClusterWarning(op.subject(), op.private.ClusterUID, op.clusterUID, p.change)
+	result.plan.ID = op.state.id()
+	result.plan.markLiveUnknown()
+	warning := newClusterWarning(op.messageContext(), op.private.ClusterUID, op.clusterUID,
+		result.decision)
 	if op.plan.AllowNewCluster.IsUnknown() {
-		warning = lifecycle.Conditional(warning, "allow_new_cluster")
+		warning = lifecycle.WordAsPossible(warning, "allow_new_cluster")
 	}
-	return proposal{plan: p.plan, warnings: append(p.warnings, warning)}, nil
+	return planResult{plan: result.plan, warnings: append(result.warnings, warning)}, nil
 }
 
 func (op *operation) applyNewCluster(ctx context.Context, timeout time.Duration) error {
 	before := op.instance
-	op.instance = before.asFirstApply()
+	op.instance = before.withoutAcceptedKey()
 	err := op.create(ctx, timeout)
 	if err != nil {
 		op.instance = before // the state keeps guarding the old cluster's key
@@ -74,12 +75,12 @@ func (op *operation) applyNewCluster(ctx context.Context, timeout time.Duration)
 	return err
 }
 
-// whyNotRebuilt says why a configured allow_new_cluster does not cover a missing key.
-func (in instance) whyNotRebuilt() string {
+// whyNewClusterNotAllowed says why a configured allow_new_cluster does not cover a missing key.
+func (inst instance) whyNewClusterNotAllowed() string {
 	switch {
-	case in.mayChangeCluster():
+	case inst.allowsNewCluster():
 		return "does not apply, because this is the same cluster"
-	case in.plan.AllowNewCluster.ValueBool():
+	case inst.plan.AllowNewCluster.ValueBool():
 		return "has recorded no cluster identity yet"
 	}
 	return ""

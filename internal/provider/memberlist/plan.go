@@ -16,243 +16,258 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// proposal is a plan with the decision behind it. After an error, only the warnings count.
-type proposal struct {
+// planResult is a plan with the decision behind it. After an error, only the warnings count.
+type planResult struct {
 	plan     model
-	change   change
+	decision keyDecision
 	warnings diag.Diagnostics
 }
 
-// decide consults the decision table and logs the result.
-func (r *secret) decide(
-	ctx context.Context, in instance, live keys.Observation, input keys.Input,
-) (change, error) {
-	offered := supplyOf(in.config)
-	action, err := offered.decide(live, input)
-	c := change{action, live, input, offered}
-	r.logDecision(ctx, connection.InPlan, in, c, err)
-	return c, err
+// decideKeyAction consults the decision table and logs the result.
+func (r *secretResource) decideKeyAction(
+	ctx context.Context, inst instance, live keys.Observation, input keys.Input,
+) (keyDecision, error) {
+	supplied := suppliedKeysOf(inst.config)
+	action, err := supplied.decide(live, input)
+	decision := keyDecision{action, live, input, supplied}
+	r.logDecision(ctx, connection.InPlan, inst, decision, err)
+	return decision, err
 }
 
-func (r *secret) logDecision(ctx context.Context, step string, in instance, c change, err error) {
-	namespace, name := in.where()
-	r.connections.Decided(ctx, step, "Secret "+namespace+"/"+name, c.action.String(), err,
+func (r *secretResource) logDecision(
+	ctx context.Context, step string, inst instance, decision keyDecision, err error,
+) {
+	namespace, name := inst.namespaceAndName()
+	r.connections.Decided(ctx, step, "Secret "+namespace+"/"+name, decision.action.String(), err,
 		map[string]string{
-			"accepted": c.input.Prior.Accepted, "found": strings.Join(c.live.Fingerprints, " "),
-			"planned": c.input.Reviewed.Primary, "uid": string(c.live.UID), "cluster": in.target,
+			"accepted": decision.input.Prior.Accepted,
+			"found":    strings.Join(decision.live.Fingerprints, " "),
+			"planned":  decision.input.Reviewed.Primary,
+			"uid":      string(decision.live.UID),
+			"cluster":  inst.clusterDescription,
 		})
 }
 
-// uncorrectedFailure returns the error of this run's refresh, unless the configuration has a
+// unresolvedRefreshError returns the error of this run's refresh, unless the configuration has a
 // connection to try instead. Write-only credentials count as such a connection. They must be new,
 // because no refresh runs after an apply that used write-only credentials.
-func (op *operation) uncorrectedFailure() error {
-	if op.refresh() != lifecycle.ConnectionFailed || op.connections == nil ||
+func (op *operation) unresolvedRefreshError() error {
+	if op.refreshStatus() != lifecycle.ConnectionFailed || op.connections == nil ||
 		!op.plan.Kubernetes.Equal(op.state.Kubernetes) || op.config.hasWriteOnlyCredentials() {
 		return nil
 	}
-	return op.connections.FailedRefreshes.Lookup(op.private.FailureID)
+	return op.connections.FailedRefreshes.Lookup(op.private.RefreshFailureID)
 }
 
 // planUpdate plans an instance that stays, normally from the refreshed state alone, so that a
 // saved plan applies as it was reviewed.
 func (op *operation) planUpdate(ctx context.Context) (err error) {
-	op.instance = op.beforeUpdate()
-	op.lastRead = op.claims.Prior(uidAlias(op.state.uid())).State.lastRead
-	claim := op.stateClaim(claims.Keep)
-	op.claims.RecordPrior(claim.IDs, op.asPrior())
+	op.instance = op.beforeUpdatePlan()
+	op.lastRead = op.claims.Predecessor(objectIDFromUID(op.state.uid())).State.lastRead
+	claim := op.claimFromState(claims.Keep)
+	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 	// The plan assumes that an unknown name equals the name in state. Update fails if the name
 	// turns out to be different.
-	if named, unknown := op.plan.withKnownName(op.state); len(unknown) > 0 {
-		op.diags.Append(lifecycle.IdentityUnknown(claim.Label, unknown...))
+	if named, unknown := op.plan.withUnknownNameFromState(op.state); len(unknown) > 0 {
+		op.diags.Append(lifecycle.UnknownObjectWarning(claim.DisplayName, unknown...))
 		proposed := op.plan
 		defer func() { op.plan.Namespace, op.plan.Name = proposed.Namespace, proposed.Name }()
 		op.plan = named
 	}
 	if !op.plan.HoldFor.IsUnknown() &&
-		holdDuration(op.plan.HoldFor) == holdDuration(op.state.HoldFor) {
+		parseHoldFor(op.plan.HoldFor) == parseHoldFor(op.state.HoldFor) {
 		op.plan.HoldFor = op.state.HoldFor
 	}
-	if err := op.identifyCluster(ctx); err != nil {
+	if err := op.readClusterUID(ctx); err != nil {
 		return err
 	}
 
-	var p proposal
+	var result planResult
 	unknown := op.connections.UnknownCluster(op.config.Kubernetes)
 	switch {
 	case op.inNewCluster():
-		p, err = op.planNewCluster(ctx)
-	case op.refresh() == lifecycle.ConnectionUnknown, len(unknown) > 0:
-		p = op.planUnread(unknown)
-	case op.refresh() != lifecycle.Refreshed, op.private.PlannedCredentials:
-		p, err = op.planFromRead(ctx)
-	case !op.config.Kubernetes.IsNull() && !op.claims.Refreshed():
-		p, err = op.planWithoutRefresh(ctx)
+		result, err = op.planNewCluster(ctx)
+	case op.refreshStatus() == lifecycle.ConnectionUnknown, len(unknown) > 0:
+		result = op.planWithoutReading(unknown)
+	case op.refreshStatus() != lifecycle.Refreshed, op.private.PlanHadCredentials:
+		result, err = op.readAndPlan(ctx)
+	case !op.config.Kubernetes.IsNull() && !op.claims.AnyInstanceRefreshed():
+		result, err = op.planWithoutRefresh(ctx)
 	default:
-		p, err = op.planFromState(ctx, op.instance)
+		result, err = op.planFromState(ctx, op.instance)
 	}
-	op.diags.Append(p.warnings...)
+	op.diags.Append(result.warnings...)
 	if err != nil {
 		return err
 	}
-	op.plan = p.plan
-	if p.change.action == keys.Provide {
-		claim.Source = claims.Generate // the import may be a renamed resource whose key is lost
+	op.plan = result.plan
+	if result.decision.action == keys.Provide {
+		claim.KeySource = claims.Generate // the import may be a renamed resource whose key is lost
 		return op.claims.Register(claim)
 	}
 	return nil
 }
 
-// planFromRead reads the Secret because the refresh could not use the configured connection.
-func (op *operation) planFromRead(ctx context.Context) (p proposal, err error) {
-	live, err := op.observe(ctx)
+// readAndPlan reads the Secret because the refresh could not use the configured connection.
+func (op *operation) readAndPlan(ctx context.Context) (result planResult, err error) {
+	live, err := op.readSecret(ctx)
 	if err != nil {
-		if op.refresh() == lifecycle.NoCredentials && !op.private.PlannedCredentials {
-			p.warnings.Append(ignoredCredentials())
+		if op.refreshStatus() == lifecycle.NoCredentials && !op.private.PlanHadCredentials {
+			result.warnings.Append(ignoredCredentialsWarning())
 		}
-		return p, err
+		return result, err
 	}
 	// When count indexes shift, the new connection leads to a Secret that another instance deletes.
-	if err := op.claims.Register(op.configClaim(claims.Keep, live)); err != nil {
-		return p, err
+	if err := op.claims.Register(op.claimFromConfig(claims.Keep, live)); err != nil {
+		return result, err
 	}
-	return op.planFromLive(ctx, op.instance, live)
+	return op.planFromObservation(ctx, op.instance, live)
 }
 
 // planWithoutRefresh handles a resource's own connection during apply. The connection may have
 // been unknown in the first plan and now lead to a new cluster at the old address. Terraform skips
 // Update after an empty second plan, so an empty or refused plan is confirmed by a read.
-func (op *operation) planWithoutRefresh(ctx context.Context) (proposal, error) {
-	p, refused := op.planFromState(ctx, op.instance)
-	if refused == nil && !reflect.DeepEqual(p.plan, op.state) {
-		return p, nil
+func (op *operation) planWithoutRefresh(ctx context.Context) (planResult, error) {
+	result, refused := op.planFromState(ctx, op.instance)
+	if refused == nil && !reflect.DeepEqual(result.plan, op.state) {
+		return result, nil
 	}
-	switch live, err := op.observe(ctx); {
+	switch live, err := op.readSecret(ctx); {
 	case err != nil && refused == nil:
-		p = op.planUnread(nil)
-		p.warnings = append(asWarnings(op.explain(err)), p.warnings...) // Update reports the error
+		result = op.planWithoutReading(nil)
+		// Update reports the error.
+		result.warnings = append(asWarnings(op.errorDiagnostics(err)), result.warnings...)
 	case err == nil && (refused != nil || live.Primary() == "" || live.UID != op.state.uid()):
-		return op.planFromLive(ctx, op.instance, live)
+		return op.planFromObservation(ctx, op.instance, live)
 	}
-	return p, refused
+	return result, refused
 }
 
-// planFromLive plans from the state that a refresh would have left, without storing that state.
-func (r *secret) planFromLive(
-	ctx context.Context, in instance, live keys.Observation,
-) (proposal, error) {
+// planFromObservation plans from the state that a refresh would have left, without storing that
+// state.
+func (r *secretResource) planFromObservation(
+	ctx context.Context, inst instance, live keys.Observation,
+) (planResult, error) {
 	var warnings diag.Diagnostics
-	refreshed, accepted := in, in.state.accepted() != ""
-	if in.private.Imported && (!accepted || in.state.uid() != live.UID) {
+	refreshed, accepted := inst, inst.state.acceptedFingerprint() != ""
+	if inst.private.Imported && (!accepted || inst.state.uid() != live.UID) {
 		// The import read the provider's cluster, but the resource's own cluster was meant.
 		switch {
 		case live.Primary() == "" && accepted:
-			return proposal{}, refusalAt(live, importedKeyLost)
-		case live.Primary() == "" && in.state.Origin.ValueString() == originImported:
-			return proposal{}, refusalAt(live, importIsEmpty)
-		case live.Primary() != "" && !in.state.UID.IsNull():
-			warnings.Append(importedFromOwnCluster(in.subject(), live))
+			return planResult{}, refusalWithObservation(live, importedKeyLost)
+		case live.Primary() == "" && inst.state.Origin.ValueString() == originImported:
+			return planResult{}, refusalWithObservation(live, importIsEmpty)
+		case live.Primary() != "" && !inst.state.UID.IsNull():
+			warnings.Append(importedFromOwnClusterWarning(inst.messageContext(), live))
 		}
 		refreshed.state.PrimaryKeyFingerprint = types.StringNull()
 	}
 	if live.Terminating() {
-		warnings.Append(beingDeleted(in.subject(), live))
+		warnings.Append(beingDeletedWarning(inst.messageContext(), live))
 	}
 	refreshed = refreshed.afterRead(live, r.connections.HoldsSecret)
-	p, err := r.planFromState(ctx, refreshed)
-	p.plan = hideLiveValues(p.plan, in.state, refreshed.state)
-	p.warnings = append(warnings, p.warnings...)
-	if in.private.PlannedCredentials != (in.refresh() == lifecycle.NoCredentials) ||
-		in.private.History.Sighted != "" && live.Primary() != "" {
+	result, err := r.planFromState(ctx, refreshed)
+	result.plan = planWithoutLiveValues(result.plan, inst.state, refreshed.state)
+	result.warnings = append(warnings, result.warnings...)
+	if inst.private.PlanHadCredentials != (inst.refreshStatus() == lifecycle.NoCredentials) ||
+		inst.private.History.Sighted != "" && live.Primary() != "" {
 		// Only private state is out of date, and Terraform saves private state only with an update.
-		p.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
+		result.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
 	}
-	return p, err
+	return result, err
 }
 
 // planFromState decides from the state, and marks unknown exactly what the write can change.
-func (r *secret) planFromState(ctx context.Context, in instance) (p proposal, err error) {
-	input := in.input()
-	if in.config.AllowReplacingKey.IsUnknown() {
+func (r *secretResource) planFromState(
+	ctx context.Context, inst instance,
+) (result planResult, err error) {
+	input := inst.decisionInput()
+	if inst.config.AllowReplacingKey.IsUnknown() {
 		input.Settings.AllowReplacing = input.Prior.Accepted // apply checks the consent
 	}
-	c, err := r.decide(ctx, in, in.observation(), input)
-	ifRotated := c
-	if compareTriggers(in.plan, in.state) == triggerUnknown {
+	decision, err := r.decideKeyAction(ctx, inst, inst.observationFromState(), input)
+	ifRotated := decision
+	if compareTriggers(inst.plan, inst.state) == triggerUnknown {
 		// With an unknown trigger, the plan refuses only what apply would refuse either way.
 		input.Settings.Rotate = true
-		if in.stagesRotation(input.Prior.Accepted) {
+		if inst.stagesRotation(input.Prior.Accepted) {
 			input.Settings.Promote = input.Prior.Accepted
 		}
 		var refused error
-		ifRotated, refused = r.decide(ctx, in, c.live, input)
+		ifRotated, refused = r.decideKeyAction(ctx, inst, decision.live, input)
 		if err == nil || refused == nil {
-			p.warnings, err = in.possibleRefusal(cmp.Or(err, refused)), nil
+			result.warnings, err = inst.possibleRefusalWarnings(cmp.Or(err, refused)), nil
 		}
 	}
 	// With unknown inputs the change may turn out to need no agents, so only apply checks them.
-	if err == nil && len(in.unknownInputs(c)) == 0 {
-		err = r.checkAgents(ctx, in, &p.warnings,
-			keys.PrimaryChange{Action: c.action, Before: c.live.Primary(), After: keys.Primary(c.after())})
+	if err == nil && len(inst.unknownDecidingArguments(decision)) == 0 {
+		err = r.checkAgents(ctx, inst, &result.warnings,
+			keys.PrimaryChange{
+				Action: decision.action,
+				Before: decision.live.Primary(),
+				After:  keys.Primary(decision.fingerprintsAfter()),
+			})
 	}
 	if err != nil {
-		return p, err
+		return result, err
 	}
-	// An update takes on a Secret in the plan of an import, when an import's own connection is first
-	// used, and by restoring a lost Secret.
-	takesOn := in.private.FirstRefresh && r.claims.Refreshed() ||
-		in.private.Imported && !in.plan.Kubernetes.Equal(in.state.Kubernetes) ||
-		c.action == keys.Provide || c.action == keys.Restore
-	if takesOn {
-		p.warnings.Append(in.targetWarnings(&c)...)
+	// An update starts to manage a Secret in the plan of an import, when an import's own connection is
+	// first used, and by restoring a lost Secret.
+	startsManaging := inst.private.JustImported && r.claims.AnyInstanceRefreshed() ||
+		inst.private.Imported && !inst.plan.Kubernetes.Equal(inst.state.Kubernetes) ||
+		decision.action == keys.Provide || decision.action == keys.Restore
+	if startsManaging {
+		result.warnings.Append(inst.targetClusterWarnings(&decision)...)
 	}
-	if takesOn || c.action != keys.Keep || compareTriggers(in.plan, in.state) == triggerUnknown {
-		p.warnings.Append(controllerWarning(in.subject(), c.live.Controller))
+	if startsManaging || decision.action != keys.Keep ||
+		compareTriggers(inst.plan, inst.state) == triggerUnknown {
+		result.warnings.Append(controllerOwnerWarning(inst.messageContext(), decision.live.Controller))
 	}
-	p.warnings.Append(in.changeWarnings(c, ifRotated)...)
-	p.plan, p.change = in.planOf(c), c
-	return p, nil
+	result.warnings.Append(inst.updateWarnings(decision, ifRotated)...)
+	result.plan, result.decision = inst.planFromDecision(decision), decision
+	return result, nil
 }
 
-// possibleRefusal warns of a refusal that holds for only one value of an unknown trigger.
-func (in instance) possibleRefusal(err error) (warnings diag.Diagnostics) {
+// possibleRefusalWarnings warns of a refusal that holds for only one value of an unknown trigger.
+func (inst instance) possibleRefusalWarnings(err error) (warnings diag.Diagnostics) {
 	// A copy of another Secret reads the old keys during plan, and the new keys during apply.
-	if _, same := errors.AsType[*keys.SameKeysError](err); same && !in.config.KeysWO.IsNull() {
+	if _, same := errors.AsType[*keys.SameKeysError](err); same && !inst.config.KeysWO.IsNull() {
 		return nil
 	}
-	for _, warning := range asWarnings(in.explain(err)) {
-		warnings.Append(lifecycle.Conditional(warning, rotateAttribute))
+	for _, warning := range asWarnings(inst.errorDiagnostics(err)) {
+		warnings.Append(lifecycle.WordAsPossible(warning, rotateAttribute))
 	}
 	return warnings
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
 func (op *operation) planDestroy() error {
-	warning, err := op.planEnd()
+	warning, err := op.registerDestroy()
 	op.diags.Append(warning)
 	return err
 }
 
-// planEnd registers the end of the instance. It returns the warning for a plain destroy, if any.
-func (op *operation) planEnd() (diag.Diagnostic, error) {
-	claim, state := op.stateClaim(claims.Forget), op.state
-	op.claims.RecordPrior(claim.IDs, op.asPrior())
-	switch err := op.steps().PlanDestroy(claim); {
+// registerDestroy registers that the instance leaves the state. It returns the warning for a plain
+// destroy, if any.
+func (op *operation) registerDestroy() (diag.Diagnostic, error) {
+	claim, state := op.claimFromState(claims.Forget), op.state
+	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
+	switch err := op.sharedSteps().PlanDestroy(claim); {
 	case err != nil:
 		return nil, err
-	case len(op.claims.Applied(claim)) > 0:
-		return nil, op.checkSuccessors(claim)
-	case !deletes(state):
-	case op.refresh() == lifecycle.NoCredentials:
-		return nil, refusalAt(op.observation(), deleteLacksCredentials)
-	case op.refresh() == lifecycle.ConnectionFailed,
+	case len(op.claims.AppliedChanges(claim)) > 0:
+		return nil, op.checkAppliedReplacements(claim)
+	case !destroyDeletesSecret(state):
+	case op.refreshStatus() == lifecycle.NoCredentials:
+		return nil, refusalWithObservation(op.observationFromState(), deleteLacksCredentials)
+	case op.refreshStatus() == lifecycle.ConnectionFailed,
 		op.connections.HasUnusableSettings(state.Kubernetes):
-		return nil, refusalAt(op.observation(), deleteLacksConnection)
-	case state.livePrimary() != claim.Accepted:
-		return nil, changedBeforeDestroy(state, op.observation())
+		return nil, refusalWithObservation(op.observationFromState(), deleteLacksConnection)
+	case state.livePrimaryKey() != claim.AcceptedFingerprint:
+		return nil, changedBeforeDestroyError(state, op.observationFromState())
 	}
 	return destroyWarning(state, op.connections.Target(state.Kubernetes)), nil
 }

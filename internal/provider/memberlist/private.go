@@ -14,54 +14,58 @@ import (
 )
 
 // privateState is what one call must pass to the next call and the state does not show.
-// An import or a move starts it. transitions.go and lifecycle.Steps change it.
+// An import or a move sets only Imported. transitions.go and lifecycle.SharedSteps set the rest.
 type privateState struct {
-	lifecycle.Private
-	// History is stored without the fields that attributes hold. instance.history adds those fields.
+	lifecycle.SharedPrivateState
+	// History is stored without the fields that attributes hold. instance.keyHistory adds those
+	// fields.
 	History keys.History
-	// FailureID identifies the error behind lifecycle.ConnectionFailed, within one run.
-	FailureID string
+	// RefreshFailureID identifies the error behind lifecycle.ConnectionFailed, within one run.
+	RefreshFailureID string
 	// LastRead holds the live attributes while the state hides them.
-	LastRead *liveValues
+	LastRead *liveAttributeValues
 	// Imported means that nothing was applied since an import or a move. Neither receives the
-	// configuration, so neither knows the resource's own connection. Imported outlasts any Refresh.
+	// configuration, so neither knows the resource's own connection. A refresh does not clear
+	// Imported.
 	Imported bool
 	// ClusterUID identifies the cluster of the last apply, if allow_new_cluster was set.
 	ClusterUID string
-	// IDs identify the Secret as of the last apply, for calls that cannot resolve its connection.
-	IDs       claims.IDs
-	Obstacles obstacles
-	// DeletedUID is the Secret that a destroy asked to delete without learning the outcome.
-	DeletedUID string
-	// PlannedKeys and PlannedCredentials record which write-only arguments the plan received.
-	PlannedKeys, PlannedCredentials bool
+	// AppliedSecretIDs identify the Secret as of the last apply, for calls that cannot resolve its
+	// connection.
+	AppliedSecretIDs claims.ObjectIDs
+	WriteObstacles   writeObstacles
+	// PossiblyDeletedUID is the Secret that a destroy asked to delete without learning the outcome.
+	PossiblyDeletedUID string
+	// PlanHadKeysWO and PlanHadCredentials record which write-only arguments the plan received.
+	PlanHadKeysWO, PlanHadCredentials bool
 }
 
-func (p *privateState) entries() lifecycle.Entries {
+func (p *privateState) entries() lifecycle.PrivateEntries {
 	return append(p.Entries(),
-		lifecycle.Bind("accepted_uid", &p.History.AcceptedUID),
-		lifecycle.Bind("used_key", &p.History.Sighted),
-		lifecycle.Bind("previous_key", &p.History.Previous),
-		lifecycle.Bind("kept_keys", &p.History.Kept),
-		p.Refresh.Bind("unasked", lifecycle.ConnectionUnusable, lifecycle.ConnectionFailed),
-		p.Refresh.Bind("credentials_write_only", lifecycle.NoCredentials),
-		lifecycle.Bind("failed_refresh", &p.FailureID),
-		lifecycle.Bind("last_read", &p.LastRead),
-		lifecycle.Bind("imported", &p.Imported),
-		lifecycle.Bind("cluster_uid", &p.ClusterUID),
-		lifecycle.Bind("place", &p.IDs),
-		lifecycle.Bind("obstacles", &p.Obstacles),
-		lifecycle.Bind("deleted_uid", &p.DeletedUID),
-		lifecycle.Bind("planned_keys", &p.PlannedKeys),
-		lifecycle.Bind("planned_credentials", &p.PlannedCredentials),
+		lifecycle.BindEntry("accepted_uid", &p.History.AcceptedUID),
+		lifecycle.BindEntry("used_key", &p.History.Sighted),
+		lifecycle.BindEntry("previous_key", &p.History.Previous),
+		lifecycle.BindEntry("kept_keys", &p.History.Kept),
+		p.RefreshStatus.BindBoolEntry("unasked", lifecycle.ConnectionUnusable,
+			lifecycle.ConnectionFailed),
+		p.RefreshStatus.BindBoolEntry("credentials_write_only", lifecycle.NoCredentials),
+		lifecycle.BindEntry("failed_refresh", &p.RefreshFailureID),
+		lifecycle.BindEntry("last_read", &p.LastRead),
+		lifecycle.BindEntry("imported", &p.Imported),
+		lifecycle.BindEntry("cluster_uid", &p.ClusterUID),
+		lifecycle.BindEntry("place", &p.AppliedSecretIDs),
+		lifecycle.BindEntry("obstacles", &p.WriteObstacles),
+		lifecycle.BindEntry("deleted_uid", &p.PossiblyDeletedUID),
+		lifecycle.BindEntry("planned_keys", &p.PlanHadKeysWO),
+		lifecycle.BindEntry("planned_credentials", &p.PlanHadCredentials),
 	)
 }
 
 // Load reads private state written by any release.
 func (p *privateState) Load(ctx context.Context, from lifecycle.PrivateData) diag.Diagnostics {
 	diags := p.entries().Load(ctx, from)
-	if p.FailureID != "" {
-		p.Refresh = max(p.Refresh, lifecycle.ConnectionFailed)
+	if p.RefreshFailureID != "" {
+		p.RefreshStatus = max(p.RefreshStatus, lifecycle.ConnectionFailed)
 	}
 	return diags
 }
@@ -71,34 +75,34 @@ func (p *privateState) Save(ctx context.Context, to lifecycle.PrivateData) diag.
 	return p.entries().Save(ctx, to)
 }
 
-// obstacles are the reasons for which the API server would refuse a write.
-type obstacles struct {
+// writeObstacles are the reasons for which the API server would refuse a write.
+type writeObstacles struct {
 	Immutable  bool      `json:"immutable,omitempty"`
 	Deleting   time.Time `json:"deleting,omitzero"`
 	Finalizers []string  `json:"finalizers,omitempty"`
 }
 
-func obstaclesOf(live keys.Observation) obstacles {
-	o := obstacles{Immutable: live.Immutable, Deleting: live.Deleting}
+func writeObstaclesOf(live keys.Observation) writeObstacles {
+	o := writeObstacles{Immutable: live.Immutable, Deleting: live.Deleting}
 	if live.Terminating() {
 		o.Finalizers = live.Finalizers
 	}
 	return o
 }
 
-// liveValues are the attributes that report a read. A zero field stands for null.
+// liveAttributeValues are the attributes that report a read. A zero field stands for null.
 //
 // After a failed refresh the state shows no live values, because a check block could pass on
 // outdated values. The guards still need the last values read, so private state keeps them.
-type liveValues struct {
+type liveAttributeValues struct {
 	UID string `json:"uid,omitempty"`
 	// Fingerprints is empty, and not nil, if the read found no key.
 	Fingerprints []string `json:"fingerprints"`
 	PrimaryBits  int64    `json:"primary_bits,omitempty"`
 }
 
-// withLastRead returns the model with the values that a failed refresh has hidden.
-func (m model) withLastRead(last *liveValues) model {
+// withStaleLiveValues returns the model with the values that a failed refresh has hidden.
+func (m model) withStaleLiveValues(last *liveAttributeValues) model {
 	if !m.RefreshFailedAt.IsNull() && last != nil {
 		m.UID, m.PrimaryKeyBits = attrs.OrNull(last.UID), bitsOrNull(last.PrimaryBits)
 		if last.Fingerprints != nil {
@@ -108,8 +112,8 @@ func (m model) withLastRead(last *liveValues) model {
 	return m
 }
 
-// withoutLastRead returns the model as Terraform stores and shows it.
-func (m model) withoutLastRead() model {
+// withoutStaleLiveValues returns the model as Terraform stores and shows it.
+func (m model) withoutStaleLiveValues() model {
 	if !m.RefreshFailedAt.IsNull() {
 		m.UID, m.PrimaryKeyBits = types.StringNull(), types.Int64Null()
 		m.LiveKeyFingerprints = types.ListNull(types.StringType)

@@ -26,7 +26,7 @@ func (s storedEntries) SetKey(_ context.Context, key string, value []byte) diag.
 }
 
 func TestPrivateState_StoresRefreshUnderReleasedNames(t *testing.T) {
-	for want, stored := range map[lifecycle.Refresh]storedEntries{
+	for want, stored := range map[lifecycle.RefreshStatus]storedEntries{
 		lifecycle.Refreshed:          {},
 		lifecycle.ConnectionUnusable: {"unasked": "true"},
 		lifecycle.ConnectionFailed:   {"unasked": "true", "failed_refresh": `"ID"`},
@@ -36,8 +36,8 @@ func TestPrivateState_StoresRefreshUnderReleasedNames(t *testing.T) {
 		var private privateState
 		saved := storedEntries{}
 		diags := append(private.Load(t.Context(), stored), private.Save(t.Context(), saved)...)
-		if len(diags) > 0 || private.Refresh != want || !maps.Equal(saved, stored) {
-			t.Errorf("%v loads as %d, want %d, and is saved as %v: %v", stored, private.Refresh, want, saved, diags)
+		if len(diags) > 0 || private.RefreshStatus != want || !maps.Equal(saved, stored) {
+			t.Errorf("%v loads as %d, want %d, and is saved as %v: %v", stored, private.RefreshStatus, want, saved, diags)
 		}
 	}
 }
@@ -46,7 +46,7 @@ func TestPrivateState_StoresRefreshUnderReleasedNames(t *testing.T) {
 func TestPrivateState_UnknownConnectionOutranksEarlierFailure(t *testing.T) {
 	var private privateState
 	diags := private.Load(t.Context(), storedEntries{"unread": "true", "unasked": "true", "failed_refresh": `"ID"`})
-	if len(diags) > 0 || private.Refresh != lifecycle.ConnectionUnknown {
-		t.Errorf("got %d: %v", private.Refresh, diags)
+	if len(diags) > 0 || private.RefreshStatus != lifecycle.ConnectionUnknown {
+		t.Errorf("got %d: %v", private.RefreshStatus, diags)
 	}
 }

@@ -19,35 +19,35 @@ func (op *operation) read(ctx context.Context) (err error) {
 	op.instance = op.beforeRefresh()
 	var live keys.Observation
 	switch unknown := op.connections.UnknownCluster(op.state.Kubernetes); {
-	case op.refresh() == lifecycle.NoCredentials:
+	case op.refreshStatus() == lifecycle.NoCredentials:
 	case len(unknown) > 0:
-		op.diags.Append(refreshDeferred(unknown))
+		op.diags.Append(refreshDeferredWarning(unknown))
 		op.instance = op.afterFailedRefresh(lifecycle.ConnectionUnknown, "")
 	default:
-		if live, err = op.observe(ctx); err != nil {
-			err = op.deferRead(err)
+		if live, err = op.readSecret(ctx); err != nil {
+			err = op.deferReadErrorToPlan(err)
 		} else {
-			err = op.record(live)
+			err = op.recordRefresh(live)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	claim := op.stateClaim(claims.Refresh)
-	op.claims.RecordPrior(claim.IDs, op.asPrior())
-	for _, other := range op.claims.Planned(claim) {
+	claim := op.claimFromState(claims.Refresh)
+	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
+	for _, other := range op.claims.PlannedChanges(claim) {
 		if other.Intent == claims.Create && live.Primary() != "" {
-			op.diags.Append(adoptionWarnings(op.subject(), op.asPrior(), other, live)...)
+			op.diags.Append(adoptionWarnings(op.messageContext(), op.recordForReplacement(), other, live)...)
 		}
 	}
-	return op.steps().Refresh(claim)
+	return op.sharedSteps().RegisterRefresh(claim)
 }
 
-// observe reads the Secret with one GET. The keys go only to the redactor.
-func (op *operation) observe(ctx context.Context) (keys.Observation, error) {
+// readSecret reads the Secret with one GET. The keys go only to the redactor.
+func (op *operation) readSecret(ctx context.Context) (keys.Observation, error) {
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
-	namespace, name := op.where()
+	namespace, name := op.namespaceAndName()
 	client, err := op.connections.Secrets(ctx, op.config.Kubernetes, namespace)
 	if err != nil {
 		return keys.Observation{}, err
@@ -57,45 +57,47 @@ func (op *operation) observe(ctx context.Context) (keys.Observation, error) {
 	return live, err
 }
 
-// record stores a successful read.
-func (op *operation) record(live keys.Observation) error {
-	state, deleted := op.state, op.private.DeletedUID
+// recordRefresh stores a successful read.
+func (op *operation) recordRefresh(live keys.Observation) error {
+	state, deleted := op.state, op.private.PossiblyDeletedUID
 	switch {
-	case !live.Exists && op.private.FirstRefresh && op.refresh() != lifecycle.ConnectionUnknown:
-		op.diags.Append(notToImport(op.subject()))
+	case !live.Exists && op.private.JustImported && op.refreshStatus() != lifecycle.ConnectionUnknown:
+		op.diags.Append(nothingToImportWarning(op.messageContext()))
 		return errNotFound
 	case !live.Exists && deleted != "" && deleted == state.UID.ValueString():
 		return errNotFound // an interrupted destroy did delete the Secret
 	case live.Terminating():
-		op.diags.Append(beingDeleted(op.subject(), live))
-	case live.Exists && deletes(state) &&
-		(live.Primary() != state.accepted() || live.UID != state.uid()):
+		op.diags.Append(beingDeletedWarning(op.messageContext(), live))
+	case live.Exists && destroyDeletesSecret(state) &&
+		(live.Primary() != state.acceptedFingerprint() || live.UID != state.uid()):
 		// Terraform 1.9 to 1.11 plan a delete before the refresh. An error here would also stop a
 		// -refresh-only run.
-		if end, _ := op.steps().PlannedEnd(op.stateClaim(claims.Refresh)); end.Intent == claims.Delete {
-			op.diags.Append(asWarnings(op.explain(changedBeforeDestroy(state, live)))...)
+		destroy, _ := op.sharedSteps().PlannedDestroy(op.claimFromState(claims.Refresh))
+		if destroy.Intent == claims.Delete {
+			op.diags.Append(asWarnings(op.errorDiagnostics(changedBeforeDestroyError(state, live)))...)
 		}
 	}
 	op.instance = op.afterRefresh(live, op.connections.HoldsSecret)
 	return nil
 }
 
-// deferRead leaves a failed read to the plan, or returns the error. A refresh uses the connection
-// in state, and only the plan can see whether the configuration has corrected that connection. A
-// resource that is only removed from state needs no connection.
-func (op *operation) deferRead(err error) error {
+// deferReadErrorToPlan leaves a failed read to the plan, or returns the error. A refresh uses the
+// connection in state, and only the plan can see whether the configuration has corrected that
+// connection. A resource that is only removed from state needs no connection.
+func (op *operation) deferReadErrorToPlan(err error) error {
 	ownConnection, imported := !op.state.Kubernetes.IsNull(), op.private.Imported
 	unconfigured := errors.Is(err, kubeconfig.ErrNotConfigured)
 	unusable := !imported && connection.IsSettingsError(err) && (ownConnection || unconfigured)
 	correctable := !errors.Is(err, keys.ErrInvalidSecret) && failure.CauseOf(err) != failure.Cancelled
-	end, ends := op.steps().PlannedEnd(op.stateClaim(claims.Refresh))
+	destroy, ends := op.sharedSteps().PlannedDestroy(op.claimFromState(claims.Refresh))
 	why, failureID := lifecycle.ConnectionUnusable, ""
 	switch {
-	case unconfigured && (imported || op.state.moved() && op.refresh() != lifecycle.ConnectionFailed):
-	case unusable && !ends, end.Intent == claims.Forget:
-		op.diags.Append(refreshSkipped(err))
+	case unconfigured &&
+		(imported || op.state.isUnrefreshedMove() && op.refreshStatus() != lifecycle.ConnectionFailed):
+	case unusable && !ends, destroy.Intent == claims.Forget:
+		op.diags.Append(refreshSkippedWarning(err))
 	case ownConnection && !ends && !imported && correctable:
-		op.diags.Append(refreshFailed(op.subject(), err))
+		op.diags.Append(refreshFailedWarning(op.messageContext(), err))
 		why, failureID = lifecycle.ConnectionFailed, op.connections.FailedRefreshes.Record(err)
 	default:
 		return err

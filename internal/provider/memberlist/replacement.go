@@ -17,15 +17,15 @@ import (
 // the create with a null state, and drops the warnings of that second plan. Only the first plan can
 // warn, so the first plan reads the new Secret and hands the result to the second plan.
 
-// destination is the Secret to which a replacement changes.
-type destination struct {
-	// from is the namespace/name of the old Secret.
-	from string
-	// read is nil if the first plan could not try to read the new Secret.
-	read *readResult
+// replacementTarget is the Secret to which a replacement changes.
+type replacementTarget struct {
+	// oldSecretName is the namespace/name of the old Secret.
+	oldSecretName string
+	// newSecretRead is nil if the first plan could not try to read the new Secret.
+	newSecretRead *readResult
 }
 
-// readResult is what one call of observe returned.
+// readResult is what one call of readSecret returned.
 type readResult struct {
 	// connection is the kubernetes argument that the read used, with its write-only credentials.
 	connection types.Object
@@ -33,97 +33,103 @@ type readResult struct {
 	err        error
 }
 
-func destinationID(location string) string { return "destination:" + location }
+func replacementTargetID(locationKey string) string { return "destination:" + locationKey }
 
-// planReplacement plans the destroy half.
+// planReplacement plans the destroy of the old instance, and warns for the whole replacement.
 func (op *operation) planReplacement(ctx context.Context) error {
-	op.instance = op.beforeReplacement()
-	err := op.steps().PlanReplacement(op.stateClaim(claims.Forget), op.identityChange(),
-		op.plan.DeletionPolicy)
+	op.instance = op.beforeReplacementPlan()
+	err := op.sharedSteps().PlanReplacement(op.claimFromState(claims.Forget),
+		op.namespaceOrNameChange(), op.plan.DeletionPolicy)
 	if err != nil {
 		return err
 	}
-	to := destination{from: op.state.id().ValueString()}
-	if _, err = op.planEnd(); err == nil && op.canReadDestination() {
-		live, err := op.observe(ctx)
-		to.read = &readResult{op.config.Kubernetes, live, err}
+	target := replacementTarget{oldSecretName: op.state.id().ValueString()}
+	if _, err = op.registerDestroy(); err == nil && op.canReadReplacementTarget() {
+		live, err := op.readSecret(ctx)
+		target.newSecretRead = &readResult{op.config.Kubernetes, live, err}
 	}
-	op.claims.RecordPrior(claims.IDs{destinationID(op.plan.location())},
-		priorRecord{State: PriorState{destination: &to}})
-	op.diags.Append(op.secretChanges(to, op.connections.Target(op.state.Kubernetes)))
+	op.claims.RecordPredecessor(claims.ObjectIDs{replacementTargetID(op.plan.locationKey())},
+		predecessorRecord{State: PredecessorState{replacementTarget: &target}})
+	op.diags.Append(op.replacementWarning(target, op.connections.Target(op.state.Kubernetes)))
 	return err
 }
 
-// canReadDestination reports whether the plan knows the namespace, the name, the cluster and the
-// credentials. ignore_changes can hide write-only credentials from the first plan.
-func (op *operation) canReadDestination() bool {
-	if op.refresh() == lifecycle.NoCredentials && !op.config.hasWriteOnlyCredentials() {
+// canReadReplacementTarget reports whether the plan knows the namespace, the name, the cluster and
+// the credentials. ignore_changes can hide write-only credentials from the first plan.
+func (op *operation) canReadReplacementTarget() bool {
+	if op.refreshStatus() == lifecycle.NoCredentials && !op.config.hasWriteOnlyCredentials() {
 		return false
 	}
-	_, unknown := op.plan.withKnownName(model{})
+	_, unknown := op.plan.withUnknownNameFromState(model{})
 	return len(unknown) == 0 && len(op.connections.UnknownCluster(op.config.Kubernetes)) == 0
 }
 
-// takeDestination returns what planReplacement has left for this create, or the zero destination.
+// takeReplacementTarget returns what planReplacement has left for this create, or the zero value.
 // It removes the record, so that no later plan decides from an old read.
-func (op *operation) takeDestination() destination {
-	id := destinationID(op.private.PlannedLocation)
-	left := op.claims.Prior(id).State.destination
+func (op *operation) takeReplacementTarget() replacementTarget {
+	id := replacementTargetID(op.private.PlannedLocationKey)
+	left := op.claims.Predecessor(id).State.replacementTarget
 	if left == nil {
-		return destination{}
+		return replacementTarget{}
 	}
-	op.claims.RecordPrior(claims.IDs{id}, priorRecord{})
+	op.claims.RecordPredecessor(claims.ObjectIDs{id}, predecessorRecord{})
 	return *left
 }
 
-// observeDestination reads the Secret, unless planReplacement has just read it.
-func (op *operation) observeDestination(
-	ctx context.Context, to destination,
+// readReplacementTarget reads the Secret, unless planReplacement has just read it.
+func (op *operation) readReplacementTarget(
+	ctx context.Context, target replacementTarget,
 ) (keys.Observation, error) {
-	if to.read != nil && to.read.connection.Equal(op.config.Kubernetes) {
-		return to.read.live, to.read.err
+	if target.newSecretRead != nil && target.newSecretRead.connection.Equal(op.config.Kubernetes) {
+		return target.newSecretRead.live, target.newSecretRead.err
 	}
-	return op.observe(ctx)
+	return op.readSecret(ctx)
 }
 
-// secretChanges is the only warning of such a replacement. oldTarget describes the old Secret's
-// cluster. A deletion has its own summary, because Terraform prints one warning of each summary.
-func (in instance) secretChanges(to destination, oldTarget string) diag.Diagnostic {
-	old := subject{target: oldTarget}
-	old.namespace, old.name = in.state.where()
-	next := in.subject().inCluster()
-	if _, unknown := in.plan.withKnownName(model{}); len(unknown) > 0 {
+// replacementWarning is the only warning of such a replacement. oldCluster describes the old
+// Secret's cluster. A deletion has its own summary, because Terraform prints one warning of each
+// summary.
+func (inst instance) replacementWarning(
+	target replacementTarget, oldCluster string,
+) diag.Diagnostic {
+	old := messageContext{clusterDescription: oldCluster}
+	old.namespace, old.name = inst.state.namespaceAndName()
+	next := inst.messageContext().nameWithCluster()
+	if _, unknown := inst.plan.withUnknownNameFromState(model{}); len(unknown) > 0 {
 		next = "a Secret whose " + unknown[0] + " is unknown until apply"
 	}
-	oldKey := "key " + in.state.accepted()
-	if in.state.accepted() == "" {
+	oldKey := "key " + inst.state.acceptedFingerprint()
+	if inst.state.acceptedFingerprint() == "" {
 		oldKey = "no recorded key"
 	}
 	summary := "Replacement changes the Secret"
 	fate := "Terraform removes the old Secret from state, and deletes nothing."
 	switch {
-	case in.state.foundMissing():
+	case inst.state.wasMissingAtLastRead():
 		fate = "The old Secret did not exist when last read, so check the context too."
-	case deletes(in.state):
+	case destroyDeletesSecret(inst.state):
 		summary += ", and deletes the old Secret"
 		fate = "The last applied deletion_policy deletes the old Secret with its key, which agents may " +
 			`be using. Only an earlier apply of deletion_policy = "retain" alone keeps that Secret.`
 	}
-	outcome, afterwards := in.outcomeAt(to)
+	outcome, afterwards := inst.describeReplacementOutcome(target)
 	return warningf(summary,
 		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s Apply does not copy the key, and "+
 			"agents with different keys cannot communicate.%s",
-		old.inCluster(), oldKey, next, outcome, lifecycle.AskAboutWorkspace, fate, afterwards)
+		old.nameWithCluster(), oldKey, next, outcome, lifecycle.WorkspaceQuestion, fate, afterwards)
 }
 
-// outcomeAt says which key the new Secret holds or gets. afterwards is a paragraph with the steps
-// that remain after a write, or "".
-func (in instance) outcomeAt(to destination) (outcome, afterwards string) {
-	read, offered := cmp.Or(to.read, &readResult{}), supplyOf(in.config)
-	_, refused := offered.decide(read.live, in.asFirstApply().input())
+// describeReplacementOutcome says which key the new Secret holds or gets. afterwards is a paragraph
+// with the steps that remain after a write, or "".
+func (inst instance) describeReplacementOutcome(
+	target replacementTarget,
+) (outcome, afterwards string) {
+	read, supplied := cmp.Or(target.newSecretRead, &readResult{}), suppliedKeysOf(inst.config)
+	_, refused := supplied.decide(read.live, inst.withoutAcceptedKey().decisionInput())
 	var effect string
 	switch {
-	case is[*keys.PinnedError](refused) && in.config.accepted() == in.state.accepted():
+	case hasErrorType[*keys.PinnedError](refused) &&
+		inst.config.acceptedFingerprint() == inst.state.acceptedFingerprint():
 		// ignore_changes gives this plan the state's key as the pin, and does not apply to the create.
 		effect = "the replacement is refused if the old key is pinned. Otherwise the resource gets a " +
 			"different key"
@@ -131,15 +137,15 @@ func (in instance) outcomeAt(to destination) (outcome, afterwards string) {
 		effect = "the replacement is refused"
 	case read.live.Primary() != "":
 		effect = "apply adopts that key"
-	case offered.primary() != generated:
-		effect, afterwards = "apply writes keys_wo", "\n\n"+withdrawBackup
+	case supplied.primaryFingerprint() != generatedKeyPlaceholder:
+		effect, afterwards = "apply writes keys_wo", "\n\n"+removeBackupAdvice
 	default:
-		effect, afterwards = "apply generates a new key", "\n\n"+protectNewKey
+		effect, afterwards = "apply generates a new key", "\n\n"+backUpAndPinAdvice
 	}
 	switch {
 	case errors.Is(read.err, keys.ErrInvalidSecret):
 		return "The new Secret has invalid keys, so the replacement is refused.", ""
-	case to.read == nil || read.err != nil:
+	case target.newSecretRead == nil || read.err != nil:
 		outcome = "This plan could not read the new Secret. If it has no key, " + effect + "."
 	case read.live.Primary() == "":
 		outcome = "This plan found no key in the new Secret, so " + effect + "." +

@@ -16,85 +16,85 @@ import (
 )
 
 var (
-	_ resource.ResourceWithConfigure      = (*secret)(nil)
-	_ resource.ResourceWithValidateConfig = (*secret)(nil)
-	_ resource.ResourceWithModifyPlan     = (*secret)(nil)
-	_ resource.ResourceWithImportState    = (*secret)(nil)
-	_ resource.ResourceWithIdentity       = (*secret)(nil)
-	_ resource.ResourceWithMoveState      = (*secret)(nil)
+	_ resource.ResourceWithConfigure      = (*secretResource)(nil)
+	_ resource.ResourceWithValidateConfig = (*secretResource)(nil)
+	_ resource.ResourceWithModifyPlan     = (*secretResource)(nil)
+	_ resource.ResourceWithImportState    = (*secretResource)(nil)
+	_ resource.ResourceWithIdentity       = (*secretResource)(nil)
+	_ resource.ResourceWithMoveState      = (*secretResource)(nil)
 )
 
 // NewResource returns billet_memberlist_secret.
-func NewResource() resource.Resource { return &secret{} }
+func NewResource() resource.Resource { return &secretResource{} }
 
 // ProviderData is what the resource needs from the configured provider.
 type ProviderData interface {
 	Connections() *connection.Connections
-	SecretClaims() *claims.Registry[PriorState]
+	SecretClaims() *claims.Registry[PredecessorState]
 }
 
-type secret struct {
+type secretResource struct {
 	connections *connection.Connections
-	claims      *claims.Registry[PriorState]
+	claims      *claims.Registry[PredecessorState]
 }
 
 // operation is one framework call on one resource instance. Its methods send the requests and
-// register the claims, and replace the instance as they go. They return errors, which finish turns
-// into diagnostics, and add warnings to diags.
+// register the claims, and assign each step's result to the embedded instance. They return errors,
+// which reportAndSavePrivate turns into diagnostics, and add warnings to diags.
 type operation struct {
-	*secret
+	*secretResource
 	instance
 	diags *diag.Diagnostics
 }
 
-func (r *secret) Metadata(
+func (r *secretResource) Metadata(
 	_ context.Context, req resource.MetadataRequest, resp *resource.MetadataResponse,
 ) {
 	resp.TypeName = req.ProviderTypeName + "_memberlist_secret"
 }
 
-func (r *secret) Schema(
+func (r *secretResource) Schema(
 	ctx context.Context, _ resource.SchemaRequest, resp *resource.SchemaResponse,
 ) {
 	resp.Schema = resourceSchema(ctx)
 }
 
-func (r *secret) Configure(
+func (r *secretResource) Configure(
 	_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse,
 ) {
 	if data, ok := req.ProviderData.(ProviderData); ok {
 		r.connections, r.claims = data.Connections(), data.SecretClaims()
 	} else {
-		r.claims = claims.NewRegistry[PriorState]()
+		r.claims = claims.NewRegistry[PredecessorState]()
 	}
 }
 
 // ValidateConfig checks the supplied keys, the update timeout and the resource's own connection.
-func (r *secret) ValidateConfig(
+func (r *secretResource) ValidateConfig(
 	ctx context.Context, req resource.ValidateConfigRequest, resp *resource.ValidateConfigResponse,
 ) {
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
-	if _, _, err := parseSupplied(config.KeysWO); err != nil {
-		resp.Diagnostics.Append(badKeys(err))
+	if _, _, err := parseKeysWO(config.KeysWO); err != nil {
+		resp.Diagnostics.Append(invalidKeysWOError(err))
 	}
-	resp.Diagnostics.Append(source{Kubernetes: config.Kubernetes}.validate()...)
-	resp.Diagnostics.Append(warnOfShortTimeout(ctx, config))
+	resp.Diagnostics.Append(readArguments{Kubernetes: config.Kubernetes}.validate()...)
+	resp.Diagnostics.Append(shortTimeoutWarning(ctx, config))
 }
 
 // ModifyPlan shows what apply would do, or refuses. It never writes. Terraform calls ModifyPlan
 // again during apply, without the result of the first call.
-func (r *secret) ModifyPlan(
+func (r *secretResource) ModifyPlan(
 	ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.plan.Timeouts)
 	defer cancel()
-	op.steps().BeginPlan(req.State)
+	op.sharedSteps().BeginPlan(req.State)
 	proposed := op.plan
 	if !req.Plan.Raw.IsNull() {
 		// The plan always clears refresh_failed_at. After a failed refresh the plan therefore
@@ -102,79 +102,83 @@ func (r *secret) ModifyPlan(
 		// the result.
 		op.plan.RefreshFailedAt = types.StringNull()
 	}
-	err := op.uncorrectedFailure()
+	err := op.unresolvedRefreshError()
 	switch {
 	case err != nil:
 	case req.Plan.Raw.IsNull():
 		err = op.planDestroy()
 	case req.State.Raw.IsNull():
 		err = op.planCreate(ctx)
-	case op.identityChange() != nil:
+	case op.namespaceOrNameChange() != nil:
 		err = op.planReplacement(ctx)
 	default:
 		err = op.planUpdate(ctx)
 	}
-	op.finish(ctx, err, resp.Private)
+	op.reportAndSavePrivate(ctx, err, resp.Private)
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.Plan, proposed, op.plan)...)
 }
 
 // Create creates or adopts the Secret, and repeats every check of the plan.
-func (r *secret) Create(
+func (r *secretResource) Create(
 	ctx context.Context, req resource.CreateRequest, resp *resource.CreateResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, Private: resp.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Create)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.claims.BeginCall(claims.Creating, op.private.Run)
+	op.claims.BeginCall(claims.Creating, op.private.LastApplyRunID)
 	err := op.create(ctx, timeout)
-	if prior := op.prior(); err == nil || prior.Destroyed {
+	if predecessor := op.findPredecessor(); err == nil || predecessor.Destroyed {
 		if err != nil {
-			op.instance = op.afterFailedCreate(prior, op.configIDs())
+			op.instance = op.afterFailedCreate(predecessor, op.configuredSecretIDs())
 		}
 		// Terraform lets the state differ from the plan only after an error. The old value in state
 		// makes the next update rotate.
-		if prior.Destroyed && !prior.State.private.Replacement.IsZero() &&
-			skipsRotation(prior, op.plan, op.plan.accepted()) {
-			op.plan.RotateWhenChanged = prior.State.model.RotateWhenChanged
-			err = cmp.Or[error](err, refusal{rotationPending})
+		if predecessor.Destroyed && !predecessor.State.private.Replacement.IsZero() &&
+			replacementSkipsRotation(predecessor, op.plan, op.plan.acceptedFingerprint()) {
+			op.plan.RotateWhenChanged = predecessor.State.model.RotateWhenChanged
+			err = cmp.Or[error](err, refusalError{rotationPending})
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
-		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
-	op.private.Run = op.claims.EndApply()
-	op.finish(ctx, err, resp.Private)
+	op.private.LastApplyRunID = op.claims.EndApply()
+	op.reportAndSavePrivate(ctx, err, resp.Private)
 }
 
 // Read records the live keys. A missing Secret stays in state, because removing the resource
 // would plan a new key for a running cluster.
-func (r *secret) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
-	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+func (r *secretResource) Read(
+	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
+) {
+	op := r.newOperation(ctx, lifecycle.Request{
+		State: req.State, Private: req.Private,
+	}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
 	ctx, cancel := attrs.WithReadTimeout(ctx, op.state.Timeouts)
 	defer cancel()
-	resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.state.identity())...)
-	stored := op.state.withoutLastRead()
-	op.claims.BeginCall(claims.Reading, op.private.Run)
+	resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.state.identity())...)
+	stored := op.state.withoutStaleLiveValues()
+	op.claims.BeginCall(claims.Reading, op.private.LastApplyRunID)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
 		return
 	}
-	op.finish(ctx, err, resp.Private)
-	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutLastRead())...)
+	op.reportAndSavePrivate(ctx, err, resp.Private)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutStaleLiveValues())...)
 }
 
 // Update does what the plan showed, or stops if the Secret has changed since.
-func (r *secret) Update(
+func (r *secretResource) Update(
 	ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{
+	op := r.newOperation(ctx, lifecycle.Request{
 		Config: req.Config, Plan: req.Plan, State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.plan.Timeouts.Update)
 	resp.Diagnostics.Append(diags...)
@@ -182,58 +186,65 @@ func (r *secret) Update(
 		return
 	}
 	err := op.update(ctx, timeout)
-	op.private.Run = op.claims.EndApply()
-	op.finish(ctx, err, resp.Private)
-	if _, written := errors.AsType[*unconfirmedError](err); written || !resp.Diagnostics.HasError() {
+	op.private.LastApplyRunID = op.claims.EndApply()
+	op.reportAndSavePrivate(ctx, err, resp.Private)
+	_, written := errors.AsType[*unconfirmedKeyChangeError](err)
+	if written || !resp.Diagnostics.HasError() {
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
-		resp.Diagnostics.Append(lifecycle.Identify(ctx, resp.Identity, op.plan.identity())...)
+		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
 }
 
 // Delete removes the resource from state. Under deletion_policy = "delete" it also deletes a
 // Secret that this resource created and that still holds the accepted key.
-func (r *secret) Delete(
+func (r *secretResource) Delete(
 	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
 ) {
-	op := r.load(ctx, lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
+	op := r.newOperation(ctx, lifecycle.Request{
+		State: req.State, Private: req.Private,
+	}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	stored := op.state.withoutLastRead()
-	op.finish(ctx, op.delete(ctx, timeout), resp.Private)
+	stored := op.state.withoutStaleLiveValues()
+	op.reportAndSavePrivate(ctx, op.delete(ctx, timeout), resp.Private)
 	op.claims.EndApply()
-	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutLastRead())...)
+	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutStaleLiveValues())...)
 }
 
-func (r *secret) load(
+func (r *secretResource) newOperation(
 	ctx context.Context, req lifecycle.Request, diags *diag.Diagnostics,
 ) *operation {
-	op := &operation{secret: r, diags: diags}
+	op := &operation{secretResource: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state = op.state.withLastRead(op.private.LastRead)
-	offered, _, err := parseSupplied(op.config.KeysWO)
+	op.state = op.state.withStaleLiveValues(op.private.LastRead)
+	offered, _, err := parseKeysWO(op.config.KeysWO)
 	if err != nil {
-		diags.Append(badKeys(err))
+		diags.Append(invalidKeysWOError(err))
 	}
 	r.connections.RegisterKeys(offered) // before any request whose response could quote the keys
-	diags.Append(op.plan.rejectStoredKeys(offered)...)
-	op.address = op.connections.Address(op.config.Kubernetes)
-	op.target = r.connections.Target(op.config.Kubernetes)
-	namespace, name := op.where()
-	r.connections.Show(namespace, name, op.state.accepted()) // a data entry may quote the fingerprint
+	diags.Append(op.plan.rejectKeysInStoredArguments(offered)...)
+	op.clusterAddress = op.connections.Address(op.config.Kubernetes)
+	op.clusterDescription = r.connections.Target(op.config.Kubernetes)
+	namespace, name := op.namespaceAndName()
+	// A data entry may quote the fingerprint.
+	r.connections.Show(namespace, name, op.state.acceptedFingerprint())
 	return op
 }
 
-// finish reports the error and saves private state. A failed call may have spent a consent.
-func (op *operation) finish(ctx context.Context, err error, private lifecycle.PrivateData) {
-	op.diags.Append(op.explain(err)...)
+// reportAndSavePrivate reports the error and saves private state. A failed call may have spent a
+// consent.
+func (op *operation) reportAndSavePrivate(
+	ctx context.Context, err error, private lifecycle.PrivateData,
+) {
+	op.diags.Append(op.errorDiagnostics(err)...)
 	op.diags.Append(op.private.Save(ctx, private)...)
 }
 
-func (op *operation) steps() lifecycle.Steps[PriorState] {
-	return lifecycle.Steps[PriorState]{
-		Claims: op.claims, Private: &op.private.Private, Diags: op.diags}
+func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorState] {
+	return lifecycle.SharedSteps[PredecessorState]{
+		Claims: op.claims, Private: &op.private.SharedPrivateState, Diags: op.diags}
 }

@@ -12,34 +12,36 @@ import (
 )
 
 const (
-	// partitionRisk is the risk of a change of the primary key.
-	partitionRisk = "Healthy agents load the new key at once. An agent that is cut off from " +
+	// partitionRiskText is the risk of a change of the primary key.
+	partitionRiskText = "Healthy agents load the new key at once. An agent that is cut off from " +
 		"the API server keeps the old key and cannot communicate with the other agents, so an Egress " +
 		"IP can be on two nodes until that agent has the new key."
-	// undoRisk does not warn of an agent that is still cut off, because an undo is the remedy for it.
-	undoRisk = "This is an undo, so an agent that missed the last key change can communicate again. " +
-		"An agent that loaded that change and misses the undo cannot communicate with the other " +
-		"agents, so an Egress IP can be on two nodes until that agent has this key."
-	howToCheckAgents = " To refuse such changes while an agent is silent, set " +
+	// undoRiskText does not warn of an agent that is still cut off, because an undo is the remedy for
+	// it.
+	undoRiskText = "This is an undo, so an agent that missed the last key change can " +
+		"communicate again. An agent that loaded that change and misses the undo cannot communicate " +
+		"with the other agents, so an Egress IP can be on two nodes until that agent has this key."
+	requireAgentsAdvice = " To refuse such changes while an agent is silent, set " +
 		"require_healthy_agents = true."
 )
 
-// keyChangeRisk is the risk of rotating to a key or promoting it. key is "" if it is not known yet.
-func keyChangeRisk(a subject, key string) string {
+// keyChangeRiskText is the risk of rotating to a key or promoting it. key is "" if it is not known
+// yet.
+func keyChangeRiskText(secret messageContext, key string) string {
 	switch {
-	case a.history.IsUndo(key):
-		return undoRisk
-	case a.checksAgents:
-		return partitionRisk
+	case secret.history.IsUndo(key):
+		return undoRiskText
+	case secret.requiresHealthyAgents:
+		return partitionRiskText
 	}
-	return partitionRisk + howToCheckAgents
+	return partitionRiskText + requireAgentsAdvice
 }
 
-// withKeySource adds to a rotation's summary that the new key comes from keys_wo. Under for_each,
-// keys_wo may be meant for a different instance, and Terraform prints only the first warning of
-// each summary in full.
-func withKeySource(a subject, summary string) string {
-	if a.suppliesKeys {
+// summaryWithKeySource adds to a rotation's summary that the new key comes from keys_wo. Under
+// for_each, keys_wo may be meant for a different instance, and Terraform prints only the first
+// warning of each summary in full.
+func summaryWithKeySource(secret messageContext, summary string) string {
+	if secret.hasKeysWO {
 		return summary + ", using the key from keys_wo"
 	}
 	return summary
@@ -47,100 +49,105 @@ func withKeySource(a subject, summary string) string {
 
 // rotationWarning announces a rotation when the resulting primary key does not depend on any
 // unknown argument.
-func rotationWarning(a subject, offered supply) diag.Diagnostic {
-	primary := keys.Primary(a.live)
-	if keys.Primary(offered.fingerprints) == primary {
+func rotationWarning(secret messageContext, supplied suppliedKeys) diag.Diagnostic {
+	primary := keys.Primary(secret.liveKeys)
+	if keys.Primary(supplied.fingerprints) == primary {
 		return warningAt(rotateAttribute, "Secondary keys will change",
 			"%s, so apply writes keys_wo (key count: %d) to %s. The primary key stays %s, so agents "+
 				"are not disrupted.%s",
-			a.triggerChange, len(offered.fingerprints), a.inCluster(), primary,
-			secondaryRemoval(a, offered))
+			secret.triggerChange, len(supplied.fingerprints), secret.nameWithCluster(), primary,
+			removedKeysSentence(secret, supplied))
 	}
-	return warningAt(rotateAttribute, withKeySource(a, "Key will be rotated"),
-		"%s, so apply replaces %s\n\n%s", a.triggerChange, rotationEffect(a, offered),
-		offered.afterNewKey())
+	return warningAt(rotateAttribute, summaryWithKeySource(secret, "Key will be rotated"),
+		"%s, so apply replaces %s\n\n%s", secret.triggerChange, describeRotation(secret, supplied),
+		supplied.adviceAfterNewKey())
 }
 
-// possibleRotation announces a rotation that depends on unknown inputs. The warning assumes the
-// most disruptive value of keys_wo, because Terraform does not require a write-only value to be the
-// same at apply as in the plan.
-func possibleRotation(a subject, unknown ...string) diag.Diagnostic {
+// possibleRotationWarning announces a rotation that depends on unknown inputs. The warning assumes
+// the most disruptive value of keys_wo, because Terraform does not require a write-only value to be
+// the same at apply as in the plan.
+func possibleRotationWarning(secret messageContext, unknown ...string) diag.Diagnostic {
 	reason := "rotate_when_changed is not known before apply. If it changes, apply replaces"
-	if len(a.triggerChange.entries) > 0 {
+	if len(secret.triggerChange.entryDescriptions) > 0 {
 		reason = fmt.Sprintf("%s. Not known before apply: %s. Apply may replace",
-			a.triggerChange, strings.Join(unknown, ", "))
+			secret.triggerChange, strings.Join(unknown, ", "))
 	}
 	supplied := ""
-	if a.suppliesKeys {
+	if secret.hasKeysWO {
 		supplied = "\n\nA rotation uses the value that keys_wo has during apply, which may differ from " +
 			"its value now. If that value has no new key, apply stops."
 	}
-	return warningAt(rotateAttribute, withKeySource(a, "Key may be rotated"), "%s %s%s",
-		reason, rotationEffect(a, supply{}), supplied)
+	return warningAt(rotateAttribute, summaryWithKeySource(secret, "Key may be rotated"), "%s %s%s",
+		reason, describeRotation(secret, suppliedKeys{}), supplied)
 }
 
-// rotationEffect completes the sentence "apply replaces ...".
-func rotationEffect(a subject, offered supply) string {
-	primary, effect := keys.Primary(a.live), "The old key stays as a secondary key, for promote_key."
-	if slices.Contains(removedByRotation(a, offered), primary) {
+// describeRotation completes the sentence "apply replaces ...".
+func describeRotation(secret messageContext, supplied suppliedKeys) string {
+	primary := keys.Primary(secret.liveKeys)
+	effect := "The old key stays as a secondary key, for promote_key."
+	if slices.Contains(keysRemovedByRotation(secret, supplied), primary) {
 		effect = "The old key is discarded, unless keep_previous_key is true in the same apply."
 	}
-	if removal := secondaryRemoval(a, offered); removal != "" {
+	if removal := removedKeysSentence(secret, supplied); removal != "" {
 		effect += removal + " Only promote_key, instead of rotating, returns to a kept key."
 	}
-	if a.triggerChange.renamed {
+	if secret.triggerChange.hasRenamedEntry {
 		effect += " To rename an entry without rotating, remove rotate_when_changed, apply, and set " +
 			"it again."
 	}
 	source := ""
-	if len(offered.fingerprints) > 0 {
-		source = " with key " + offered.primary() + " from keys_wo"
+	if len(supplied.fingerprints) > 0 {
+		source = " with key " + supplied.primaryFingerprint() + " from keys_wo"
 	}
 	return fmt.Sprintf("the primary key %s of %s%s. Reverting the value does not undo a rotation: it "+
-		"rotates again. %s\n\n%s", primary, a.inCluster(), source, effect,
-		keyChangeRisk(a, keys.Primary(offered.fingerprints)))
+		"rotates again. %s\n\n%s", primary, secret.nameWithCluster(), source, effect,
+		keyChangeRiskText(secret, keys.Primary(supplied.fingerprints)))
 }
 
-func removedByRotation(a subject, offered supply) []string {
-	return keys.Without(a.live, keys.Arrange(keys.Rotate, a.live, offered.fingerprints,
-		keys.Input{Settings: keys.Settings{KeepPrevious: a.keep.ValueBool()}}))
+func keysRemovedByRotation(secret messageContext, supplied suppliedKeys) []string {
+	return keys.Without(secret.liveKeys,
+		keys.Arrange(keys.Rotate, secret.liveKeys, supplied.fingerprints,
+			keys.Input{Settings: keys.Settings{KeepPrevious: secret.keepPreviousKey.ValueBool()}}))
 }
 
-// secondaryRemoval is a sentence on the secondary keys that a rotation removes, or "".
-func secondaryRemoval(a subject, offered supply) string {
-	removed := keys.Without(removedByRotation(a, offered), []string{keys.Primary(a.live)})
+// removedKeysSentence is a sentence on the secondary keys that a rotation removes, or "".
+func removedKeysSentence(secret messageContext, supplied suppliedKeys) string {
+	removed := keys.Without(keysRemovedByRotation(secret, supplied),
+		[]string{keys.Primary(secret.liveKeys)})
 	if len(removed) == 0 {
 		return ""
 	}
-	if a.keep.IsUnknown() {
+	if secret.keepPreviousKey.IsUnknown() {
 		return " Secondary keys that may be removed permanently: " + strings.Join(removed, ", ") + "."
 	}
 	return " Secondary keys removed permanently: " + strings.Join(removed, ", ") + "."
 }
 
-const howToRotateLater = "To rotate, change rotate_when_changed once more after this apply."
+const rotateLaterAdvice = "To rotate, change rotate_when_changed once more after this apply."
 
-func rotationSkippedByRestore(a subject, primary string) diag.Diagnostic {
+func rotationSkippedByRestoreWarning(secret messageContext, primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "Key will not be rotated during a restore",
 		"This apply restores the accepted key to %s, so the primary key stays %s. %s",
-		a.inCluster(), primary, howToRotateLater)
+		secret.nameWithCluster(), primary, rotateLaterAdvice)
 }
 
-// promotionSkippedByRestore says what becomes of a promote_key that names another key than the
-// restored key. It returns nil if there is no such promote_key.
-func promotionSkippedByRestore(a subject, c change) diag.Diagnostic {
-	promoted, restored, after := a.promote.Unspent(), c.input.Prior.InUse(), c.after()
+// promotionSkippedByRestoreWarning says what becomes of a promote_key that names another key than
+// the restored key. It returns nil if there is no such promote_key.
+func promotionSkippedByRestoreWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
+	promoted := secret.promoteKey.UnspentFingerprint()
+	restored := decision.input.Prior.InUse()
+	after := decision.fingerprintsAfter()
 	if promoted == "" || promoted == restored {
 		return nil
 	}
 	next := "promote_key stays pending. Apply again to promote that key, with any " +
 		"primary_key_fingerprint moved to that key, before you remove promote_key or " +
 		"turn off keep_previous_key."
-	if !c.supply.known {
+	if !decision.supplied.known {
 		next, after = "If keys_wo contains that key, "+next, []string{restored, promoted}
 	}
 	switch {
-	case promotionStaysPending(promoted, a.history.Accepted, keys.Restore, after):
+	case promotionStaysPending(promoted, secret.history.Accepted, keys.Restore, after):
 	case slices.Contains(after, promoted):
 		next = "No earlier apply accepted the restored key, so promote_key is spent. The first plan " +
 			"after this apply says how to promote the named key."
@@ -149,14 +156,15 @@ func promotionSkippedByRestore(a subject, c change) diag.Diagnostic {
 	}
 	return warningAt(promoteAttribute, "Key will not be promoted during a restore",
 		"This apply restores the primary key %s to %s, although promote_key names %s. %s",
-		restored, a.inCluster(), promoted, next)
+		restored, secret.nameWithCluster(), promoted, next)
 }
 
-// backupMayBeNewer warns if a restore moves the first key of keys_wo back. The warning has no line
-// to paste, because the backup looks the same after an unrecorded rotation as before a recorded
-// undo.
-func backupMayBeNewer(a subject, c change) diag.Diagnostic {
-	offered, restored := c.supply.primary(), keys.Primary(c.after())
+// backupMayBeNewerWarning warns if a restore moves the first key of keys_wo back. The warning has
+// no line to paste, because the backup looks the same after an unrecorded rotation as before a
+// recorded undo.
+func backupMayBeNewerWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
+	offered := decision.supplied.primaryFingerprint()
+	restored := keys.Primary(decision.fingerprintsAfter())
 	if offered == restored {
 		return nil
 	}
@@ -166,52 +174,53 @@ func backupMayBeNewer(a subject, c change) diag.Diagnostic {
 			"someone has rotated since the last apply, agents use the first key of keys_wo, and the "+
 			"restore returns them to the retired key. In that case, set promote_key and any pin to "+
 			"%[1]s after the restore, and apply again. Steps: %[4]s",
-		offered, restored, a.inCluster(), newerKeySection)
+		offered, restored, secret.nameWithCluster(), newerKeySection)
 }
 
-func rotationSkippedByReplacement(a subject, primary string) diag.Diagnostic {
+func rotationSkippedByReplacementWarning(secret messageContext, primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "Key will not be rotated during a replacement",
 		"The new resource instance adopts %s, so the primary key stays %s. If the resource is "+
 			"tainted, apply fails: run terraform untaint. Otherwise change rotate_when_changed once "+
-			"more after this apply.", a.inCluster(), primary)
+			"more after this apply.", secret.nameWithCluster(), primary)
 }
 
-// keyOutlivesReplacement warns users who replace the resource to get rid of a leaked key.
-func keyOutlivesReplacement(a subject, primary string) diag.Diagnostic {
+// replacementKeepsKeyWarning warns users who replace the resource to get rid of a leaked key.
+func replacementKeepsKeyWarning(secret messageContext, primary string) diag.Diagnostic {
 	return warningf("Replacing the resource does not change the key",
 		"The new resource instance adopts %s, so the primary key stays %s. -replace, "+
 			"replace_triggered_by and taint never rotate.\n\nTo rotate, change rotate_when_changed in "+
-			"a separate apply. If it is unset, apply a first value before you change it.", a, primary)
+			"a separate apply. If it is unset, apply a first value before you change it.", secret, primary)
 }
 
-func firstTrigger(primary string) diag.Diagnostic {
+func firstTriggerValueWarning(primary string) diag.Diagnostic {
 	return warningAt(rotateAttribute, "First rotate_when_changed value does not rotate",
 		"A first value is only recorded, and does not replace the primary key %s. %s",
-		primary, howToRotateLater)
+		primary, rotateLaterAdvice)
 }
 
-func promotionWarning(a subject, c change) diag.Diagnostic {
-	promoted, removal := c.input.Settings.Promote, ""
-	if !a.keep.ValueBool() {
+func promotionWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
+	promoted, removal := decision.input.Settings.Promote, ""
+	if !secret.keepPreviousKey.ValueBool() {
 		removal = " Terraform can remove it later only if keep_previous_key is true in this apply."
 	}
 	return warningAt(promoteAttribute, "Key will be promoted",
 		"promote_key makes %s the primary key of %s. %s stays as a secondary key.%s\n\n%s\n\n"+
 			"After the apply, back up the keys in their new order.",
-		promoted, a.inCluster(), c.live.Primary(), removal, keyChangeRisk(a, promoted))
+		promoted, secret.nameWithCluster(), decision.live.Primary(), removal,
+		keyChangeRiskText(secret, promoted))
 }
 
-func mayPromoteKey(a subject) diag.Diagnostic {
+func possiblePromotionWarning(secret messageContext) diag.Diagnostic {
 	return warningAt(promoteAttribute, "Key may be promoted",
 		"promote_key is not known before apply. If it names a secondary key of %s, that key "+
 			"becomes primary and %s stays as a secondary key.\n\n%s",
-		a.inCluster(), a.history.InUse(), keyChangeRisk(a, ""))
+		secret.nameWithCluster(), secret.history.InUse(), keyChangeRiskText(secret, ""))
 }
 
-// notPromoted reports a promote_key that apply spends without effect, because apply accepts the
-// live keys. The next consent value is not offered yet, because this apply would spend it too.
-func notPromoted(a subject, live keys.Observation) diag.Diagnostic {
-	promoted := a.promote.Unspent()
+// notPromotedWarning reports a promote_key that apply spends without effect, because apply accepts
+// the live keys. The next consent value is not offered yet, because this apply would spend it too.
+func notPromotedWarning(secret messageContext, live keys.Observation) diag.Diagnostic {
+	promoted := secret.promoteKey.UnspentFingerprint()
 	if promoted == "" || promoted == live.Primary() {
 		return nil
 	}
@@ -221,65 +230,69 @@ func notPromoted(a subject, live keys.Observation) diag.Diagnostic {
 	}
 	return warningAt(promoteAttribute, "promote_key has no effect in this apply",
 		"Apply accepts the live keys of %s. The primary key stays %s, although promote_key names %s. %s",
-		a, live.Primary(), promoted, next)
+		secret, live.Primary(), promoted, next)
 }
 
-func nothingToPromote(a subject, offered supply) diag.Diagnostic {
-	promoted := a.promote.Unspent()
-	if promoted == "" || !offered.known || slices.Index(offered.fingerprints, promoted) == 0 {
+func nothingToPromoteWarning(secret messageContext, supplied suppliedKeys) diag.Diagnostic {
+	promoted := secret.promoteKey.UnspentFingerprint()
+	if promoted == "" || !supplied.known || slices.Index(supplied.fingerprints, promoted) == 0 {
 		return nil
 	}
 	return warningAt(promoteAttribute, "No key to promote",
 		"promote_key names %s, but the plan found no keys in %s, and apply writes a different "+
 			"primary key. Only keys_wo can supply the named key. If no agent uses that key, remove "+
-			"promote_key.", promoted, a.inCluster())
+			"promote_key.", promoted, secret.nameWithCluster())
 }
 
-func spentPromotion(a subject, live keys.Observation) diag.Diagnostic {
-	promoted := a.promote.Fingerprint
-	if a.promote.Allows(promoted) || promoted == "" || promoted == live.Primary() {
+func spentPromoteKeyWarning(secret messageContext, live keys.Observation) diag.Diagnostic {
+	promoted := secret.promoteKey.Fingerprint
+	if secret.promoteKey.Allows(promoted) || promoted == "" || promoted == live.Primary() {
 		return nil
 	}
 	remedy := "The Secret does not hold the key that it names."
 	if slices.Contains(live.Fingerprints, promoted) {
-		remedy = "To promote the same key again, set:" + a.promote.HowToConsent(promoted)
+		remedy = "To promote the same key again, set:" + secret.promoteKey.HowToConsent(promoted)
 	}
 	return warningAt(promoteAttribute, "promote_key is already spent",
-		"promote_key has no effect on %s. Remove it. %s", a, remedy)
+		"promote_key has no effect on %s. Remove it. %s", secret, remedy)
 }
 
-func secondaryKeysWarning(a subject, c change) diag.Diagnostic {
-	if c.action == keys.Append {
-		return warningAt(rotateAttribute, withKeySource(a, "Secondary key will be added"),
+func secondaryKeysWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
+	if decision.action == keys.Append {
+		return warningAt(rotateAttribute, summaryWithKeySource(secret, "Secondary key will be added"),
 			"%s, so apply appends a new key to %s. The primary key stays %s. Agents use only the "+
-				"primary key, so they are not disrupted.", a.triggerChange, a.inCluster(), c.live.Primary())
+				"primary key, so they are not disrupted.", secret.triggerChange, secret.nameWithCluster(),
+			decision.live.Primary())
 	}
 	return warningAt("keep_previous_key", "Secondary keys will be removed",
 		"keep_previous_key is false, so apply removes %s from %s. promote_key cannot bring a "+
 			"removed key back. The primary key stays %s, so agents are not disrupted.",
-		strings.Join(keys.Without(c.live.Fingerprints, c.after()), ", "), a.inCluster(), c.live.Primary())
+		strings.Join(keys.Without(decision.live.Fingerprints, decision.fingerprintsAfter()), ", "),
+		secret.nameWithCluster(), decision.live.Primary())
 }
 
-func mayDrop(a subject, kept []string) diag.Diagnostic {
+func possibleKeyRemovalWarning(secret messageContext, kept []string) diag.Diagnostic {
 	return warningAt("keep_previous_key", "Secondary keys may be removed",
 		"If keep_previous_key is false, apply removes %s from %s. promote_key cannot bring a "+
-			"removed key back.", strings.Join(kept, ", "), a.inCluster())
+			"removed key back.", strings.Join(kept, ", "), secret.nameWithCluster())
 }
 
-// rotationNotStaged warns that a spent promote_key does not keep the accepted key primary.
-func rotationNotStaged(a subject, accepted string) diag.Diagnostic {
-	if !a.promote.Names(accepted) || a.promote.Allows(accepted) {
+// rotationNotStagedWarning warns that a spent promote_key does not keep the accepted key primary.
+func rotationNotStagedWarning(secret messageContext, accepted string) diag.Diagnostic {
+	if !secret.promoteKey.Names(accepted) || secret.promoteKey.Allows(accepted) {
 		return nil
 	}
 	return warningAt(promoteAttribute, "Spent promote_key does not stage this rotation",
 		"This rotation replaces the primary key. The following value stages the new key as a "+
 			"secondary key if it is set in the same apply. Set afterwards, it undoes the rotation:%s",
-		a.promote.HowToConsent(accepted))
+		secret.promoteKey.HowToConsent(accepted))
 }
 
-// keysNotUsed warns if the Secret's primary key is not that of keys_wo, or a key is lacking.
-// Extra live keys do not count, because keep_previous_key leaves them.
-func keysNotUsed(a subject, live []string, keysWO supply) diag.Diagnostic {
+// unusedKeysWOWarning warns if the Secret's primary key is not that of keys_wo, or a key is
+// lacking. Extra live keys do not count, because keep_previous_key leaves them.
+func unusedKeysWOWarning(
+	secret messageContext, live []string, keysWO suppliedKeys,
+) diag.Diagnostic {
 	offered := keysWO.fingerprints
 	if len(offered) == 0 || offered[0] == live[0] && len(keys.Without(offered, live)) == 0 {
 		return nil
@@ -291,9 +304,9 @@ func keysNotUsed(a subject, live []string, keysWO supply) diag.Diagnostic {
 		found = "has the supplied primary key, but lacks " +
 			strings.Join(keys.Without(offered, live), ", ")
 		remedy = "To add the missing keys, change rotate_when_changed and set:" +
-			paste.Block("keep_previous_key = true", a.promote.Assignment(live[0]))
+			paste.Block("keep_previous_key = true", secret.promoteKey.NextConsentHCL(live[0]))
 	}
 	return warningAt("keys_wo_version", "keys_wo does not match the Secret",
 		"%s %s. keys_wo was not used, because it replaces live keys only in a rotation.\n\n%sIf "+
-			"rotate_when_changed is unset, apply a first value before you change it.", a, found, remedy)
+			"rotate_when_changed is unset, apply a first value before you change it.", secret, found, remedy)
 }

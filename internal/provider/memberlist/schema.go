@@ -23,11 +23,11 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// liveNote ends the description of each attribute that reports the last refresh.
-const liveNote = " One of the " + attrs.LiveAttributes + "."
+// liveAttributeNote ends the description of each attribute that reports the last refresh.
+const liveAttributeNote = " One of the " + attrs.LiveAttributes + "."
 
 func resourceSchema(ctx context.Context) schema.Schema {
-	replace := []planmodifier.String{replaceIfKnown()}
+	replace := []planmodifier.String{requiresReplaceIfKnown()}
 	none := mapdefault.StaticValue(types.MapValueMust(types.StringType, map[string]attr.Value{}))
 	return schema.Schema{
 		MarkdownDescription: "Creates or adopts the Secret that holds Antrea's gossip keys. Agents " +
@@ -35,19 +35,19 @@ func resourceSchema(ctx context.Context) schema.Schema {
 		Attributes: map[string]schema.Attribute{
 			"namespace": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(keys.DefaultNamespace),
-				PlanModifiers: replace, Validators: []validator.String{isNamespace()},
+				PlanModifiers: replace, Validators: []validator.String{namespaceValidator()},
 				MarkdownDescription: "Namespace that Antrea runs in. Default `kube-system`. Changing " +
 					"`namespace` or `name` replaces the resource and does not copy the key.",
 			},
 			"name": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(keys.DefaultName),
-				PlanModifiers: replace, Validators: []validator.String{isSecretName()},
+				PlanModifiers: replace, Validators: []validator.String{secretNameValidator()},
 				MarkdownDescription: "Name of the Secret. Default `antrea-memberlist-keys`, which agents " +
 					"read.",
 			},
 			"labels": schema.MapAttribute{
 				Optional: true, Computed: true, Default: none, ElementType: types.StringType,
-				Validators: []validator.Map{metadataValidator{values: true}},
+				Validators: []validator.Map{metadataValidator{forLabels: true}},
 				MarkdownDescription: "Labels to manage. Other labels are preserved. A new Secret also " +
 					"gets `app = \"antrea\"`.",
 			},
@@ -78,7 +78,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 					"the new key cannot communicate with the other agents; see `require_healthy_agents`.",
 			},
 			"hold_for": schema.StringAttribute{
-				Optional: true, Computed: true, Default: stringdefault.StaticString(noHold),
+				Optional: true, Computed: true, Default: stringdefault.StaticString(defaultHoldFor),
 				Validators: []validator.String{attrs.Duration()},
 				MarkdownDescription: "How long apply watches the Secret and restores pruned keys, such " +
 					"as `30s`. Default `0s`. Needs `list` and `watch` on the Secret.",
@@ -136,18 +136,18 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"timeouts": attrs.TimeoutsOrNone(ctx),
 			"id":       attrs.ComputedText("`namespace/name`."),
 			"uid": attrs.ComputedText("UID of the Secret. Null if it is missing or could not be read." +
-				liveNote),
+				liveAttributeNote),
 			"origin": attrs.ComputedText("How the Secret got its keys: `created` or `filled` by this " +
 				"resource; `adopted` or `imported` if they were there before."),
 			"live_key_fingerprints": schema.ListAttribute{
 				Computed: true, ElementType: types.StringType,
 				MarkdownDescription: "Fingerprints of the keys, primary first. Empty if there is no key, " +
-					"and null if the Secret could not be read." + liveNote,
+					"and null if the Secret could not be read." + liveAttributeNote,
 			},
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
 				MarkdownDescription: "Length of the primary key in bits: 128, 192 or 256. Null if there " +
-					"is no key or the Secret could not be read." + liveNote,
+					"is no key or the Secret could not be read." + liveAttributeNote,
 			},
 			"refresh_failed_at": attrs.ComputedText("Time of the last refresh (RFC 3339) if that " +
 				"refresh could not read the Secret, otherwise null. The " + attrs.LiveAttributes +
@@ -157,9 +157,10 @@ func resourceSchema(ctx context.Context) schema.Schema {
 	}
 }
 
-// replaceIfKnown forces a replacement only if the new value is known, unlike RequiresReplace. For
-// an unknown value, the plan assumes the value in state, and apply checks that assumption.
-func replaceIfKnown() planmodifier.String {
+// requiresReplaceIfKnown forces a replacement only if the new value is known, unlike
+// RequiresReplace. For an unknown value, the plan assumes the value in state, and apply checks that
+// assumption.
+func requiresReplaceIfKnown() planmodifier.String {
 	const description = "A different known value replaces the resource."
 	return stringplanmodifier.RequiresReplaceIf(func(
 		_ context.Context, req planmodifier.StringRequest,
@@ -169,16 +170,16 @@ func replaceIfKnown() planmodifier.String {
 	}, description, description)
 }
 
-func isNamespace() validator.String {
+func namespaceValidator() validator.String {
 	return attrs.TextCheck("a valid namespace name", validation.IsDNS1123Label)
 }
 
-func isSecretName() validator.String {
+func secretNameValidator() validator.String {
 	return attrs.TextCheck("a valid Secret name", validation.IsDNS1123Subdomain)
 }
 
 // metadataValidator checks labels or annotations.
-type metadataValidator struct{ values bool }
+type metadataValidator struct{ forLabels bool }
 
 func (v metadataValidator) Description(context.Context) string {
 	return "names and values as Kubernetes allows them"
@@ -193,12 +194,12 @@ func (v metadataValidator) ValidateMap(
 ) {
 	for name, value := range req.ConfigValue.Elements() {
 		if name == corev1.LastAppliedConfigAnnotation {
-			resp.Diagnostics.Append(notManaged(req.Path.String()))
+			resp.Diagnostics.Append(lastAppliedAnnotationError(req.Path.String()))
 			continue
 		}
 		// The API server lowercases annotation names before it checks them, but not label names.
 		checked := name
-		if !v.values {
+		if !v.forLabels {
 			checked = strings.ToLower(name)
 		}
 		problems := validation.IsQualifiedName(checked)
@@ -207,7 +208,7 @@ func (v metadataValidator) ValidateMap(
 		case !ok || text.IsUnknown():
 		case text.IsNull():
 			problems = append(problems, "the value is null; remove the entry")
-		case v.values:
+		case v.forLabels:
 			problems = append(problems, validation.IsValidLabelValue(text.ValueString())...)
 		}
 		if len(problems) > 0 {
@@ -217,8 +218,9 @@ func (v metadataValidator) ValidateMap(
 	}
 }
 
-// notManaged is for the annotation in which kubectl keeps a copy of the whole Secret.
-func notManaged(attribute string) diag.Diagnostic {
+// lastAppliedAnnotationError is for the annotation in which kubectl keeps a copy of the whole
+// Secret.
+func lastAppliedAnnotationError(attribute string) diag.Diagnostic {
 	return errorf("Annotation last-applied-configuration cannot be managed",
 		"kubectl copies the whole Secret into kubectl.kubernetes.io/last-applied-configuration, so "+
 			"managing that annotation would put the keys in state. Remove it from %s.", attribute)

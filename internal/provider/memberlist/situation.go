@@ -8,12 +8,13 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// situation names what a refusal means. Most refusals have two explanations: the Secret is damaged,
-// or an input names the wrong thing. A situation selects the message, and never the verdict.
-type situation int
+// refusalSituation names what a refusal means. Most refusals have two explanations: the Secret is
+// damaged, or an input names the wrong thing. A situation selects the message, and never the
+// verdict.
+type refusalSituation int
 
 const (
-	notARefusal situation = iota
+	notARefusal refusalSituation = iota
 
 	// The run has reached data in a different place than the state describes.
 	otherSecretHasData
@@ -28,7 +29,7 @@ const (
 	pinRefusesNewKey
 	pinNewerThanState
 	pinOlderThanState
-	newClusterOrLoss
+	newClusterOrLostKey
 	otherSecretIsEmpty
 	importIsEmpty
 	importedKeyLost
@@ -47,33 +48,33 @@ const (
 	pinRefusesSuppliedKey
 	pinRefusesPromotion
 	rotationReverted
-	rotationMissesPin
+	rotationNotToPinnedKey
 	rotationHasNoNewKey
 	promotedKeyAbsent
 	rotationWithPromotion
 	rotationInReplacement
 	rotationPending
-	rotationLost
+	triggerRecordedWithoutRotation
 	agentsSilent
 	agentsStaleWithUndo
 	agentsStaleWithoutUndo
 
 	// The Secret cannot be used or written.
-	invalidWithState
-	invalidWithPin
-	invalidWithoutFingerprint
-	invalidAndPinDiffers
+	invalidKeysWithState
+	invalidKeysWithPin
+	invalidKeysWithoutFingerprint
+	invalidKeysAndPinDiffers
 	secretImmutable
-	deletingWithKey
-	deletingWithoutKey
+	terminatingWithKey
+	terminatingWithoutKey
 	namespaceMissing
 	namespaceTerminating
 
 	// Apply found something that the plan did not show.
 	changedSincePlan
 	otherKeySincePlan
-	lostBeforeAdoption
-	secondWriter
+	keyLostBeforeAdoption
+	otherResourceWroteKey
 
 	// A destroy cannot delete the Secret.
 	deleteFindsOtherKey
@@ -85,40 +86,43 @@ const (
 	situationCount
 )
 
-// refusal is an error that this package decides itself. Package keys decides the other refusals.
-type refusal struct{ situation }
+// refusalError is an error that this package decides itself. Package keys decides the other
+// refusals.
+type refusalError struct{ refusalSituation }
 
-func (refusal) Error() string { return "the resource refuses the operation" }
+func (refusalError) Error() string { return "the resource refuses the operation" }
 
-func refusalAt(found keys.Observation, s situation) error {
-	return &keys.ObservedError{Err: refusal{s}, Found: found}
+func refusalWithObservation(found keys.Observation, s refusalSituation) error {
+	return &keys.ObservedError{Err: refusalError{s}, Found: found}
 }
 
 // situationOf names the situation of the error in the facts.
-func situationOf(f facts) situation {
+func situationOf(f refusalFacts) refusalSituation {
 	switch err := f.err; {
-	case is[refusal](err):
-		return as[refusal](err).situation
-	case is[*agents.SilentError](err):
-		return silentSituation(f)
-	case is[*keys.NeverReadError](err):
-		return either(f.pin != "", importedKeyLost, unknownKeyLost)
-	case is[*keys.PinnedError](err), is[*keys.GoneError](err), is[*keys.SameKeysError](err):
-		return either(f.primary == "", lossSituation(f), pinSituation(f))
-	case is[*keys.ChangedError](err):
-		return changeSituation(f)
-	case is[*keys.PromoteError](err):
-		return either(as[*keys.PromoteError](err).Rotation, rotationWithPromotion, promotedKeyAbsent)
-	case is[*keys.NotAcceptedError](err) && as[*keys.NotAcceptedError](err).Recreated:
+	case hasErrorType[refusalError](err):
+		return errorAs[refusalError](err).refusalSituation
+	case hasErrorType[*agents.SilentError](err):
+		return silentAgentsSituation(f)
+	case hasErrorType[*keys.NeverReadError](err):
+		return chooseSituation(f.pin != "", importedKeyLost, unknownKeyLost)
+	case hasErrorType[*keys.PinnedError](err), hasErrorType[*keys.GoneError](err),
+		hasErrorType[*keys.SameKeysError](err):
+		return chooseSituation(f.livePrimaryKey == "", lostKeySituation(f), pinMismatchSituation(f))
+	case hasErrorType[*keys.ChangedError](err):
+		return changedSincePlanSituation(f)
+	case hasErrorType[*keys.PromoteError](err):
+		return chooseSituation(errorAs[*keys.PromoteError](err).Rotation, rotationWithPromotion,
+			promotedKeyAbsent)
+	case hasErrorType[*keys.NotAcceptedError](err) && errorAs[*keys.NotAcceptedError](err).Recreated:
 		return deleteFindsOtherSecret
-	case is[*keys.NotAcceptedError](err):
-		return either(f.primary == "", deleteFindsNoKey, deleteFindsOtherKey)
-	case is[*keys.InDoubtError](err):
+	case hasErrorType[*keys.NotAcceptedError](err):
+		return chooseSituation(f.livePrimaryKey == "", deleteFindsNoKey, deleteFindsOtherKey)
+	case hasErrorType[*keys.InDoubtError](err):
 		return notARefusal // the write matters more than what the read-back found
-	case is[*keys.DeletingError](err):
-		return either(f.primary == "", deletingWithoutKey, deletingWithKey)
+	case hasErrorType[*keys.DeletingError](err):
+		return chooseSituation(f.livePrimaryKey == "", terminatingWithoutKey, terminatingWithKey)
 	case errors.Is(err, keys.ErrInvalidSecret):
-		return either(f.primary == "", invalidSituation(f), secretImmutable)
+		return chooseSituation(f.livePrimaryKey == "", invalidKeysSituation(f), secretImmutable)
 	case errors.Is(err, keys.ErrNamespaceMissing):
 		return namespaceMissing
 	case errors.Is(err, keys.ErrNamespaceTerminating):
@@ -127,86 +131,88 @@ func situationOf(f facts) situation {
 	return notARefusal
 }
 
-func lossSituation(f facts) situation {
-	hasBackup, onlyPinRefuses := len(f.supplied) > 0, is[*keys.PinnedError](f.err)
+func lostKeySituation(f refusalFacts) refusalSituation {
+	hasBackup, onlyPinRefuses := len(f.suppliedKeys) > 0, hasErrorType[*keys.PinnedError](f.err)
 	switch {
-	case f.place == otherSecret:
+	case f.locationMatch == otherSecret:
 		return otherSecretIsEmpty
 	case f.stateKey == "":
-		return either(hasBackup, backupLacksPinnedKey, newClusterOrLoss)
-	case f.pinDiffers() && !f.pinIsNewer():
+		return chooseSituation(hasBackup, backupLacksPinnedKey, newClusterOrLostKey)
+	case f.pinDiffersFromState() && !f.pinIsNewerThanState():
 		return pinOlderThanState
-	case f.pinDiffers() && !f.allow.Allows(f.stateKey):
+	case f.pinDiffersFromState() && !f.allowReplacingKey.Allows(f.stateKey):
 		return pinNewerThanState
 	case onlyPinRefuses:
-		return either(hasBackup, backupLacksPinnedKey, pinRefusesNewKey)
+		return chooseSituation(hasBackup, backupLacksPinnedKey, pinRefusesNewKey)
 	case hasBackup:
 		return backupLacksLostKey
-	case f.place == otherCluster:
+	case f.locationMatch == otherCluster:
 		return otherClusterIsEmpty
 	}
-	return either(f.found.UID == "", secretMissing, secretEmptied)
+	return chooseSituation(f.observed.UID == "", secretMissing, secretEmptied)
 }
 
-func pinSituation(f facts) situation {
-	prior, settings := f.input.Prior, f.input.Settings
-	pinned, isSecondary := as[*keys.PinnedError](f.err), slices.Index(f.found.Fingerprints, f.pin) > 0
+func pinMismatchSituation(f refusalFacts) refusalSituation {
+	prior, settings := f.decisionInput.Prior, f.decisionInput.Settings
+	pinned := errorAs[*keys.PinnedError](f.err)
+	isSecondary := slices.Index(f.observed.Fingerprints, f.pin) > 0
 	rotates := pinned == nil || pinned.Rotation
 	switch {
-	case f.place == otherSecret:
+	case f.locationMatch == otherSecret:
 		return otherSecretHasData
-	case f.place == otherCluster:
+	case f.locationMatch == otherCluster:
 		return otherClusterHasData
-	case prior.Accepted == "", f.imported && !rotates && f.pinDiffers():
+	case prior.Accepted == "", f.imported && !rotates && f.pinDiffersFromState():
 		return pinWithoutState
-	case pinned == nil && !f.pinDiffers():
+	case pinned == nil && !f.pinDiffersFromState():
 		return rotationHasNoNewKey
-	case pinned != nil && (pinned.Promote != "" || rotates && settings.Promote == f.primary):
+	case pinned != nil && (pinned.Promote != "" || rotates && settings.Promote == f.livePrimaryKey):
 		return pinRefusesPromotion
-	case rotates && f.pin == f.primary:
-		return either(len(f.supplied) > 0, pinRefusesSuppliedKey, pinRefusesRotation)
+	case rotates && f.pin == f.livePrimaryKey:
+		return chooseSituation(len(f.suppliedKeys) > 0, pinRefusesSuppliedKey, pinRefusesRotation)
 	case rotates:
-		return either(isSecondary, rotationReverted, rotationMissesPin)
+		return chooseSituation(isSecondary, rotationReverted, rotationNotToPinnedKey)
 	case isSecondary && !settings.Rotate && settings.Promote != f.pin:
 		return pinnedKeyIsSecondary
-	case f.primary == prior.Accepted:
-		return either(f.pin == prior.Previous, pinNamesPreviousKey, pinNamesUnknownKey)
+	case f.livePrimaryKey == prior.Accepted:
+		return chooseSituation(f.pin == prior.Previous, pinNamesPreviousKey, pinNamesUnknownKey)
 	}
-	return either(f.primary == prior.Previous, previousKeyIsBack, keyChanged)
+	return chooseSituation(f.livePrimaryKey == prior.Previous, previousKeyIsBack, keyChanged)
 }
 
-func invalidSituation(f facts) situation {
+func invalidKeysSituation(f refusalFacts) refusalSituation {
 	switch {
-	case f.place == otherSecret:
+	case f.locationMatch == otherSecret:
 		return otherSecretHasData
-	case f.place == otherCluster:
+	case f.locationMatch == otherCluster:
 		return otherClusterHasData
 	case f.stateKey == "":
-		return either(f.pin != "", invalidWithPin, invalidWithoutFingerprint)
+		return chooseSituation(f.pin != "", invalidKeysWithPin, invalidKeysWithoutFingerprint)
 	}
-	return either(f.pinDiffers(), invalidAndPinDiffers, invalidWithState)
+	return chooseSituation(f.pinDiffersFromState(), invalidKeysAndPinDiffers, invalidKeysWithState)
 }
 
-func changeSituation(f facts) situation {
+func changedSincePlanSituation(f refusalFacts) refusalSituation {
 	switch {
-	case is[secondWriterError](f.err):
-		return secondWriter
-	case f.primary == "" && f.stateKey == "":
-		return lostBeforeAdoption
-	case f.primary == "", len(as[*keys.ChangedError](f.err).Added) > 0, f.place == otherCluster:
+	case hasErrorType[otherResourceWroteKeyError](f.err):
+		return otherResourceWroteKey
+	case f.livePrimaryKey == "" && f.stateKey == "":
+		return keyLostBeforeAdoption
+	case f.livePrimaryKey == "", len(errorAs[*keys.ChangedError](f.err).Added) > 0,
+		f.locationMatch == otherCluster:
 		return changedSincePlan
 	}
 	return otherKeySincePlan
 }
 
-func silentSituation(f facts) situation {
-	if written := as[*unconfirmedError](f.err); written != nil {
-		return either(written.keptOldKey, agentsStaleWithUndo, agentsStaleWithoutUndo)
+func silentAgentsSituation(f refusalFacts) refusalSituation {
+	if written := errorAs[*unconfirmedKeyChangeError](f.err); written != nil {
+		return chooseSituation(written.keptOldKey, agentsStaleWithUndo, agentsStaleWithoutUndo)
 	}
 	return agentsSilent
 }
 
-func either(condition bool, ifTrue, ifFalse situation) situation {
+func chooseSituation(condition bool, ifTrue, ifFalse refusalSituation) refusalSituation {
 	if condition {
 		return ifTrue
 	}

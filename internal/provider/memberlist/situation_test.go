@@ -84,14 +84,14 @@ func (s planCase) follower(t *testing.T) *follower {
 		f.live.Controller = "ExternalSecret/gossip"
 	}
 	if s.moved {
-		f.live.UID, f.address = "UID-2", "https://staging.test "
-		f.target = `context "staging" (https://staging.test)`
+		f.live.UID, f.clusterAddress = "UID-2", "https://staging.test "
+		f.clusterDescription = `context "staging" (https://staging.test)`
 	}
 	f.state.Kubernetes, f.state.RotateWhenChanged = types.ObjectNull(nil), triggerOf("1")
 	f.state.Labels, f.state.Annotations = types.MapNull(types.StringType), types.MapNull(types.StringType)
 	f.config = f.state
 	f.state.PrimaryKeyFingerprint = attrs.OrNull(fingerprintOf(s.accepted))
-	f.state.setLive(f.live)
+	f.state.setLiveAttributes(f.live)
 	f.private.History = keys.History{
 		AcceptedUID: "UID-1", Previous: fingerprintOf(s.previous), Sighted: fingerprintOf(s.sighted)}
 	f.config.PrimaryKeyFingerprint, f.config.KeysWO = attrs.OrNull(fingerprintOf(s.pin)), backupOf(s.backup)
@@ -112,7 +112,7 @@ func (s planCase) follower(t *testing.T) *follower {
 		f.state, f.private = model{}, privateState{}
 	}
 	if s.renamed {
-		f.stateSecret = "antrea/antrea-memberlist-keys"
+		f.replacedSecretName = "antrea/antrea-memberlist-keys"
 	}
 	return f
 }
@@ -123,37 +123,37 @@ func (f *follower) require(holds bool, problem string) {
 	}
 }
 
-func (f *follower) decide() (change, error) {
+func (f *follower) decide() (keyDecision, error) {
 	f.plan = f.config
 	if f.start.garbled {
-		return change{}, &keys.ObservedError{Found: f.live, Err: &keys.InvalidError{
+		return keyDecision{}, &keys.ObservedError{Found: f.live, Err: &keys.InvalidError{
 			Namespace: keys.DefaultNamespace, Name: keys.DefaultName, Err: &keys.KeyError{Length: 20}}}
 	}
-	return new(secret).decide(f.t.Context(), f.instance, f.live, f.input())
+	return new(secretResource).decideKeyAction(f.t.Context(), f.instance, f.live, f.decisionInput())
 }
 
-func (f *follower) apply(c change) {
+func (f *follower) apply(decision keyDecision) {
 	f.live.Fingerprints = nil
-	for _, key := range c.after() {
+	for _, key := range decision.fingerprintsAfter() {
 		f.live.Fingerprints = append(f.live.Fingerprints, cmp.Or(key, fingerprintOf("n")))
 	}
-	f.instance = f.afterApply(keys.Request{Input: c.input}, keys.Result{Action: c.action, Observation: f.live}, f.state, nil)
+	f.instance = f.afterApply(keys.Request{Input: decision.input}, keys.Result{Action: decision.action, Observation: f.live}, f.state, nil)
 	f.state, f.config.KeysWO = f.plan, backupOf("")
 	f.state.PrimaryKeyFingerprint = types.StringValue(f.live.Primary())
-	f.state.setLive(f.live)
-	f.stateSecret = ""
+	f.state.setLiveAttributes(f.live)
+	f.replacedSecretName = ""
 }
 
 // settle follows first remedies, and applies, until the plan is empty.
 func (f *follower) settle() {
 	for range 8 {
-		switch c, err := f.decide(); {
+		switch decision, err := f.decide(); {
 		case err != nil:
 			f.follow(err)
-		case c.action == keys.Keep:
+		case decision.action == keys.Keep:
 			return
 		default:
-			f.apply(c)
+			f.apply(decision)
 		}
 	}
 	f.require(false, "the remedies do not end in an empty plan")
@@ -161,19 +161,19 @@ func (f *follower) settle() {
 
 // follow takes the first step that a message or its section offers to a reader whose inputs are right.
 func (f *follower) follow(err error) {
-	config, message := &f.config, printed.Parse(f.explain(err)[0].Detail())
+	config, message := &f.config, printed.Parse(f.errorDiagnostics(err)[0].Detail())
 	decrypt := func(label string) {
 		at := slices.Index(keys.Fingerprints(keysOf("abc")), message.Fact(f.t, label))
 		config.KeysWO = backupOf("abc"[at : at+1])
 	}
-	switch situationOf(factsOf(f.subject(), err)) {
+	switch situationOf(collectRefusalFacts(f.messageContext(), err)) {
 	case secretMissing, otherClusterIsEmpty, secretEmptied, backupLacksLostKey:
 		decrypt("State's key")
-	case backupLacksPinnedKey, pinRefusesNewKey, newClusterOrLoss, otherSecretIsEmpty:
+	case backupLacksPinnedKey, pinRefusesNewKey, newClusterOrLostKey, otherSecretIsEmpty:
 		decrypt("Pin")
 	case pinNewerThanState:
 		decrypt("Pin")
-		config.AllowReplacingKey = f.pasted(message, consentAttribute)
+		config.AllowReplacingKey = f.pasted(message, allowReplacingAttribute)
 	case pinOlderThanState:
 		decrypt("State's key")
 		config.PrimaryKeyFingerprint = f.pasted(message, pinAttribute)
@@ -184,7 +184,7 @@ func (f *follower) follow(err error) {
 		config.KeepPreviousKey, config.PrimaryKeyFingerprint = types.BoolValue(true), types.StringNull()
 	case rotationHasNoNewKey:
 		config.KeepPreviousKey, config.KeysWO = types.BoolValue(true), backupOf("n")
-	case rotationReverted, rotationMissesPin:
+	case rotationReverted, rotationNotToPinnedKey:
 		config.RotateWhenChanged, config.PrimaryKeyFingerprint = f.state.RotateWhenChanged, f.pasted(message, pinAttribute)
 	case rotationWithPromotion:
 		config.RotateWhenChanged = f.state.RotateWhenChanged
@@ -277,11 +277,11 @@ func TestFirstRemedy_EndsInEmptyPlanAndLosesNoKey(t *testing.T) {
 func TestRefusals_PrintOnlyTheStepsThatTheFactsAllow(t *testing.T) {
 	t.Parallel()
 	for f, err := range refusedPlans(t) {
-		s, detail := f.start, f.explain(err)[0].Detail()
+		s, detail := f.start, f.errorDiagnostics(err)[0].Detail()
 		message := printed.Parse(detail)
 		require := func(holds bool, rule string) { f.require(holds, rule+":\n"+detail) }
 		prints := func(line string) bool { return message.Find(line) != "" }
-		golden.CheckShape(t, f.explain(afterUnknownWrite(err))[0].Detail())
+		golden.CheckShape(t, f.errorDiagnostics(afterUnknownWrite(err))[0].Detail())
 
 		holdsAccepted := s.live != "" && s.live[:1] == s.accepted
 		if elsewhere := s.renamed || s.moved && !holdsAccepted; elsewhere && (s.live != "" || s.garbled) {
@@ -292,32 +292,32 @@ func TestRefusals_PrintOnlyTheStepsThatTheFactsAllow(t *testing.T) {
 		require(!prints("restore-key.sh") || s.garbled, "no line overwrites a live key")
 		require(!prints("restore-key.sh") || s.pin == "" || s.pin == s.accepted || prints(fingerprintOf(s.pin)),
 			"the script restores no key that a moved pin refuses")
-		require(!prints("keys_wo") && !prints(consentAttribute) || s.live == "", "only an empty place is filled")
+		require(!prints("keys_wo") && !prints(allowReplacingAttribute) || s.live == "", "only an empty place is filled")
 		require(!prints("keys_wo") || strings.Contains(detail, "for this instance only"), "a backup goes to one instance")
 		require(!prints("keys_wo") || strings.Contains(detail, "under for_each: https://"), "the link serves for_each")
 		require(!strings.Contains(detail, "-refresh=false") || s.missing, "a destroy hint needs a missing Secret")
 		if s.accepted != "" && !s.recreated && !s.missing {
 			require(!strings.Contains(detail, "the context"), "a matching UID confirms the cluster")
-		} else if !holdsAccepted && !s.renamed && !prints(pinLine(fingerprintOf(s.promote))) {
+		} else if !holdsAccepted && !s.renamed && !prints(pinHCL(fingerprintOf(s.promote))) {
 			require(strings.Contains(detail, "the context"), "an unconfirmed cluster needs a check")
 		}
-		if is[*keys.GoneError](err) {
-			require(prints(consentAttribute), "a lost key can always be given up")
+		if hasErrorType[*keys.GoneError](err) {
+			require(prints(allowReplacingAttribute), "a lost key can always be given up")
 			require(strings.Contains(detail, "keys_wo"), "a lost key can always be restored")
 		}
-		pinned := as[*keys.PinnedError](err)
+		pinned := errorAs[*keys.PinnedError](err)
 		if pinned == nil || s.live == "" || s.pin == s.live[:1] || pinned.Promote != "" {
 			continue
 		}
-		require(prints(pinLine(f.live.Primary())), "the live key can always be accepted")
+		require(prints(pinHCL(f.live.Primary())), "the live key can always be accepted")
 		alreadySet := s.promote == s.pin && s.promoteAge != alreadySpent
 		promotes := strings.Index(s.live, s.pin) > 0 && s.accepted != "" && !s.rotate && !alreadySet
 		require(prints(promoteAttribute) == promotes, "a promotion needs the pin, a state and an unchanged trigger")
 		if promotes {
-			require(message.Lines[0] == pinLine(f.live.Primary()), "accepting comes before promoting")
+			require(message.Lines[0] == pinHCL(f.live.Primary()), "accepting comes before promoting")
 			f.config.PromoteKey = f.pasted(message, promoteAttribute)
-			c, err := f.decide()
-			require(err == nil && keys.Primary(c.after()) == fingerprintOf(s.pin), "the printed promotion works")
+			decision, err := f.decide()
+			require(err == nil && keys.Primary(decision.fingerprintsAfter()) == fingerprintOf(s.pin), "the printed promotion works")
 		}
 	}
 }
@@ -330,94 +330,94 @@ func afterUnknownWrite(err error) error {
 func TestPlace_IsConfirmedOnlyByUID(t *testing.T) {
 	for _, test := range []struct {
 		last, now, lastUID, uid string
-		want                    place
+		want                    locationMatch
 	}{
-		{"", "https://a ", "", "", unconfirmed},
-		{"https://a ", "", "", "", unconfirmed},
-		{"https://a ", "https://a ", "", "", unconfirmed},
-		{"https://a ", "https://a name through proxy to U", "", "", unconfirmed},
-		{"https://a  to U V", "https://a  to U V", "", "", unconfirmed},
+		{"", "https://a ", "", "", locationUnconfirmed},
+		{"https://a ", "", "", "", locationUnconfirmed},
+		{"https://a ", "https://a ", "", "", locationUnconfirmed},
+		{"https://a ", "https://a name through proxy to U", "", "", locationUnconfirmed},
+		{"https://a  to U V", "https://a  to U V", "", "", locationUnconfirmed},
 		{"https://a ", "https://b ", "", "", otherCluster},
 		{"https://a  to U", "https://a  to V", "", "", otherCluster},
 		{"https://a ", "https://a ", "U", "V", otherCluster},
-		{"https://a  to U", "https://b  to U", "", "", confirmed},
-		{"https://a ", "https://b ", "U", "U", confirmed},
+		{"https://a  to U", "https://b  to U", "", "", sameLocation},
+		{"https://a ", "https://b ", "U", "U", sameLocation},
 	} {
-		in := instance{address: test.now, clusterUID: test.uid,
-			private: privateState{ClusterUID: test.lastUID, IDs: claims.IDs{test.last + " Secret a/b"}}}
-		if got, _ := in.place(); got != test.want {
+		inst := instance{clusterAddress: test.now, clusterUID: test.uid,
+			private: privateState{ClusterUID: test.lastUID, AppliedSecretIDs: claims.ObjectIDs{test.last + " Secret a/b"}}}
+		if got, _ := inst.compareLocationWithLastApply(); got != test.want {
 			t.Errorf("%+v: got %d", test, got)
 		}
 	}
 }
 
 // sampleRefusals has one refusal for each situation.
-func sampleRefusals(t *testing.T) map[situation]facts {
-	plan := func(s planCase) facts {
+func sampleRefusals(t *testing.T) map[refusalSituation]refusalFacts {
+	plan := func(s planCase) refusalFacts {
 		f := s.follower(t)
 		_, err := f.decide()
-		return factsOf(f.subject(), err)
+		return collectRefusalFacts(f.messageContext(), err)
 	}
-	in := sampleInstance()
-	stateless := instance{plan: in.plan, target: in.target}.subject()
-	finds := func(err error, live ...string) facts {
-		return factsOf(in.subject(), &keys.ObservedError{Err: err, Found: keys.Observation{
+	inst := sampleInstance()
+	stateless := instance{plan: inst.plan, clusterDescription: inst.clusterDescription}.messageContext()
+	finds := func(err error, live ...string) refusalFacts {
+		return collectRefusalFacts(inst.messageContext(), &keys.ObservedError{Err: err, Found: keys.Observation{
 			UID: "UID-1", Fingerprints: live, Deleting: sampleTime, Finalizers: finalizers}})
 	}
-	fails := func(err error) facts { return factsOf(in.subject(), err) }
+	fails := func(err error) refusalFacts { return collectRefusalFacts(inst.messageContext(), err) }
 	silent := &agents.SilentError{Agents: 40, Silent: sampleNodes}
-	_, misnamed := keys.Decide(keys.Observation{UID: "UID-2", OtherEntries: []string{"gossip.key"}}, nil, in.input())
-	samples := map[situation]facts{
-		otherSecretHasData:        plan(planCase{pin: "a", live: "b", renamed: true}),
-		otherClusterHasData:       plan(planCase{pin: "a", accepted: "a", live: "c", moved: true}),
-		secretMissing:             plan(planCase{pin: "a", accepted: "a", missing: true}),
-		secretEmptied:             fails(misnamed),
-		backupLacksLostKey:        plan(planCase{accepted: "a", backup: "c", missing: true}),
-		backupLacksPinnedKey:      plan(planCase{pin: "a", backup: "c", missing: true}),
-		pinRefusesNewKey:          plan(planCase{pin: "a", accepted: "a", consent: true}),
-		pinNewerThanState:         plan(planCase{pin: "b", accepted: "a", missing: true}),
-		pinOlderThanState:         plan(planCase{pin: "a", accepted: "a", sighted: "b", missing: true}),
-		newClusterOrLoss:          plan(planCase{pin: "a", missing: true}),
-		otherSecretIsEmpty:        plan(planCase{pin: "a", renamed: true, missing: true}),
-		unknownKeyLost:            factsOf(stateless, &keys.NeverReadError{}),
-		keyChanged:                plan(planCase{pin: "a", accepted: "a", live: "b", owned: true}),
-		previousKeyIsBack:         plan(planCase{pin: "b", accepted: "b", previous: "a", live: "a", recreated: true}),
-		pinnedKeyIsSecondary:      plan(planCase{pin: "a", accepted: "b", live: "ba", promote: "a", promoteAge: alreadySpent}),
-		otherClusterIsEmpty:       plan(planCase{pin: "a", accepted: "a", moved: true}),
-		pinNamesPreviousKey:       plan(planCase{pin: "a", accepted: "b", previous: "a", live: "b"}),
-		pinNamesUnknownKey:        plan(planCase{pin: "c", accepted: "a", live: "a"}),
-		pinWithoutState:           plan(planCase{pin: "a", live: "b"}),
-		pinRefusesRotation:        plan(planCase{pin: "a", accepted: "a", live: "a", rotate: true}),
-		pinRefusesSuppliedKey:     plan(planCase{pin: "a", accepted: "a", live: "a", backup: "c", rotate: true}),
-		pinRefusesPromotion:       plan(planCase{pin: "a", accepted: "a", live: "ab", promote: "b"}),
-		rotationReverted:          plan(planCase{pin: "a", accepted: "b", live: "ba", rotate: true}),
-		rotationMissesPin:         plan(planCase{pin: "a", accepted: "b", live: "b", backup: "c", rotate: true}),
-		rotationHasNoNewKey:       plan(planCase{accepted: "a", live: "a", backup: "a", rotate: true}),
-		promotedKeyAbsent:         plan(planCase{accepted: "a", live: "a", promote: "b"}),
-		rotationWithPromotion:     plan(planCase{accepted: "a", live: "ab", promote: "b", rotate: true}),
-		agentsSilent:              fails(&agentsRefusal{silent}),
-		agentsStaleWithUndo:       fails(&unconfirmedError{error: silent, change: sampleRotation, keptOldKey: true, ending: "timeouts.update ran out"}),
-		agentsStaleWithoutUndo:    fails(&unconfirmedError{error: silent, change: sampleRotation, ending: "the apply was interrupted"}),
-		invalidWithState:          plan(planCase{accepted: "a", garbled: true}),
-		invalidWithPin:            plan(planCase{pin: "a", garbled: true}),
-		invalidWithoutFingerprint: plan(planCase{garbled: true}),
-		invalidAndPinDiffers:      plan(planCase{pin: "b", accepted: "a", garbled: true}),
-		secretImmutable:           finds(&keys.ImmutableError{Live: oldKey}, oldKey),
-		deletingWithKey:           finds(&keys.DeletingError{}, oldKey),
-		deletingWithoutKey:        finds(&keys.DeletingError{}),
-		namespaceMissing:          fails(keys.ErrNamespaceMissing),
-		namespaceTerminating:      fails(keys.ErrNamespaceTerminating),
-		changedSincePlan:          finds(&keys.ChangedError{Live: oldKey, Added: []string{newKey}}, oldKey, newKey),
-		otherKeySincePlan:         finds(&keys.ChangedError{Planned: oldKey, Live: newKey}, newKey),
-		lostBeforeAdoption:        factsOf(stateless, &keys.ChangedError{Planned: oldKey}),
-		secondWriter:              fails(secondWriterError{&keys.ChangedError{Planned: newKey}}),
-		deleteFindsOtherKey:       finds(&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime}, newKey),
-		deleteFindsNoKey:          fails(changedBeforeDestroy(in.state, keys.Observation{UID: "UID-1"})),
-		deleteFindsOtherSecret:    fails(changedBeforeDestroy(in.state, keys.Observation{UID: "UID-2", Fingerprints: []string{newKey}})),
+	_, misnamed := keys.Decide(keys.Observation{UID: "UID-2", OtherEntries: []string{"gossip.key"}}, nil, inst.decisionInput())
+	samples := map[refusalSituation]refusalFacts{
+		otherSecretHasData:            plan(planCase{pin: "a", live: "b", renamed: true}),
+		otherClusterHasData:           plan(planCase{pin: "a", accepted: "a", live: "c", moved: true}),
+		secretMissing:                 plan(planCase{pin: "a", accepted: "a", missing: true}),
+		secretEmptied:                 fails(misnamed),
+		backupLacksLostKey:            plan(planCase{accepted: "a", backup: "c", missing: true}),
+		backupLacksPinnedKey:          plan(planCase{pin: "a", backup: "c", missing: true}),
+		pinRefusesNewKey:              plan(planCase{pin: "a", accepted: "a", consent: true}),
+		pinNewerThanState:             plan(planCase{pin: "b", accepted: "a", missing: true}),
+		pinOlderThanState:             plan(planCase{pin: "a", accepted: "a", sighted: "b", missing: true}),
+		newClusterOrLostKey:           plan(planCase{pin: "a", missing: true}),
+		otherSecretIsEmpty:            plan(planCase{pin: "a", renamed: true, missing: true}),
+		unknownKeyLost:                collectRefusalFacts(stateless, &keys.NeverReadError{}),
+		keyChanged:                    plan(planCase{pin: "a", accepted: "a", live: "b", owned: true}),
+		previousKeyIsBack:             plan(planCase{pin: "b", accepted: "b", previous: "a", live: "a", recreated: true}),
+		pinnedKeyIsSecondary:          plan(planCase{pin: "a", accepted: "b", live: "ba", promote: "a", promoteAge: alreadySpent}),
+		otherClusterIsEmpty:           plan(planCase{pin: "a", accepted: "a", moved: true}),
+		pinNamesPreviousKey:           plan(planCase{pin: "a", accepted: "b", previous: "a", live: "b"}),
+		pinNamesUnknownKey:            plan(planCase{pin: "c", accepted: "a", live: "a"}),
+		pinWithoutState:               plan(planCase{pin: "a", live: "b"}),
+		pinRefusesRotation:            plan(planCase{pin: "a", accepted: "a", live: "a", rotate: true}),
+		pinRefusesSuppliedKey:         plan(planCase{pin: "a", accepted: "a", live: "a", backup: "c", rotate: true}),
+		pinRefusesPromotion:           plan(planCase{pin: "a", accepted: "a", live: "ab", promote: "b"}),
+		rotationReverted:              plan(planCase{pin: "a", accepted: "b", live: "ba", rotate: true}),
+		rotationNotToPinnedKey:        plan(planCase{pin: "a", accepted: "b", live: "b", backup: "c", rotate: true}),
+		rotationHasNoNewKey:           plan(planCase{accepted: "a", live: "a", backup: "a", rotate: true}),
+		promotedKeyAbsent:             plan(planCase{accepted: "a", live: "a", promote: "b"}),
+		rotationWithPromotion:         plan(planCase{accepted: "a", live: "ab", promote: "b", rotate: true}),
+		agentsSilent:                  fails(&agentCheckError{silent}),
+		agentsStaleWithUndo:           fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, keptOldKey: true, whyWaitEnded: "timeouts.update ran out"}),
+		agentsStaleWithoutUndo:        fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, whyWaitEnded: "the apply was interrupted"}),
+		invalidKeysWithState:          plan(planCase{accepted: "a", garbled: true}),
+		invalidKeysWithPin:            plan(planCase{pin: "a", garbled: true}),
+		invalidKeysWithoutFingerprint: plan(planCase{garbled: true}),
+		invalidKeysAndPinDiffers:      plan(planCase{pin: "b", accepted: "a", garbled: true}),
+		secretImmutable:               finds(&keys.ImmutableError{Live: oldKey}, oldKey),
+		terminatingWithKey:            finds(&keys.DeletingError{}, oldKey),
+		terminatingWithoutKey:         finds(&keys.DeletingError{}),
+		namespaceMissing:              fails(keys.ErrNamespaceMissing),
+		namespaceTerminating:          fails(keys.ErrNamespaceTerminating),
+		changedSincePlan:              finds(&keys.ChangedError{Live: oldKey, Added: []string{newKey}}, oldKey, newKey),
+		otherKeySincePlan:             finds(&keys.ChangedError{Planned: oldKey, Live: newKey}, newKey),
+		keyLostBeforeAdoption:         collectRefusalFacts(stateless, &keys.ChangedError{Planned: oldKey}),
+		otherResourceWroteKey:         fails(otherResourceWroteKeyError{&keys.ChangedError{Planned: newKey}}),
+		deleteFindsOtherKey:           finds(&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime}, newKey),
+		deleteFindsNoKey:              fails(changedBeforeDestroyError(inst.state, keys.Observation{UID: "UID-1"})),
+		deleteFindsOtherSecret:        fails(changedBeforeDestroyError(inst.state, keys.Observation{UID: "UID-2", Fingerprints: []string{newKey}})),
 	}
-	for _, own := range []situation{importIsEmpty, importedKeyLost, rotationInReplacement, rotationPending, rotationLost,
+	for _, own := range []refusalSituation{importIsEmpty, importedKeyLost, rotationInReplacement, rotationPending, triggerRecordedWithoutRotation,
 		deleteLacksConnection, deleteLacksCredentials} {
-		samples[own] = fails(refusal{own})
+		samples[own] = fails(refusalError{own})
 	}
 	return samples
 }
@@ -435,7 +435,7 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 		message := f.message()
 		diags = append(diags, diag.NewErrorDiagnostic(message.Summary(), short.Replace(message.Detail())))
 		words = append(words, printed.Parse(message.Detail()).Words)
-		f.err, f.place = afterUnknownWrite(f.err), unconfirmed
+		f.err, f.locationMatch = afterUnknownWrite(f.err), locationUnconfirmed
 		golden.CheckShape(t, f.message().Detail())
 	}
 	slices.Sort(words)
@@ -444,9 +444,9 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 	if median > 55 {
 		t.Error("the median is over 55 words")
 	}
-	golden.CheckRefusals(t, "memberlist_refusals", append(diags, badKeys(&keys.KeyError{Length: -2}),
-		badKeys(formError{&keys.KeyError{}, emptyForm}), badKeys(formError{&keys.KeyError{Length: -1}, manifestForm}),
-		badKeys(formError{&keys.KeyError{Length: -1}, stringDataForm}),
-		badKeys(formError{&keys.KeyError{Length: 45}, encodedForm}),
-		badKeys(formError{&keys.KeyError{Length: -1}, encryptedForm})))
+	golden.CheckRefusals(t, "memberlist_refusals", append(diags, invalidKeysWOError(&keys.KeyError{Length: -2}),
+		invalidKeysWOError(backupFormatError{&keys.KeyError{}, emptyBackup}), invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, manifestBackup}),
+		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, stringDataBackup}),
+		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: 45}, base64Backup}),
+		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, encryptedBackup})))
 }

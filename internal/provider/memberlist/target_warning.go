@@ -10,18 +10,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/connection"
 )
 
-// targetWarnings name the cluster in which a plan creates or adopts a Secret. Terraform drops a
-// misspelt key of the kubernetes argument before the provider sees it, so only the effect can be
-// shown. decided is nil if the plan does not know what the Secret holds.
+// targetClusterWarnings name the cluster in which a plan creates or adopts a Secret. Terraform
+// drops a misspelt key of the kubernetes argument before the provider sees it, so only the effect
+// can be shown. decided is nil if the plan does not know what the Secret holds.
 //
 // Terraform prints only the first warning of each summary. Scripts list a fleet's clusters by the
 // first summary here. A write has a second summary, so that an adoption cannot hide the write.
-func (in instance) targetWarnings(decided *change) diag.Diagnostics {
-	if in.target == "" {
+func (inst instance) targetClusterWarnings(decided *keyDecision) diag.Diagnostics {
+	if inst.clusterDescription == "" {
 		return nil // another diagnostic says why the cluster is not known
 	}
-	secret, verb, key := in.subject().String(), "creates or adopts", ""
-	if _, unknown := in.config.withKnownName(model{}); len(unknown) > 0 {
+	secret, verb, key := inst.messageContext().String(), "creates or adopts", ""
+	if _, unknown := inst.config.withUnknownNameFromState(model{}); len(unknown) > 0 {
 		secret = "a Secret"
 	}
 	switch {
@@ -37,31 +37,33 @@ func (in instance) targetWarnings(decided *change) diag.Diagnostics {
 		verb = "creates"
 	}
 	alias := ""
-	if strings.HasSuffix(in.target, connection.FromEnvironment) {
+	if strings.HasSuffix(inst.clusterDescription, connection.FromEnvironment) {
 		alias = "\n\nNo allowed_cluster_uids guards this resource. " + connection.PassAlias + "."
 	}
 	warnings := diag.Diagnostics{warningf("Check the target cluster",
-		"This plan %s %s through %s.%s%s", verb, secret, in.target, key, alias)}
+		"This plan %s %s through %s.%s%s", verb, secret, inst.clusterDescription, key, alias)}
 	if decided != nil && decided.live.Primary() == "" {
-		warnings.Append(keyToWrite(in.subject(), *decided))
+		warnings.Append(keyWriteWarning(inst.messageContext(), *decided))
 	}
 	return warnings
 }
 
-func keyToWrite(a subject, c change) diag.Diagnostic {
+func keyWriteWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
 	found := fmt.Sprintf("This plan found no key in %s, so apply %s.%s",
-		a.inCluster(), c.supply.writes(keys.Primary(c.after())), otherEntriesSentence(c.live))
-	if c.supply.primary() == generated {
+		secret.nameWithCluster(),
+		decision.supplied.describeWrite(keys.Primary(decision.fingerprintsAfter())),
+		otherEntriesSentence(decision.live))
+	if decision.supplied.primaryFingerprint() == generatedKeyPlaceholder {
 		return warningf("A key will be generated",
 			"%s\n\nA new key is wrong if agents already had a key. In that case, check the context, the "+
-				"namespace and the name, or restore their key.\n\n%s", found, protectNewKey)
+				"namespace and the name, or restore their key.\n\n%s", found, backUpAndPinAdvice)
 	}
-	return warningf("A key will be written from keys_wo", "%s\n\n%s", found, withdrawBackup)
+	return warningf("A key will be written from keys_wo", "%s\n\n%s", found, removeBackupAdvice)
 }
 
 // otherEntriesSentence returns a sentence if a Secret without keys has other entries.
 func otherEntriesSentence(live keys.Observation) string {
-	if entries := otherEntries(live); entries != "" {
+	if entries := describeOtherDataEntries(live); entries != "" {
 		return " The Secret has other entries: " + entries + "."
 	}
 	return ""

@@ -17,34 +17,36 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// Each function here returns the instance as one step leaves it. What a step means for the keys is
-// up to keys.History.
+// Each function here returns the instance as one step leaves it. keys.History decides which key is
+// accepted and in use after the step.
 
-func (in instance) beforeRefresh() instance {
-	in.private.FirstRefresh = in.state.ID.IsNull() && in.state.Origin.ValueString() == originImported
-	return in
+func (inst instance) beforeRefresh() instance {
+	inst.private.JustImported = inst.state.ID.IsNull() &&
+		inst.state.Origin.ValueString() == originImported
+	return inst
 }
 
 // afterRead records everything that a plan is decided from.
-func (in instance) afterRead(live keys.Observation, holdsSecret func(string) bool) instance {
-	in.private.History, in.private.Obstacles = in.history().AfterRead(live), obstaclesOf(live)
-	state := &in.state
+func (inst instance) afterRead(live keys.Observation, holdsSecret func(string) bool) instance {
+	inst.private.History = inst.keyHistory().AfterRead(live)
+	inst.private.WriteObstacles = writeObstaclesOf(live)
+	state := &inst.state
 	if live.Exists && state.Origin.ValueString() != originImported && state.uid() != live.UID {
 		state.Origin = types.StringValue(originAdopted) // a different writer created this Secret
 	}
 	if state.PrimaryKeyFingerprint.IsNull() {
-		state.PrimaryKeyFingerprint = attrs.OrNull(in.private.History.Accepted)
+		state.PrimaryKeyFingerprint = attrs.OrNull(inst.private.History.Accepted)
 	}
-	state.Labels = managedValues(state.Labels, live.Labels, holdsSecret)
-	state.Annotations = managedValues(state.Annotations, live.Annotations, holdsSecret)
-	state.ID, in.lastRead = state.id(), live
-	state.setLive(live)
-	return in
+	state.Labels = liveManagedMetadata(state.Labels, live.Labels, holdsSecret)
+	state.Annotations = liveManagedMetadata(state.Annotations, live.Annotations, holdsSecret)
+	state.ID, inst.lastRead = state.id(), live
+	state.setLiveAttributes(live)
+	return inst
 }
 
-// managedValues returns the live values of the managed labels or annotations. A changed value that
-// contains key material is redacted, and still shows as drift.
-func managedValues(
+// liveManagedMetadata returns the live values of the managed labels or annotations. A changed value
+// that contains key material is redacted, and still shows as drift.
+func liveManagedMetadata(
 	managed types.Map, live map[string]string, holdsSecret func(string) bool,
 ) types.Map {
 	values := map[string]attr.Value{}
@@ -60,113 +62,124 @@ func managedValues(
 }
 
 // afterRefresh is afterRead for the read whose result Terraform stores.
-func (in instance) afterRefresh(live keys.Observation, holdsSecret func(string) bool) instance {
-	private := &in.private
+func (inst instance) afterRefresh(live keys.Observation, holdsSecret func(string) bool) instance {
+	private := &inst.private
 	// A moved state has a uid, but no private state.
-	private.History.AcceptedUID = cmp.Or(private.History.AcceptedUID, in.state.uid())
-	private.Refresh, private.FailureID, private.LastRead = lifecycle.Refreshed, "", nil
+	private.History.AcceptedUID = cmp.Or(private.History.AcceptedUID, inst.state.uid())
+	private.RefreshStatus, private.RefreshFailureID, private.LastRead = lifecycle.Refreshed, "", nil
 	if live.Exists && !live.Terminating() {
-		private.DeletedUID = ""
+		private.PossiblyDeletedUID = ""
 	}
-	in.state.RefreshFailedAt = types.StringNull()
-	return in.afterRead(live, holdsSecret)
+	inst.state.RefreshFailedAt = types.StringNull()
+	return inst.afterRead(live, holdsSecret)
 }
 
 // afterFailedRefresh leaves the key history as it is.
 //
 // Under -refresh-only no plan follows that could fail, and Read cannot recognise that mode.
 // Terraform reports drift only for a changed attribute, so each failed refresh sets a new time.
-func (in instance) afterFailedRefresh(why lifecycle.Refresh, failureID string) instance {
-	state := &in.state
-	last := liveValues{UID: state.UID.ValueString(), PrimaryBits: state.PrimaryKeyBits.ValueInt64()}
+func (inst instance) afterFailedRefresh(why lifecycle.RefreshStatus, failureID string) instance {
+	state := &inst.state
+	last := liveAttributeValues{
+		UID: state.UID.ValueString(), PrimaryBits: state.PrimaryKeyBits.ValueInt64(),
+	}
 	if !state.LiveKeyFingerprints.IsNull() {
 		last.Fingerprints = append([]string{}, state.liveKeys()...)
 	}
-	in.private.Refresh, in.private.FailureID, in.private.LastRead = why, failureID, &last
+	inst.private.RefreshStatus = why
+	inst.private.RefreshFailureID = failureID
+	inst.private.LastRead = &last
 	state.RefreshFailedAt = types.StringValue(time.Now().UTC().Format(time.RFC3339Nano))
 	if why != lifecycle.ConnectionUnknown { // an import's first refresh is still to come
 		state.ID = state.id()
 	}
-	return in
+	return inst
 }
 
-// beforeUpdate records what the later calls of this run cannot learn from Terraform.
-func (in instance) beforeUpdate() instance {
-	private := &in.private
-	private.PlannedLocation, private.PlannedKeys = in.plan.location(), !in.config.KeysWO.IsNull()
-	private.PlannedCredentials = in.config.hasWriteOnlyCredentials()
-	private.FailureID = ""
-	if private.Refresh == lifecycle.ConnectionFailed {
-		private.Refresh = lifecycle.ConnectionUnusable // the plan has a connection to try instead
+// beforeUpdatePlan records what the later calls of this run cannot learn from Terraform.
+func (inst instance) beforeUpdatePlan() instance {
+	private := &inst.private
+	private.PlannedLocationKey = inst.plan.locationKey()
+	private.PlanHadKeysWO = !inst.config.KeysWO.IsNull()
+	private.PlanHadCredentials = inst.config.hasWriteOnlyCredentials()
+	private.RefreshFailureID = ""
+	if private.RefreshStatus == lifecycle.ConnectionFailed {
+		private.RefreshStatus = lifecycle.ConnectionUnusable // the plan has a connection to try instead
 	}
-	return in
+	return inst
 }
 
-func (in instance) beforeReplacement() instance {
-	in.private.PlannedLocation = in.plan.location()
-	return in
+func (inst instance) beforeReplacementPlan() instance {
+	inst.private.PlannedLocationKey = inst.plan.locationKey()
+	return inst
 }
 
-// asFirstApply returns an instance that has accepted no key.
-func (in instance) asFirstApply() instance {
-	in.state, in.private.DeletedUID = model{}, ""
-	in.private.History = keys.History{}.Inherit(in.private.History)
-	return in
+// withoutAcceptedKey returns an instance that has accepted no key.
+func (inst instance) withoutAcceptedKey() instance {
+	inst.state, inst.private.PossiblyDeletedUID = model{}, ""
+	inst.private.History = keys.History{}.Inherit(inst.private.History)
+	return inst
 }
 
-// beforeCreate starts the plan of a new instance. Refresh comes from the configuration, in case the
-// plan does not find a tainted predecessor; forDeleteOfTainted says why that value matters.
-func (in instance) beforeCreate(to destination) instance {
-	in.stateSecret = to.from
-	if !in.continuesReplacement() {
-		in.private.Refresh = in.config.refreshOnceApplied()
+// beforeCreatePlan starts the plan of a new instance. RefreshStatus comes from the configuration,
+// in case the plan does not find a tainted predecessor; withRefreshStatusOf says why that value
+// matters.
+func (inst instance) beforeCreatePlan(target replacementTarget) instance {
+	inst.replacedSecretName = target.oldSecretName
+	if !inst.isCreateOfReplacement() {
+		inst.private.RefreshStatus = inst.config.refreshStatusAfterApply()
 	}
-	return in.asFirstApply()
+	return inst.withoutAcceptedKey()
 }
 
-// forDeleteOfTainted sets Refresh, which tells the delete of a tainted instance whether it has
-// credentials. Terraform gives that delete the create's planned private state in place of its own.
-func (in instance) forDeleteOfTainted(prior priorRecord) instance {
-	in.private.Refresh = prior.State.private.Refresh
-	return in
+// withRefreshStatusOf sets RefreshStatus, which tells the delete of a tainted instance whether it
+// has credentials. Terraform gives that delete the create's planned private state in place of its
+// own.
+func (inst instance) withRefreshStatusOf(predecessor predecessorRecord) instance {
+	inst.private.RefreshStatus = predecessor.State.private.RefreshStatus
+	return inst
 }
 
-// inheriting takes over the private state that belongs to the Secret rather than to the instance.
-func (in instance) inheriting(prior priorRecord) instance {
-	private := &in.private
-	private.Consents.Ledger = private.Consents.With(prior.Consents)
-	private.ClusterUID = cmp.Or(private.ClusterUID, prior.State.private.ClusterUID)
-	private.History = private.History.Inherit(prior.State.private.History)
-	return in
+// withInheritedPrivateState takes over the private state that belongs to the Secret rather than to
+// the instance.
+func (inst instance) withInheritedPrivateState(predecessor predecessorRecord) instance {
+	private := &inst.private
+	private.Consents.Ledger = private.Consents.With(predecessor.SpentConsents)
+	private.ClusterUID = cmp.Or(private.ClusterUID, predecessor.State.private.ClusterUID)
+	private.History = private.History.Inherit(predecessor.State.private.History)
+	return inst
 }
 
 // afterApply completes the plan with the result, and starts private state afresh. before is the
 // state that the Secret had under this instance or under the instance that this instance replaces.
-func (in instance) afterApply(
-	request keys.Request, result keys.Result, before model, ids claims.IDs,
+func (inst instance) afterApply(
+	request keys.Request, result keys.Result, before model, ids claims.ObjectIDs,
 ) instance {
 	primary := result.Observation.Primary()
-	if allow := in.allowReplacingKey(); allow.Unspent() != "" && !allow.Allows(primary) {
-		in.private.Consents = allow.Spend()
+	if allow := inst.allowReplacingKey(); allow.UnspentFingerprint() != "" && !allow.Allows(primary) {
+		inst.private.Consents = allow.Spend()
 	}
-	promote, accepted := in.promoteKey(), request.Prior.Accepted
-	if promote.Unspent() != primary {
+	promote, accepted := inst.promoteKey(), request.Prior.Accepted
+	if promote.UnspentFingerprint() != primary {
 		// After a loss, Prior.Accepted is the key in use. promote_key is no consent to demote that key
 		// unless an apply has accepted that key.
-		accepted = in.state.accepted()
+		accepted = inst.state.acceptedFingerprint()
 	}
-	if named := promote.Unspent(); named != "" &&
+	if named := promote.UnspentFingerprint(); named != "" &&
 		!promotionStaysPending(named, accepted, result.Action, result.Observation.Fingerprints) {
-		in.private.Consents = promote.Spend()
+		inst.private.Consents = promote.Spend()
 	}
-	in.private = privateState{
-		Private: in.private.Private, History: in.history().AfterApply(request, result, nil),
-		ClusterUID: in.clusterUID, IDs: ids, Obstacles: obstaclesOf(result.Observation),
+	inst.private = privateState{
+		SharedPrivateState: inst.private.SharedPrivateState,
+		History:            inst.keyHistory().AfterApply(request, result, nil),
+		ClusterUID:         inst.clusterUID,
+		AppliedSecretIDs:   ids,
+		WriteObstacles:     writeObstaclesOf(result.Observation),
 	}
-	in.private.Refresh = in.config.refreshOnceApplied()
-	in.private.Replacement = lifecycle.Replacement{}
-	in.plan.setAppliedValues(result, before)
-	return in
+	inst.private.RefreshStatus = inst.config.refreshStatusAfterApply()
+	inst.private.Replacement = lifecycle.PlannedReplacement{}
+	inst.plan.setAppliedValues(result, before)
+	return inst
 }
 
 // promotionStaysPending reports whether an apply leaves a promote_key unspent that names the key.
@@ -186,43 +199,47 @@ func promotionStaysPending(named, accepted string, action keys.Action, after []s
 }
 
 // afterFailedApply spends a consent to a new key if that key may have been written.
-func (in instance) afterFailedApply(request keys.Request, err error) instance {
-	in.private.History = in.history().AfterApply(request, keys.Result{}, err)
+func (inst instance) afterFailedApply(request keys.Request, err error) instance {
+	inst.private.History = inst.keyHistory().AfterApply(request, keys.Result{}, err)
 	if request.Settings.AllowReplacing != "" && request.Reviewed.Primary != request.Prior.Accepted &&
 		failure.WritesOf(err).MayHaveWritten() {
-		in.private.Consents = in.allowReplacingKey().Spend()
+		inst.private.Consents = inst.allowReplacingKey().Spend()
 	}
-	return in
+	return inst
 }
 
-// afterRecreation records the Secret that hold_for created in place of a deleted Secret.
-func (in instance) afterRecreation(uid ktypes.UID) instance {
-	in.plan.UID, in.private.History.AcceptedUID = types.StringValue(string(uid)), uid
-	return in
+// afterSecretRecreated records the Secret that hold_for created in place of a deleted Secret.
+func (inst instance) afterSecretRecreated(uid ktypes.UID) instance {
+	inst.plan.UID, inst.private.History.AcceptedUID = types.StringValue(string(uid)), uid
+	return inst
 }
 
 // afterFailedCreate builds a state from the destroyed instance. Without that state, the next run
 // would know of no key and generate a new key.
-func (in instance) afterFailedCreate(prior priorRecord, ids claims.IDs) instance {
-	history := prior.State.history
+func (inst instance) afterFailedCreate(
+	predecessor predecessorRecord, ids claims.ObjectIDs,
+) instance {
+	history := predecessor.State.history
 	// The create may have stopped at a key that the destroyed instance never saw.
-	history.Sighted = cmp.Or(in.private.History.Sighted, history.Sighted)
-	in = in.inheriting(prior)
-	in.private.History = history.AfterRead(keys.Observation{}) // no live key is shown
-	in.private.IDs, in.private.Refresh = ids, in.config.refreshOnceApplied()
-	in.plan.ID, in.plan.PrimaryKeyFingerprint = in.plan.id(), types.StringValue(prior.Accepted)
-	in.plan.copyLive(model{
+	history.Sighted = cmp.Or(inst.private.History.Sighted, history.Sighted)
+	inst = inst.withInheritedPrivateState(predecessor)
+	inst.private.History = history.AfterRead(keys.Observation{}) // no live key is shown
+	inst.private.AppliedSecretIDs = ids
+	inst.private.RefreshStatus = inst.config.refreshStatusAfterApply()
+	inst.plan.ID = inst.plan.id()
+	inst.plan.PrimaryKeyFingerprint = types.StringValue(predecessor.AcceptedFingerprint)
+	inst.plan.copyLiveAttributes(model{
 		Origin: types.StringValue(originAdopted), LiveKeyFingerprints: types.ListNull(types.StringType)})
-	return in
+	return inst
 }
 
-func (in instance) afterFailedDelete(err error) instance {
+func (inst instance) afterFailedDelete(err error) instance {
 	if failure.WritesOf(err).MayHaveWritten() {
-		in.private.DeletedUID = in.state.UID.ValueString()
+		inst.private.PossiblyDeletedUID = inst.state.UID.ValueString()
 	}
 	if other, ok := errors.AsType[*keys.NotAcceptedError](err); ok && other.Recreated {
 		// Terraform may plan the next destroy before the refresh, and would then fail in the same way.
-		in.state.Origin = types.StringValue(originAdopted)
+		inst.state.Origin = types.StringValue(originAdopted)
 	}
-	return in
+	return inst
 }

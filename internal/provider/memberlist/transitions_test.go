@@ -27,12 +27,12 @@ func TestAfterApply_SpendsPromoteKeyUnlessPending(t *testing.T) {
 		for _, recorded := range "-abc" {
 			for _, prior := range "-abc" {
 				for action := keys.Keep; action <= keys.Drop; action++ {
-					in, row := sampleInstance(), string([]rune{named, recorded, prior})
-					in.config.PromoteKey = types.StringValue(key(named))
-					in.state.PrimaryKeyFingerprint = types.StringValue(key(recorded))
+					inst, row := sampleInstance(), string([]rune{named, recorded, prior})
+					inst.config.PromoteKey = types.StringValue(key(named))
+					inst.state.PrimaryKeyFingerprint = types.StringValue(key(recorded))
 					request := keys.Request{Input: keys.Input{Prior: keys.Prior{Accepted: key(prior)}}}
 					result := keys.Result{Action: action, Observation: keys.Observation{Fingerprints: []string{"a", "b"}}}
-					got := in.afterApply(request, result, in.state, nil).promoteKey().Unspent() != ""
+					got := inst.afterApply(request, result, inst.state, nil).promoteKey().UnspentFingerprint() != ""
 					if want := slices.Contains(pending[row], action); got != want {
 						t.Errorf("%s, %s: pending is %t, want %t", row, action, got, want)
 					}
@@ -60,7 +60,7 @@ func TestChangedOutside_NamesOneCause(t *testing.T) {
 			for _, live := range []keys.Observation{{UID: "UID-1"}, {UID: "UID-2"}} {
 				live.Fingerprints = []string{newKey}
 				input := keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}, Settings: test.settings}
-				got = append(got, changedOutside(subject{history: keys.History{Previous: previous}}, live, input).Summary())
+				got = append(got, externalKeyChangeWarning(messageContext{history: keys.History{Previous: previous}}, live, input).Summary())
 			}
 		}
 		if !slices.Equal(got, test.want[:]) {

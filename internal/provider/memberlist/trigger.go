@@ -13,19 +13,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
-// triggerState says whether rotate_when_changed requests a rotation.
-type triggerState int
+// rotationTriggerState says whether rotate_when_changed requests a rotation.
+type rotationTriggerState int
 
 const (
-	triggerUnchanged triggerState = iota
+	triggerUnchanged rotationTriggerState = iota
 	triggerChanged
 	triggerUnknown
 )
 
 // compareTriggers ignores null elements. A first value, as after an import, is not a change, and
 // neither is removing all values.
-func compareTriggers(plan, state model) triggerState {
-	before, after := nonNull(state.RotateWhenChanged), nonNull(plan.RotateWhenChanged)
+func compareTriggers(plan, state model) rotationTriggerState {
+	before, after := nonNullElements(state.RotateWhenChanged), nonNullElements(plan.RotateWhenChanged)
 	switch {
 	case len(before) == 0, plan.RotateWhenChanged.IsNull():
 	case !attrs.Known(plan.RotateWhenChanged):
@@ -36,37 +36,39 @@ func compareTriggers(plan, state model) triggerState {
 	return triggerUnchanged
 }
 
-// nonNull returns the elements that are not null.
-func nonNull(value types.Map) map[string]attr.Value {
+// nonNullElements returns the elements that are not null.
+func nonNullElements(value types.Map) map[string]attr.Value {
 	all := value.Elements() // a copy
 	maps.DeleteFunc(all, func(_ string, element attr.Value) bool { return element.IsNull() })
 	return all
 }
 
-// trigger is rotate_when_changed as comparable text, or "" if no value is set.
-func (m *model) trigger() string {
-	if values := nonNull(m.RotateWhenChanged); len(values) > 0 || m.RotateWhenChanged.IsUnknown() {
+// rotationTriggerText is rotate_when_changed as comparable text, or "" if no value is set.
+func (m *model) rotationTriggerText() string {
+	values := nonNullElements(m.RotateWhenChanged)
+	if len(values) > 0 || m.RotateWhenChanged.IsUnknown() {
 		return fmt.Sprint(values)
 	}
 	return ""
 }
 
-// maxNamedEntries keeps a warning readable when a whole map changes.
-const maxNamedEntries = 8
+// maxTriggerEntriesInMessage keeps a warning readable when a whole map changes.
+const maxTriggerEntriesInMessage = 8
 
 // triggerChange describes a change of rotate_when_changed by the names of its entries. It never
 // holds a value, because Terraform does not tell a provider which values are sensitive.
 type triggerChange struct {
-	entries []string
-	renamed bool
+	entryDescriptions []string
+	hasRenamedEntry   bool
 }
 
-// compareEntries returns the zero triggerChange unless the change is known to request a rotation.
-func compareEntries(plan, state model) (result triggerChange) {
+// describeTriggerChange returns the zero triggerChange unless the change is known to request a
+// rotation.
+func describeTriggerChange(plan, state model) (result triggerChange) {
 	if compareTriggers(plan, state) != triggerChanged {
 		return result
 	}
-	before, after := nonNull(state.RotateWhenChanged), nonNull(plan.RotateWhenChanged)
+	before, after := nonNullElements(state.RotateWhenChanged), nonNullElements(plan.RotateWhenChanged)
 	names := slices.Sorted(maps.Keys(before))
 	added := keys.Without(slices.Sorted(maps.Keys(after)), names)
 	for _, name := range names {
@@ -76,17 +78,18 @@ func compareEntries(plan, state model) (result triggerChange) {
 		switch {
 		case kept && value.Equal(before[name]):
 		case kept:
-			result.entries = append(result.entries, fmt.Sprintf("%q has a new value", name))
+			result.entryDescriptions = append(result.entryDescriptions,
+				fmt.Sprintf("%q has a new value", name))
 		case successor >= 0:
-			result.entries = append(result.entries,
+			result.entryDescriptions = append(result.entryDescriptions,
 				fmt.Sprintf("%q was renamed to %q", name, added[successor]))
-			result.renamed, added = true, slices.Delete(added, successor, successor+1)
+			result.hasRenamedEntry, added = true, slices.Delete(added, successor, successor+1)
 		default:
-			result.entries = append(result.entries, fmt.Sprintf("%q was removed", name))
+			result.entryDescriptions = append(result.entryDescriptions, fmt.Sprintf("%q was removed", name))
 		}
 	}
 	for _, name := range added {
-		result.entries = append(result.entries, fmt.Sprintf("%q was added", name))
+		result.entryDescriptions = append(result.entryDescriptions, fmt.Sprintf("%q was added", name))
 	}
 	return result
 }
@@ -94,12 +97,12 @@ func compareEntries(plan, state model) (result triggerChange) {
 // String returns a clause, such as: rotate_when_changed changed ("day" has a new value).
 func (c triggerChange) String() string {
 	const changed = rotateAttribute + " changed"
-	switch more := len(c.entries) - maxNamedEntries; {
-	case len(c.entries) == 0:
+	switch more := len(c.entryDescriptions) - maxTriggerEntriesInMessage; {
+	case len(c.entryDescriptions) == 0:
 		return changed
 	case more > 0:
 		return fmt.Sprintf("%s (%s, and %d more)",
-			changed, strings.Join(c.entries[:maxNamedEntries], ", "), more)
+			changed, strings.Join(c.entryDescriptions[:maxTriggerEntriesInMessage], ", "), more)
 	}
-	return changed + " (" + strings.Join(c.entries, ", ") + ")"
+	return changed + " (" + strings.Join(c.entryDescriptions, ", ") + ")"
 }

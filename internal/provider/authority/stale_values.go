@@ -12,53 +12,54 @@ import (
 
 // If a refresh cannot read the host or the store, that side's attributes become null, because a
 // check block would pass on stale values. The guards still need the last values read, so private
-// state keeps those values, and load puts them back into the model.
+// state keeps those values, and newOperation puts them back into the model.
 
-// lastRead holds the hidden values of each side that could not be read.
-type lastRead struct {
-	Local     *sideValues `json:"local,omitempty"`
-	Published *sideValues `json:"published,omitempty"`
+// lastReadValues holds the hidden values of each side that could not be read.
+type lastReadValues struct {
+	Local     *liveAttributeValues `json:"local,omitempty"`
+	Published *liveAttributeValues `json:"published,omitempty"`
 }
 
-// sideValues are the attributes that report a read of one side. "" stands for null.
-type sideValues struct {
+// liveAttributeValues are the attributes that report a read of one side. "" stands for null.
+type liveAttributeValues struct {
 	Fingerprint string `json:"fingerprint,omitempty"`
 	Previous    string `json:"previous,omitempty"`
 	PublishedAt string `json:"published_at,omitempty"`
 }
 
-// hideUnreadSides is the last step of a refresh. It moves the values of each unreadable side to
+// hideStaleLiveValues is the last step of a refresh. It moves the values of each unreadable side to
 // private state.
 //
 // Under -refresh-only no plan follows that could fail, and Read cannot recognise that mode.
 // Terraform reports drift only for a changed attribute, so each failed refresh sets a new time.
-func (op *operation) hideUnreadSides() {
+func (op *operation) hideStaleLiveValues() {
 	state, observed := &op.state, op.private.Observation
 	state.RefreshFailedAt, op.private.LastRead = types.StringNull(), nil
-	if state.moved() {
+	if state.isUnappliedMove() {
 		return
 	}
-	var hidden lastRead
-	deferred := op.private.Refresh == lifecycle.ConnectionUnknown || observed == nil
-	if !state.storeOnly() && (deferred || observed.Local.State == wireshare.Unreadable) {
-		hidden.Local = &sideValues{Fingerprint: state.LocalFingerprint.ValueString(),
+	var hidden lastReadValues
+	deferred := op.private.RefreshStatus == lifecycle.ConnectionUnknown || observed == nil
+	if !state.managesStoreOnly() && (deferred || observed.Local.State == wireshare.Unreadable) {
+		hidden.Local = &liveAttributeValues{Fingerprint: state.LocalFingerprint.ValueString(),
 			Previous: state.LocalPreviousFingerprint.ValueString()}
-		state.setLocalValues(sideValues{})
+		state.setLocalValues(liveAttributeValues{})
 	}
 	if deferred || observed.Published.State == wireshare.Unreadable {
-		hidden.Published = &sideValues{Fingerprint: state.PublishedFingerprint.ValueString(),
+		hidden.Published = &liveAttributeValues{Fingerprint: state.PublishedFingerprint.ValueString(),
 			Previous:    state.PublishedPreviousFingerprint.ValueString(),
 			PublishedAt: state.PublishedAt.ValueString()}
-		state.setPublishedValues(sideValues{})
+		state.setPublishedValues(liveAttributeValues{})
 	}
-	if hidden != (lastRead{}) {
+	if hidden != (lastReadValues{}) {
 		op.private.LastRead = &hidden
 		state.RefreshFailedAt = types.StringValue(time.Now().UTC().Format(time.RFC3339Nano))
 	}
 }
 
-// restoreLastRead puts the values that hideUnreadSides moved to private state back into the model.
-func (m *model) restoreLastRead(last *lastRead) {
+// restoreStaleLiveValues puts the values that hideStaleLiveValues moved to private state back into
+// the model.
+func (m *model) restoreStaleLiveValues(last *lastReadValues) {
 	if m.RefreshFailedAt.IsNull() || last == nil {
 		return
 	}
@@ -70,12 +71,12 @@ func (m *model) restoreLastRead(last *lastRead) {
 	}
 }
 
-func (m *model) setLocalValues(values sideValues) {
+func (m *model) setLocalValues(values liveAttributeValues) {
 	m.LocalFingerprint = attrs.OrNull(values.Fingerprint)
 	m.LocalPreviousFingerprint = attrs.OrNull(values.Previous)
 }
 
-func (m *model) setPublishedValues(values sideValues) {
+func (m *model) setPublishedValues(values liveAttributeValues) {
 	m.PublishedFingerprint = attrs.OrNull(values.Fingerprint)
 	m.PublishedPreviousFingerprint = attrs.OrNull(values.Previous)
 	m.PublishedAt = attrs.OrNull(values.PublishedAt)

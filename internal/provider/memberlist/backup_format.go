@@ -13,64 +13,64 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
-// backupForm is a form in which a backup commonly reaches keys_wo in place of the plain keys. A
-// form only words an error: it never decides whether a value is accepted.
-type backupForm int
+// backupFormat is a format in which a backup commonly reaches keys_wo in place of the plain keys.
+// The format selects the text of an error, and never decides whether a value is accepted.
+type backupFormat int
 
 const (
-	otherForm backupForm = iota
-	emptyForm
-	manifestForm
-	stringDataForm
-	encodedForm
-	encryptedForm
+	unrecognizedBackup backupFormat = iota
+	emptyBackup
+	manifestBackup
+	stringDataBackup
+	base64Backup
+	encryptedBackup
 )
 
-// formError is a refusal of keys_wo that also says which kind of backup the first invalid
+// backupFormatError is a refusal of keys_wo that also says which kind of backup the first invalid
 // element is.
-type formError struct {
+type backupFormatError struct {
 	error
 
-	form backupForm
+	format backupFormat
 }
 
-func (e formError) Unwrap() error { return e.error }
+func (e backupFormatError) Unwrap() error { return e.error }
 
-// withForm turns the error of keys.ParseEach into a formError, so that the message can say how to
-// convert the backup.
-func withForm(err error, texts []string) error {
-	invalid := slices.IndexFunc(texts, func(text string) bool { return !holdsKeys([]byte(text)) })
+// withBackupFormat turns the error of keys.ParseEach into a backupFormatError, so that the message
+// can say how to convert the backup.
+func withBackupFormat(err error, texts []string) error {
+	invalid := slices.IndexFunc(texts, func(text string) bool { return !parsesAsKeys([]byte(text)) })
 	if invalid < 0 {
 		return err
 	}
-	return formError{err, formOf(texts[invalid])}
+	return backupFormatError{err, detectBackupFormat(texts[invalid])}
 }
 
-func holdsKeys(text []byte) bool {
+func parsesAsKeys(text []byte) bool {
 	_, err := keys.ParseKeys(text)
 	return err == nil
 }
 
-// secretKind matches a Secret's manifest in YAML or JSON.
-var secretKind = regexp.MustCompile(`\bkind"?\s*:\s*["']?Secret\b`)
+// secretManifestPattern matches a Secret's manifest in YAML or JSON.
+var secretManifestPattern = regexp.MustCompile(`\bkind"?\s*:\s*["']?Secret\b`)
 
-func formOf(text string) backupForm {
+func detectBackupFormat(text string) backupFormat {
 	// The text is decoded as by base64decode, whose own error would quote the text.
 	decoded, err := base64.StdEncoding.DecodeString(text)
 	switch {
 	case strings.TrimSpace(text) == "":
-		return emptyForm
-	case secretKind.MatchString(text) && hasStringData(text):
-		return stringDataForm
-	case secretKind.MatchString(text):
-		return manifestForm
-	case err == nil && holdsKeys(decoded):
-		return encodedForm
+		return emptyBackup
+	case secretManifestPattern.MatchString(text) && hasStringData(text):
+		return stringDataBackup
+	case secretManifestPattern.MatchString(text):
+		return manifestBackup
+	case err == nil && parsesAsKeys(decoded):
+		return base64Backup
 	case isEncrypted([]byte(text)), err == nil && isEncrypted(decoded):
 		// file refuses a binary file, and its error suggests filebase64.
-		return encryptedForm
+		return encryptedBackup
 	}
-	return otherForm
+	return unrecognizedBackup
 }
 
 // hasStringData parses the manifest, because kubectl's annotation can also mention stringData.
@@ -98,29 +98,29 @@ func isEncrypted(data []byte) bool {
 }
 
 // remedy says how to get the plain keys from such a backup.
-func (f backupForm) remedy() advice.Option {
+func (f backupFormat) remedy() advice.Option {
 	const file = `file("` + backupFile + `")`
 	switch f {
-	case emptyForm:
+	case emptyBackup:
 		return advice.Option{Text: "The value is empty. If it comes from a variable or a CI secret, " +
 			"check that the variable or secret is set for this run. If it comes from a backup, check " +
 			"gpg's error, and decrypt the backup again where the private key is."}
-	case manifestForm:
+	case manifestBackup:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys encoded in " +
 			"data.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
 			Line: "keys_wo = [base64decode(yamldecode(sensitive(" + file + ")).data.keys)]"}
-	case stringDataForm:
+	case stringDataBackup:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys in " +
 			"stringData.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
 			Line: "keys_wo = [yamldecode(sensitive(" + file + ")).stringData.keys]"}
-	case encodedForm:
+	case base64Backup:
 		return advice.Option{Text: "The value is still encoded, as data.keys is in kubectl's output. " +
 			"If the value is in " + backupFile + ", set, for this instance only:",
 			Line: "keys_wo = [base64decode(" + file + ")]"}
-	case encryptedForm:
+	case encryptedBackup:
 		return advice.Option{Text: "The value is still encrypted. Decrypt the backup to another " +
 			"file, and read that file with file()."}
-	case otherForm:
+	case unrecognizedBackup:
 	}
 	return advice.Option{}
 }

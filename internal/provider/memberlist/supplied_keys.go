@@ -14,9 +14,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
-// parseSupplied decodes keys_wo. known is false if the value is unknown until apply. The error
+// parseKeysWO decodes keys_wo. known is false if the value is unknown until apply. The error
 // gives the position of a bad key, never its content.
-func parseSupplied(value types.List) (found [][]byte, known bool, err error) {
+func parseKeysWO(value types.List) (found [][]byte, known bool, err error) {
 	if value.IsNull() {
 		return nil, true, nil
 	}
@@ -29,14 +29,14 @@ func parseSupplied(value types.List) (found [][]byte, known bool, err error) {
 		texts = append(texts, text.ValueString())
 	}
 	if found, err = keys.ParseEach(texts); err != nil {
-		return nil, true, withForm(err, texts)
+		return nil, true, withBackupFormat(err, texts)
 	}
 	return found, true, nil
 }
 
-// rejectStoredKeys refuses a supplied key in an argument that Terraform stores. The error has no
-// attribute path, because Terraform would print the source line.
-func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
+// rejectKeysInStoredArguments refuses a supplied key in an argument that Terraform stores. The
+// error has no attribute path, because Terraform would print the source line.
+func (m *model) rejectKeysInStoredArguments(offered [][]byte) (diags diag.Diagnostics) {
 	for name, values := range map[string]types.Map{
 		"rotate_when_changed": m.RotateWhenChanged, "labels": m.Labels, "annotations": m.Annotations,
 	} {
@@ -57,54 +57,56 @@ func (m *model) rejectStoredKeys(offered [][]byte) (diags diag.Diagnostics) {
 	return diags
 }
 
-// supply describes keys_wo without key material.
-type supply struct {
-	fingerprints []string
-	bits         int64
-	known        bool
+// suppliedKeys describes keys_wo without key material.
+type suppliedKeys struct {
+	fingerprints   []string
+	primaryKeyBits int64
+	known          bool
 }
 
-// generated stands in for the fingerprint of a key that apply will generate.
-const generated = "a generated key"
+// generatedKeyPlaceholder stands in for the fingerprint of a key that apply will generate.
+const generatedKeyPlaceholder = "a generated key"
 
-// primary returns the primary key of a new Secret, or "" if keys_wo is unknown.
-func (s supply) primary() string {
+// primaryFingerprint returns the primary key of a new Secret, or "" if keys_wo is unknown.
+func (s suppliedKeys) primaryFingerprint() string {
 	switch {
 	case !s.known:
 		return ""
 	case len(s.fingerprints) == 0:
-		return generated
+		return generatedKeyPlaceholder
 	}
 	return s.fingerprints[0]
 }
 
-// decide assumes that unknown keys are the keys that the input requires. Apply checks that.
-func (s supply) decide(live keys.Observation, input keys.Input) (keys.Action, error) {
+// decide calls keys.Decide. While keys_wo is unknown, decide assumes the keys that the input
+// requires, and apply checks that assumption.
+func (s suppliedKeys) decide(live keys.Observation, input keys.Input) (keys.Action, error) {
 	if !s.known {
 		return keys.Decide(live, input.RequiredKeys(), input)
 	}
 	return keys.Decide(live, s.fingerprints, input)
 }
 
-// badKeys has no attribute path, because Terraform would print the source line and its key.
-func badKeys(err error) diag.Diagnostic {
+// invalidKeysWOError explains why keys_wo cannot be parsed. The error has no attribute path,
+// because Terraform would print the source line and its key.
+func invalidKeysWOError(err error) diag.Diagnostic {
 	message := advice.Message{
 		Finding: "keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes.",
-		Facts:   []advice.Fact{row("Problem", err.Error())},
-		First:   as[formError](err).form.remedy(),
+		Facts:   []advice.Fact{factRow("Problem", err.Error())},
+		First:   errorAs[backupFormatError](err).format.remedy(),
 		Section: "key-repair.md#if-the-keys-are-invalid"}
 	if message.First.Line != "" {
-		message.More = stepsWithForEach
+		message.More = forEachLinkLabel
 	}
 	return report.Refusal("Invalid keys_wo", message)
 }
 
-// supplyOf describes keys_wo. Invalid keys were reported when the request was loaded.
-func supplyOf(config model) supply {
-	found, known, _ := parseSupplied(config.KeysWO)
-	offered := supply{known: known, fingerprints: keys.Fingerprints(found)}
+// suppliedKeysOf describes keys_wo. Invalid keys were reported when the request was loaded.
+func suppliedKeysOf(config model) suppliedKeys {
+	found, known, _ := parseKeysWO(config.KeysWO)
+	supplied := suppliedKeys{known: known, fingerprints: keys.Fingerprints(found)}
 	if len(found) > 0 {
-		offered.bits = int64(8 * len(found[0]))
+		supplied.primaryKeyBits = int64(8 * len(found[0]))
 	}
-	return offered
+	return supplied
 }

@@ -37,11 +37,11 @@ func storeAttribute(field attrs.Field) schema.Attribute {
 	return whole
 }
 
-// keepStateSpelling plans the value in state for each argument whose configured value means the
-// same but is written differently. A path through a symbolic link does not count as the same,
+// suppressEquivalentDiffs plans the value in state for each argument whose configured value means
+// the same but is written differently. A path through a symbolic link does not count as the same,
 // because the link may be removed.
-func (m *model) keepStateSpelling(
-	ctx context.Context, c *connection.Connections, config, state model,
+func (m *model) suppressEquivalentDiffs(
+	ctx context.Context, connections *connection.Connections, config, state model,
 ) {
 	if equalPaths(state.StateDir, m.StateDir, filepath.Clean) {
 		m.StateDir = state.StateDir
@@ -52,14 +52,14 @@ func (m *model) keepStateSpelling(
 			m.Timeouts = state.Timeouts
 		}
 	}
-	m.Store = storeWithStateSpelling(ctx, c, config.Store, m.Store, state)
+	m.Store = suppressEquivalentStoreDiff(ctx, connections, config.Store, m.Store, state)
 }
 
-// storeWithStateSpelling returns the planned store, with the state's values where equivalent.
-func storeWithStateSpelling(
-	ctx context.Context, c *connection.Connections, config, plan types.Object, state model,
+// suppressEquivalentStoreDiff returns the planned store, with the state's values where equivalent.
+func suppressEquivalentStoreDiff(
+	ctx context.Context, connections *connection.Connections, config, plan types.Object, state model,
 ) types.Object {
-	planned := storeOf(config)
+	planned := parseStoreArgument(config)
 	nested, ok := plan.Attributes()[planned.kind].(types.Object)
 	if !ok || nested.IsUnknown() || nested.IsNull() {
 		return plan
@@ -73,12 +73,13 @@ func storeWithStateSpelling(
 	}
 	before, _ := state.Store.Attributes()[planned.kind].(types.Object)
 	old := state.store()
-	now := storeOf(state.Store) // resolved with the current region and account
-	if !before.IsNull() && resolveStoreID(ctx, c, planned).same(resolveStoreID(ctx, c, old)) &&
-		resolveStoreID(ctx, c, planned).same(resolveStoreID(ctx, c, now)) &&
-		(planned.kind != inFile || filepath.Clean(planned.place) == filepath.Clean(old.place)) {
+	now := parseStoreArgument(state.Store) // resolved with the current region and account
+	if !before.IsNull() &&
+		resolveStoreID(ctx, connections, planned).mayBeSameStore(resolveStoreID(ctx, connections, old)) &&
+		resolveStoreID(ctx, connections, planned).mayBeSameStore(resolveStoreID(ctx, connections, now)) &&
+		(planned.kind != kindFile || filepath.Clean(planned.name) == filepath.Clean(old.name)) {
 		stored := before.Attributes()
-		values[storePlaces[planned.kind]] = stored[storePlaces[planned.kind]]
+		values[nameAttributeByStoreKind[planned.kind]] = stored[nameAttributeByStoreKind[planned.kind]]
 		if region, ok := stored["region"].(types.String); ok && !region.IsNull() {
 			values["region"] = region
 		}
@@ -101,8 +102,8 @@ func allNull(values map[string]attr.Value) bool {
 	return true
 }
 
-// fillImportDefaults sets the values in an imported state that keepStateSpelling then keeps.
-func (m *model) fillImportDefaults(ctx context.Context, c *connection.Connections) {
+// fillImportDefaults sets the values in an imported state that suppressEquivalentDiffs then keeps.
+func (m *model) fillImportDefaults(ctx context.Context, connections *connection.Connections) {
 	if m.Timeouts.IsNull() {
 		empty := map[string]attr.Value{}
 		for name := range m.Timeouts.AttributeTypes(ctx) {
@@ -112,14 +113,14 @@ func (m *model) fillImportDefaults(ctx context.Context, c *connection.Connection
 			Object: types.ObjectValueMust(m.Timeouts.AttributeTypes(ctx), empty),
 		}
 	}
-	s := storeOf(m.Store)
+	s := parseStoreArgument(m.Store)
 	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
 	if !ok {
 		return
 	}
 	values := maps.Clone(nested.Attributes())
 	if region, ok := values["region"].(types.String); ok && region.IsNull() {
-		values["region"] = attrs.OrNull(resolveStoreID(ctx, c, s).region)
+		values["region"] = attrs.OrNull(resolveStoreID(ctx, connections, s).region)
 	}
 	if tags, ok := values["tags"].(types.Map); ok && tags.IsNull() {
 		values["tags"] = types.MapValueMust(types.StringType, map[string]attr.Value{})
