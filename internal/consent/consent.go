@@ -44,9 +44,12 @@ func (c Consent) Names(fingerprint string) bool {
 	return c.Fingerprint != "" && c.Fingerprint == fingerprint
 }
 
-// Effective reports whether the consent allows replacing the fingerprint, given the number of the
-// last spent consent. Numbers may be skipped, because a newly created resource has no record of
-// earlier consents and must reach the same decision as its plan.
+// Effective reports whether the consent allows replacing the fingerprint. A consent's number counts
+// the consents for one fingerprint: FINGERPRINT is the first, and FINGERPRINT#2 is the second. used
+// is the number of the last spent consent, or 0.
+//
+// Any higher number is effective, and not only the next number. The apply of a create may have no
+// record of the spent consents that its plan saw, and must still accept FINGERPRINT#2.
 func (c Consent) Effective(fingerprint string, used int) bool {
 	return c.Names(fingerprint) && c.Number > used
 }

@@ -15,7 +15,8 @@ func (in Input) RequiredKeys() []string {
 	case in.Settings.Pinned != "":
 		return []string{in.Settings.Pinned}
 	case in.Settings.Rotate, in.Settings.AllowReplacing == in.Prior.Accepted:
-		// The comparison also holds if no key was accepted.
+		// A rotation, or a consent to replace the accepted key, takes any new key. So does a first
+		// apply without a consent, for which both compared values are empty.
 		return nil
 	}
 	return []string{in.Prior.Accepted}
