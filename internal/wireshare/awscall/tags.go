@@ -11,8 +11,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
-// namedTagLimit keeps a message on one screen.
-const namedTagLimit = 3
+// maxTagsInMessage keeps a message on one screen.
+const maxTagsInMessage = 3
 
 // RejectsTags reports whether Secrets Manager refused a call because of a character in a tag. The
 // response names no tag, and shares its error code with several states of a secret.
@@ -29,7 +29,7 @@ func RejectsTags(err error) bool {
 func TagRemedy(keys []string) string {
 	const rule = ", in tags or default_tags: use only letters, digits, spaces and _.:/=+-@ in keys and values"
 	var named []string
-	for _, key := range keys[:min(len(keys), namedTagLimit)] {
+	for _, key := range keys[:min(len(keys), maxTagsInMessage)] {
 		named = append(named, strconv.Quote(redact.Name(key)))
 	}
 	list := strings.Join(named, ", ")
@@ -38,8 +38,8 @@ func TagRemedy(keys []string) string {
 		return "Check every tag" + rule
 	case len(keys) == 1:
 		return "Change the tag " + list + rule
-	case len(keys) > namedTagLimit:
-		return fmt.Sprintf("Change the tags %s and %d more%s", list, len(keys)-namedTagLimit, rule)
+	case len(keys) > maxTagsInMessage:
+		return fmt.Sprintf("Change the tags %s and %d more%s", list, len(keys)-maxTagsInMessage, rule)
 	default:
 		return "Change the tags " + list + rule
 	}

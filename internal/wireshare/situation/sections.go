@@ -39,8 +39,8 @@ func (r Run) Failure(cause string, err error) advice.Message {
 	return message
 }
 
-// documented is an error that may know its own section.
-type documented interface {
+// errorWithSection is an error that may know its own section of the manual.
+type errorWithSection interface {
 	error
 	Section() advice.Section
 }
@@ -50,7 +50,7 @@ func SectionOf(err error) advice.Section {
 	is := func(reasons ...error) bool {
 		return slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) })
 	}
-	switch own, ok := errors.AsType[documented](err); {
+	switch own, ok := errors.AsType[errorWithSection](err); {
 	case ok && own.Section() != "":
 		return own.Section()
 	case is(wirecert.ErrRetired):
