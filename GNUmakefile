@@ -190,7 +190,7 @@ lint: build-for-checks lint-python lint-go lint-ansible ## ruff, mypy, golangci-
 	tools/vuln/check.sh $(PROVIDER)
 	go -C tools/licences run . >.cache/licences.txt
 
-docs: build-for-checks ## the generated pages of docs/, from the schemas, templates/ and examples/
+docs: build-for-checks ## the reference pages of docs/, from the schemas, templates/ and examples/
 	@$(WITH_CLI) tools/docs/generate.sh $(PROVIDER)
 
 simulate: ## random scenarios for SECONDS or until stopped; PLANTED=1 checks that mutations are caught

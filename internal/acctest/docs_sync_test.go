@@ -13,26 +13,19 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
-func TestDocsSync_ChecksGeneratedPagesAndLeavesOtherGuidesAlone(t *testing.T) {
+func TestDocsSync_ChecksReferencePagesAndLeavesGuidesAlone(t *testing.T) {
 	page := &fstest.MapFile{Data: []byte("---\npage_title: x\n---\n\n# Title\n")}
 	for name, c := range map[string]struct {
 		// The case writes the text of the page from, and one more line, to the page to.
 		from, to string
-		// checkSays and writeSays are parts of the errors, or "" for a success.
-		checkSays, writeSays string
-		editStays            bool
+		// checkSays is a part of the error, or "" for a success.
+		checkSays string
+		editStays bool
 	}{
 		"edited guide":            {from: "guides/own.md", to: "guides/own.md", editStays: true},
-		"new guide":               {from: "guides/own.md", to: "guides/new page.md", editStays: true},
-		"edited generated guide":  {from: "guides/made.md", to: "guides/made.md", checkSays: "make docs"},
-		"hidden file":             {from: "guides/own.md", to: "guides/.DS_Store", editStays: true},
-		"leftover of a merge":     {from: "guides/made.md", to: "guides/made.md.orig", editStays: true},
+		"template over a guide":   {from: "guides/own.md", to: "guides/made.md", editStays: true},
 		"edited reference page":   {from: "resources/a.md", to: "resources/a.md", checkSays: "make docs"},
 		"orphaned reference page": {from: "resources/a.md", to: "resources/b.md", checkSays: "b.md"},
-		"template over a guide": {from: "guides/own.md", to: "guides/made.md",
-			checkSays: "made.md has a template", writeSays: "made.md has a template", editStays: true},
-		"orphaned guide": {from: "guides/made.md", to: "guides/old.md",
-			checkSays: "old.md is marked", writeSays: "old.md is marked", editStays: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			directory := func(files fstest.MapFS) string {
@@ -59,8 +52,8 @@ func TestDocsSync_ChecksGeneratedPagesAndLeavesOtherGuidesAlone(t *testing.T) {
 			}
 			edited := connecttest.WriteFile(t, docs, c.to, string(text)+"An edit.\n")
 			sync(c.checkSays, "--check")
-			sync(c.writeSays)
-			sync(c.writeSays, "--check")
+			sync("")
+			sync("", "--check")
 			if after, _ := os.ReadFile(edited); strings.Contains(string(after), "An edit.") != c.editStays {
 				t.Errorf("%s holds %q", c.to, after)
 			}

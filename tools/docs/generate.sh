@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Generates docs/ from the provider's schemas, templates/ and examples/. With --check, verifies
-# instead that docs/ is up to date and that each example is a valid configuration. Examples that
-# also use another provider are not validated here; the tests apply them.
+# Generates the reference pages from the provider's schemas, templates/ and examples/. With --check,
+# verifies instead that the pages are up to date and that each example is a valid configuration.
+# Examples that also use another provider are not validated here; the tests apply them.
 #
 #   generate.sh [--check] PROVIDER
 #

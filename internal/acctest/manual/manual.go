@@ -23,7 +23,7 @@ func Read(t testing.TB, path string) Page {
 	return Page{Text: string(text), t: t, name: path}
 }
 
-// Guide returns a guide from docs/, where any examples are filled in.
+// Guide returns a page of docs/guides.
 func Guide(t testing.TB, name string) Page {
 	t.Helper()
 	return Read(t, "docs/guides/"+name+".md")
