@@ -141,8 +141,8 @@ func (p *billetProvider) Configure(
 	}
 	data := resourceData{
 		connections: connections,
-		secrets:     claims.NewRegistry[memberlist.PredecessorState](),
-		authorities: claims.NewRegistry[authority.PredecessorState](),
+		secrets:     claims.NewRegistry[memberlist.PredecessorData](),
+		authorities: claims.NewRegistry[authority.PredecessorData](),
 	}
 	// A plan or an apply validates the provider that it configures for itself. terraform test does
 	// not validate a provider that it configures for several runs.
@@ -156,18 +156,18 @@ func (p *billetProvider) Configure(
 // resourceData is what the resources of one configured provider share.
 type resourceData struct {
 	connections *connection.Connections
-	secrets     *claims.Registry[memberlist.PredecessorState]
-	authorities *claims.Registry[authority.PredecessorState]
+	secrets     *claims.Registry[memberlist.PredecessorData]
+	authorities *claims.Registry[authority.PredecessorData]
 	deployments *claims.DeploymentTracker
 }
 
 func (d resourceData) Connections() *connection.Connections { return d.connections }
 
-func (d resourceData) SecretClaims() *claims.Registry[memberlist.PredecessorState] {
+func (d resourceData) SecretClaims() *claims.Registry[memberlist.PredecessorData] {
 	return d.secrets
 }
 
-func (d resourceData) AuthorityClaims() *claims.Registry[authority.PredecessorState] {
+func (d resourceData) AuthorityClaims() *claims.Registry[authority.PredecessorData] {
 	return d.authorities
 }
 

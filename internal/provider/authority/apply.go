@@ -27,16 +27,17 @@ func (op *operation) create(ctx context.Context, timeout time.Duration) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	target := op.resolveTarget(ctx, op.plan, op.state)
-	if old := op.claims.Predecessor(op.plan.deploymentLookupKey()).State; old.deletedForReplacement {
-		target.lastSettings = old.settings
+	resolved := op.resolveConfig(ctx, op.plan, op.state)
+	old := op.claims.Predecessor(op.plan.deploymentLookupKey()).ResourceData
+	if old.deletedForReplacement {
+		resolved.priorSettings = old.settings
 		oldID := resolveStoreID(ctx, op.connections, old.model.store())
-		target.keepsStore = target.storeID.mayBeSameStore(oldID)
+		resolved.sameStoreAsPrior = resolved.storeID.mayBeSameStore(oldID)
 	}
-	err := op.ensureAuthority(ctx, target, op.plan.reviewedPlan())
+	err := op.ensureAuthority(ctx, resolved, op.plan.reviewedPlan())
 	if err != nil {
-		if target.keepsStore {
-			op.saveSettings(target.lastSettings)
+		if resolved.sameStoreAsPrior {
+			op.saveSettingsRecord(resolved.priorSettings)
 		}
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
 		op.plan.ID, op.plan.Fingerprint = op.plan.id(), op.state.Fingerprint
@@ -69,30 +70,31 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 	defer op.claims.Lock(claims.ObjectIDs{op.plan.deploymentLookupKey()})()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	target := op.resolveTarget(ctx, op.plan, op.state)
-	if isMetadataOnly(op.connections, target.store) {
-		return op.updateMetadataOnly(ctx, target)
+	resolved := op.resolveConfig(ctx, op.plan, op.state)
+	if isMetadataOnly(op.connections, resolved.store) {
+		return op.updateMetadataOnly(ctx, resolved)
 	}
 	var reviewed *wireshare.Reviewed
 	if observed := op.private.Observation; observed != nil && !op.plan.Fingerprint.IsUnknown() {
-		decision, err := wireshare.Decide(*observed, target.acceptedFingerprint, target.decisionSettings,
-			time.Now())
+		decision, err := wireshare.Decide(*observed, resolved.acceptedFingerprint,
+			resolved.decisionSettings, time.Now())
 		if err != nil {
 			return err
 		}
 		reviewed = &wireshare.Reviewed{
 			Action: decision.Action, Observation: observed,
 			Fingerprint: attrs.Fingerprint(op.plan.Fingerprint)}
-		for _, other := range op.claims.AppliedChanges(claims.Claim{IDs: target.storeID.objectIDs()}) {
-			if decision.Action == wireshare.ActionHold && !target.storeChanged &&
+		storeClaim := claims.Claim{ObjectIDs: resolved.storeID.objectIDs()}
+		for _, other := range op.claims.AppliedChanges(storeClaim) {
+			if decision.Action == wireshare.ActionHold && !resolved.storeChanged &&
 				other.PlannedFingerprint != reviewed.Fingerprint {
 				// A different host has just published, so leave the difference for the next plan.
 				op.plan.fillUnknownFrom(op.state)
-				return op.postponeStoreSettings(target)
+				return op.postponeStoreSettings(resolved)
 			}
 		}
 	}
-	err := op.ensureAuthority(ctx, target, reviewed)
+	err := op.ensureAuthority(ctx, resolved, reviewed)
 	if err != nil {
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
 	}
@@ -101,15 +103,15 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 
 // ensureAuthority decides again under the host's lock, writes, and sets the computed attributes.
 func (op *operation) ensureAuthority(
-	ctx context.Context, target resolvedTarget, reviewed *wireshare.Reviewed,
+	ctx context.Context, resolved resolvedConfig, reviewed *wireshare.Reviewed,
 ) error {
-	if err := checkStoreOutsideStateDir(target.stateDir, target.store); err != nil {
+	if err := checkStoreOutsideStateDir(resolved.stateDir, resolved.store); err != nil {
 		return err
 	}
-	if err := op.checkMetadataOnly(target); err != nil {
+	if err := op.checkMetadataOnlySuffices(resolved); err != nil {
 		return err
 	}
-	store := op.openPlannedStore(ctx, target)
+	store := op.openPlannedStore(ctx, resolved)
 	defer op.warnOfAutomaticRotation(store)
 	// Only Publish may write to the store. A create receives no private state, so it cannot know
 	// whether the plan chose to publish or to adopt. The same is true after a plan with unknown
@@ -119,11 +121,11 @@ func (op *operation) ensureAuthority(
 		(reviewed.Action == wireshare.ActionAdopt || reviewed.Action == wireshare.ActionHold) {
 		transfer = wireshare.Adopt
 	}
-	result, err := transfer(ctx, store, target.stateDir, target.deployment,
+	result, err := transfer(ctx, store, resolved.stateDir, resolved.deployment,
 		wireshare.Plan{
-			Accepted: target.acceptedFingerprint, Settings: target.decisionSettings, Reviewed: reviewed,
+			Accepted: resolved.acceptedFingerprint, Settings: resolved.decisionSettings, Reviewed: reviewed,
 		})
-	op.logDecision(ctx, connection.InApply, target, result.Observation, result.Decision, err)
+	op.logDecision(ctx, connection.InApply, resolved, result.Observation, result.Decision, err)
 	op.diags.Append(applyWarnings(op.plan, result, err)...)
 	if use := result.Spent; use != nil {
 		op.private.Consents = op.private.Consents.Spend(use.Attribute, use.String())
@@ -136,18 +138,18 @@ func (op *operation) ensureAuthority(
 		return err
 	}
 
-	claim := op.claimFromDecision(target, result.Observation, result.Decision)
+	claim := op.claimFromDecision(resolved, result.Observation, result.Decision)
 	claim.PlannedFingerprint = result.Fingerprint
 	op.sharedSteps().RecordApply(claim)
-	if result.Outcome == wireshare.OutcomeAlreadyHeld && !target.storeChanged &&
+	if result.Outcome == wireshare.OutcomeAlreadyHeld && !resolved.storeChanged &&
 		!op.state.Outcome.IsNull() &&
-		target.acceptedFingerprint == result.Fingerprint { // both attributes describe the last change
+		resolved.acceptedFingerprint == result.Fingerprint { // both attributes describe the last change
 		attrs.SetIfUnknown(&op.plan.Outcome, op.state.Outcome)
 		attrs.SetIfUnknown(&op.plan.ReplacedFingerprint, op.state.ReplacedFingerprint)
 	}
 	op.plan.setAppliedValues(result)
 	inUse := result.Observation.InUse().Info
-	op.spendOutdatedConsents(target, inUse)
+	op.spendOutdatedConsents(resolved, inUse)
 	op.private = privateState{
 		SharedPrivateState:       op.private.SharedPrivateState,
 		Observation:              &result.Observation,
@@ -155,19 +157,19 @@ func (op *operation) ensureAuthority(
 		InstanceID:               cmp.Or(op.private.InstanceID, rand.Text()),
 		VersionWithKnownKMSKey:   op.private.VersionWithKnownKMSKey,
 	}
-	op.recordAWSScope(ctx, target.store, store)
+	op.recordAWSScope(ctx, resolved.store, store)
 	op.recordAcceptedVersion(op.plan, store, result.Observation.Published)
-	return op.applyStoreSettings(ctx, target, store, target.intentOfOutcome(result.Outcome))
+	return op.applyStoreSettings(ctx, resolved, store, resolved.settingsIntentOf(result.Outcome))
 }
 
 // spendOutdatedConsents marks as used the consents that name an authority that is no longer in use.
 // A new instance cannot know whether those consents were used before.
-func (op *operation) spendOutdatedConsents(target resolvedTarget, inUse wirecert.Info) {
-	for _, argument := range target.decisionSettings.Standing() {
+func (op *operation) spendOutdatedConsents(resolved resolvedConfig, inUse wirecert.Info) {
+	for _, argument := range resolved.decisionSettings.Standing() {
 		given, _ := consent.Parse(argument[1])
 		inPlace := given.Names(inUse.Fingerprint) ||
-			given.Names(inUse.PreviousFingerprint) && !given.Names(target.acceptedFingerprint)
-		if target.acceptedFingerprint != inUse.Fingerprint && !inPlace {
+			given.Names(inUse.PreviousFingerprint) && !given.Names(resolved.acceptedFingerprint)
+		if resolved.acceptedFingerprint != inUse.Fingerprint && !inPlace {
 			op.private.Consents = op.private.Consents.Spend(argument[0], argument[1])
 		}
 	}

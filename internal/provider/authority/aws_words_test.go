@@ -33,14 +33,14 @@ func TestGolden_AdviceForTheWordsOfAWSIsUnchanged(t *testing.T) {
 			Err: &smithy.GenericAPIError{Code: code, Message: message}})
 	}
 	write := func(err error) diag.Diagnostic {
-		return operationFailedError(storeOnly, storeOnly, fmt.Errorf("%w: %w", wireshare.ErrNotPublished, err))
+		return operationFailedDiagnostic(storeOnly, storeOnly, fmt.Errorf("%w: %w", wireshare.ErrNotPublished, err))
 	}
 	diags := []diag.Diagnostic{
 		tagsMayBeRejectedWarning(storeID{kind: kindSecretsManager, name: "billet/ca", region: "eu-west-1"}, []string{"team"}),
 		write(response("CreateSecret", failure.Rejected, "InvalidRequestException", "Request rejected by the "+
 			"downstream tagging service. Please check that you're only using allowed characters.")),
 		write(response("CreateSecret", failure.Unauthorised, denied, "Access to KMS is not allowed")),
-		operationFailedError(storeOnly, storeOnly, &wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable,
+		operationFailedDiagnostic(storeOnly, storeOnly, &wireshare.Refusal{Err: wireshare.ErrPublishedUnreadable,
 			Cause: response("GetSecretValue", failure.Unauthorised, denied, "The ciphertext refers to a "+
 				"customer master key that does not exist, does not exist in this region, or you are not "+
 				"allowed to access."+fmt.Sprintf(trailer, denied))}),
@@ -50,5 +50,5 @@ func TestGolden_AdviceForTheWordsOfAWSIsUnchanged(t *testing.T) {
 	unknownAlias := response("PutParameter", failure.Rejected, "InvalidKeyId",
 		"Alias arn:aws:kms:eu-west-1:123456789012:alias/bilet is not found."+fmt.Sprintf(trailer, "NotFoundException"))
 	golden.Check(t, "authority_aws_words", append(diags, write(unknownAlias),
-		settingsFailedError(storeOnly.store(), &kmsKeyChangeError{unknownAlias, "alias/old"})))
+		settingsFailedDiagnostic(storeOnly.store(), &kmsKeyChangeError{unknownAlias, "alias/old"})))
 }

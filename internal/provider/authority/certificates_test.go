@@ -53,7 +53,7 @@ func TestPlan_SetsTheCertificatesOfTheAuthorityThatItAccepts(t *testing.T) {
 		{"O", "X", "O", wireshare.ActionPublish, "X"}, {"O", "O", "XY", wireshare.ActionAdopt, "XY"},
 	} {
 		m := applied(test.state)
-		m.setDecidedValues(resolvedTarget{}, observing(sideOfLetters(test.host), sideOfLetters(test.store)),
+		m.setComputedFromDecision(resolvedConfig{}, observing(sideOfLetters(test.host), sideOfLetters(test.store)),
 			wireshare.Decision{Action: test.action, Fingerprint: "SHA256:" + test.want[:1]})
 		if m.TrustBundlePEM.ValueString() != test.want || m.CertificatePEM.ValueString() != test.want[:1] {
 			t.Errorf("%+v: the certificate is %s, and the bundle %s", test, m.CertificatePEM, m.TrustBundlePEM)
@@ -70,7 +70,7 @@ func TestReplacement_WarnsThatAChangedSubjectCutsOffNodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := replacementDetail("/d", publishDestination{}, decision.Warnings[0])
+		text := authorityReplacedDetail("/d", publishDestination{}, decision.Warnings[0])
 		if !strings.Contains(text, "cuts off the nodes") || strings.Contains(text, "No node is cut off") {
 			t.Error(text)
 		}

@@ -14,8 +14,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
-// PredecessorState is what a create inherits from the instance that it replaces.
-type PredecessorState struct {
+// PredecessorData is what a create inherits from the instance that it replaces.
+type PredecessorData struct {
 	model    model
 	settings settingsRecord
 	// deletedForReplacement means that this apply has deleted the instance as the first half of a
@@ -23,16 +23,16 @@ type PredecessorState struct {
 	deletedForReplacement bool
 }
 
-type predecessorRecord = claims.Predecessor[PredecessorState]
+type predecessorRecord = claims.Predecessor[PredecessorData]
 
 func newClaim(m model, id storeID, intent claims.Intent) claims.Claim {
 	return claims.Claim{
-		Kind:        claims.Authority,
-		Intent:      intent,
-		IDs:         id.objectIDs(),
-		DisplayName: "the copy at " + m.store().String(),
-		Name:        m.Deployment.ValueString(),
-		StateDir:    m.resolvedStateDir(),
+		Kind:               claims.KindAuthority,
+		Intent:             intent,
+		ObjectIDs:          id.objectIDs(),
+		DisplayName:        "the copy at " + m.store().String(),
+		SecretOrDeployment: m.Deployment.ValueString(),
+		StateDir:           m.resolvedStateDir(),
 	}
 }
 
@@ -49,49 +49,49 @@ func (op *operation) claimFromState(ctx context.Context, intent claims.Intent) c
 	claim.AcceptedKeyMissing = state.LocalFingerprint.IsNull() &&
 		!state.PublishedFingerprint.Equal(state.Fingerprint)
 	if state.destroyDeletesPublished() {
-		claim.DeletingInstanceID = op.private.InstanceID + state.ID.ValueString()
+		claim.InstanceIDIfDestroyDeletes = op.private.InstanceID + state.ID.ValueString()
 	}
 	return claim
 }
 
 // claimFromDecision describes what a decision does to the host and the store.
 func (op *operation) claimFromDecision(
-	target resolvedTarget, observed wireshare.Observation, d wireshare.Decision,
+	resolved resolvedConfig, observed wireshare.Observation, d wireshare.Decision,
 ) claims.Claim {
-	claim := newClaim(op.planWithKnownLocation, target.storeID, claims.Keep)
+	claim := newClaim(op.assumedPlan, resolved.storeID, claims.IntentKeep)
 	claim.PlannedFingerprint = d.Fingerprint
-	if target.isCreate {
-		claim.Intent = claims.Create
+	if resolved.isCreate {
+		claim.Intent = claims.IntentCreate
 	}
 	needs := func(what, where, value string) {
 		if where != "" {
-			claim.Contents = append(claim.Contents,
-				claims.PlannedContent{Location: "the " + what + " in " + where, Value: value})
+			claim.RequiredValues = append(claim.RequiredValues,
+				claims.RequiredValue{Location: "the " + what + " in " + where, Value: value})
 		}
 	}
-	needs("deployment", claim.StateDir, target.deployment)
+	needs("deployment", claim.StateDir, resolved.deployment)
 	// A resource that was imported and never applied may be an existing resource under a new name,
 	// just as a created resource may be.
-	isNew := target.isCreate || op.private.InstanceID == ""
+	isNew := resolved.isCreate || op.private.InstanceID == ""
 	unconsented := isNew && d.Spends == nil && d.ReplacesPublished == ""
 	if isNew {
-		claim.KeySource = claims.FromRemoteObject
+		claim.KeySource = claims.KeyFromRemoteObject
 	}
 	local := observed.Local.Info
 	switch d.Action {
 	case wireshare.ActionMint:
-		claim.KeySource = claims.Generate
-		needs("deployment", target.storeID.String(), target.deployment)
+		claim.KeySource = claims.KeyIsNew
+		needs("deployment", resolved.storeID.String(), resolved.deployment)
 	case wireshare.ActionPublish:
-		claim.KeySource = claims.FromHost
-		needs("deployment", target.storeID.String(), target.deployment)
-		needs("authority", target.storeID.String(), describeAuthorityVersion(local))
+		claim.KeySource = claims.KeyFromHost
+		needs("deployment", resolved.storeID.String(), resolved.deployment)
+		needs("authority", resolved.storeID.String(), describeAuthorityVersion(local))
 		if unconsented {
-			given, _ := consent.Parse(target.decisionSettings.AllowReplacingPublished)
+			given, _ := consent.Parse(resolved.decisionSettings.AllowReplacingPublished)
 			claim.ReplaceableKeys = []string{d.Fingerprint, wireshare.Predecessor(local), given.Fingerprint}
 		}
 	case wireshare.ActionAdopt:
-		needs("authority", target.storeID.String(), describeAuthorityVersion(observed.Published.Info))
+		needs("authority", resolved.storeID.String(), describeAuthorityVersion(observed.Published.Info))
 		if d.Spends == nil {
 			needs("authority", claim.StateDir, d.Fingerprint)
 		}
@@ -99,7 +99,7 @@ func (op *operation) claimFromDecision(
 			claim.ReplaceableKeys = []string{d.Fingerprint}
 		}
 	}
-	if unconsented && op.planWithKnownLocation.managesStoreOnly() && d.Action != wireshare.ActionMint {
+	if unconsented && op.assumedPlan.managesStoreOnly() && d.Action != wireshare.ActionMint {
 		claim.ReplaceableKeys = []string{d.Fingerprint, wireshare.Predecessor(observed.Published.Info)}
 	}
 	return claim
@@ -110,13 +110,13 @@ func (op *operation) claimFromDecision(
 // deployment, and share its authority on purpose. A refused plan warns too, because the refusal
 // takes the new instance for a rename or a move, and does not name the ID.
 func (op *operation) warnOfSharedDeployment() {
-	deployment, intent := op.planWithKnownLocation.Deployment.ValueString(), claims.Keep
+	deployment, intent := op.assumedPlan.Deployment.ValueString(), claims.IntentKeep
 	// The first plan of a replacement has already counted the instance.
 	if deployment == "" || !op.plan.managesStoreOnly() || op.isCreateOfReplacement {
 		return
 	}
 	if op.state.Deployment.ValueString() != deployment { // a create, or a change of the ID
-		intent = claims.Create
+		intent = claims.IntentCreate
 	}
 	if op.deployments.AddInstance(deployment, intent) {
 		op.diags.Append(sharedAuthorityWarning(deployment))
@@ -162,12 +162,13 @@ func (m *model) predecessorLookupKeys() claims.ObjectIDs {
 	return claims.ObjectIDs{m.instanceLookupKey(), m.hostLookupKey(), m.deploymentLookupKey()}
 }
 
-// recordForReplacement returns the record that a replacement of this instance inherits.
-func (op *operation) recordForReplacement() predecessorRecord {
-	return predecessorRecord{AcceptedFingerprint: attrs.Fingerprint(op.state.Fingerprint),
-		SpentConsents: op.private.Consents.Ledger, State: PredecessorState{
-			model: op.state, settings: op.storeSettings,
-		}}
+// asPredecessor returns the record that a replacement of this instance inherits.
+func (op *operation) asPredecessor() predecessorRecord {
+	return predecessorRecord{
+		AcceptedFingerprint: attrs.Fingerprint(op.state.Fingerprint),
+		SpentConsents:       op.private.Consents.Ledger,
+		ResourceData:        PredecessorData{model: op.state, settings: op.storeSettings},
+	}
 }
 
 // findPredecessor returns the record of the instance on the same host, or the zero record. Its

@@ -15,8 +15,8 @@ type computedAttribute struct {
 	modelField        func(*model) *types.String
 }
 
-// liveAttributeNote ends the description of each attribute that reports the last refresh.
-const liveAttributeNote = " One of the " + attrs.LiveAttributes + "."
+// liveAttributeDoc ends the description of each attribute that reports the last refresh.
+const liveAttributeDoc = " One of the " + attrs.LiveAttributes + "."
 
 // computedAttributes lists the attributes about the authority. The schema, the plan and the apply
 // use this list.
@@ -26,15 +26,15 @@ var computedAttributes = []computedAttribute{
 	{"fingerprint", "Fingerprint of the accepted authority: `SHA256:` and the unpadded base64 of " +
 		"SHA-256 over its public key. Dependent resources and outputs should use this attribute.",
 		func(m *model) *types.String { return &m.Fingerprint }},
-	{"local_fingerprint", "Fingerprint of the host's authority, or null." + liveAttributeNote,
+	{"local_fingerprint", "Fingerprint of the host's authority, or null." + liveAttributeDoc,
 		func(m *model) *types.String { return &m.LocalFingerprint }},
 	{"local_previous_fingerprint", "Fingerprint of the host's previous authority during a " +
-		"rotation." + liveAttributeNote,
+		"rotation." + liveAttributeDoc,
 		func(m *model) *types.String { return &m.LocalPreviousFingerprint }},
-	{"published_fingerprint", "Fingerprint of the published authority, or null." + liveAttributeNote,
+	{"published_fingerprint", "Fingerprint of the published authority, or null." + liveAttributeDoc,
 		func(m *model) *types.String { return &m.PublishedFingerprint }},
 	{"published_previous_fingerprint", "Fingerprint of the published previous authority during a " +
-		"rotation." + liveAttributeNote,
+		"rotation." + liveAttributeDoc,
 		func(m *model) *types.String { return &m.PublishedPreviousFingerprint }},
 	{"outcome", "Result of the last change: `minted`, `published`, `adopted` or `already_held`.",
 		func(m *model) *types.String { return &m.Outcome }},
@@ -46,7 +46,7 @@ var computedAttributes = []computedAttribute{
 		func(m *model) *types.String { return &m.TrustBundlePEM }},
 	{"not_after", "Expiry time (RFC 3339, UTC).",
 		func(m *model) *types.String { return &m.NotAfter }},
-	{"published_at", "Time of the last publish (RFC 3339, UTC)." + liveAttributeNote,
+	{"published_at", "Time of the last publish (RFC 3339, UTC)." + liveAttributeDoc,
 		func(m *model) *types.String { return &m.PublishedAt }},
 }
 
@@ -84,15 +84,15 @@ func (m *model) fillUnknownFrom(from model) {
 	}
 }
 
-// setPlannedValues sets what all possible decisions agree on, and marks the rest unknown.
-func (m *model) setPlannedValues(
-	target resolvedTarget, observed wireshare.Observation, decisions []wireshare.Decision,
+// setComputedFromDecisions sets what all possible decisions agree on, and marks the rest unknown.
+func (m *model) setComputedFromDecisions(
+	resolved resolvedConfig, observed wireshare.Observation, decisions []wireshare.Decision,
 ) {
 	before := *m
-	m.setDecidedValues(target, observed, decisions[0])
+	m.setComputedFromDecision(resolved, observed, decisions[0])
 	for _, decision := range decisions[1:] {
 		other := before
-		other.setDecidedValues(target, observed, decision)
+		other.setComputedFromDecision(resolved, observed, decision)
 		for _, attribute := range computedAttributes {
 			if !attribute.modelField(m).Equal(*attribute.modelField(&other)) {
 				*attribute.modelField(m) = types.StringUnknown()
@@ -100,16 +100,16 @@ func (m *model) setPlannedValues(
 		}
 	}
 	// The second plan reads these stores again, and a different host may have published by then.
-	if target.storeChanged {
+	if resolved.storeChanged {
 		m.markPublishedUnknown()
-	} else if target.isCreate {
+	} else if resolved.isCreate {
 		m.PublishedAt = types.StringUnknown()
 	}
 }
 
-// setDecidedValues sets the computed attributes that one decision determines.
-func (m *model) setDecidedValues(
-	target resolvedTarget, observed wireshare.Observation, decision wireshare.Decision,
+// setComputedFromDecision sets the computed attributes that one decision determines.
+func (m *model) setComputedFromDecision(
+	resolved resolvedConfig, observed wireshare.Observation, decision wireshare.Decision,
 ) {
 	if decision.Action == wireshare.ActionMint {
 		m.markComputedUnknown()
@@ -117,7 +117,7 @@ func (m *model) setDecidedValues(
 	}
 	m.setFromObservation(observed)
 	accepted := types.StringValue(decision.Fingerprint)
-	changed := target.storeChanged || !accepted.Equal(m.Fingerprint)
+	changed := resolved.storeChanged || !accepted.Equal(m.Fingerprint)
 	m.Fingerprint = accepted
 	m.setCertificates(observed.Source(decision.Action))
 	switch {

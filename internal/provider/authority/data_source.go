@@ -27,12 +27,12 @@ type dataSourceModel struct {
 	Exists              types.Bool   `tfsdk:"exists"`
 	Fingerprint         types.String `tfsdk:"fingerprint"`
 	PreviousFingerprint types.String `tfsdk:"previous_fingerprint"`
-	Replaces            types.String `tfsdk:"replaces"`
+	ReplacedFingerprint types.String `tfsdk:"replaces"`
 	CertificatePEM      types.String `tfsdk:"certificate_pem"`
 	TrustBundlePEM      types.String `tfsdk:"trust_bundle_pem"`
 	NotAfter            types.String `tfsdk:"not_after"`
 	PublishedAt         types.String `tfsdk:"published_at"`
-	Leftovers           types.List   `tfsdk:"leftovers"`
+	LeftoverFiles       types.List   `tfsdk:"leftovers"`
 }
 
 func (d *dataSource) Metadata(
@@ -81,15 +81,15 @@ func (d *dataSource) Read(
 ) {
 	var model dataSourceModel
 	resp.Diagnostics.Append(req.Config.Get(ctx, &model)...)
-	if unknown := unknownSettingsForRead(d.Connections, model.readArguments); len(unknown) > 0 {
+	if unknown := unknownAWSSettingsForRead(d.Connections, model.readArguments); len(unknown) > 0 {
 		resp.Diagnostics.Append(connection.CannotReadYet("aws", unknown))
 	}
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	side, err := readPublicInfo(ctx, d.Connections, model.readArguments)
+	side, err := readAuthorityWithoutKeys(ctx, d.Connections, model.readArguments)
 	if err != nil {
-		resp.Diagnostics.Append(readFailedError(model.readArguments, err))
+		resp.Diagnostics.Append(readFailedDiagnostic(model.readArguments, err))
 		return
 	}
 	resp.Diagnostics.Append(model.setComputedFrom(ctx, side)...)
@@ -103,9 +103,9 @@ func (m *dataSourceModel) setComputedFrom(
 	m.Exists = types.BoolValue(side.State == wireshare.Whole)
 	m.Fingerprint = attrs.OrNull(info.Fingerprint)
 	m.PreviousFingerprint = attrs.OrNull(info.PreviousFingerprint)
-	m.Replaces = attrs.OrNull(info.Replaces)
-	m.CertificatePEM, m.TrustBundlePEM = attrs.OrNull(info.CertificatePEM),
-		attrs.OrNull(info.TrustBundlePEM)
+	m.ReplacedFingerprint = attrs.OrNull(info.Replaces)
+	m.CertificatePEM = attrs.OrNull(info.CertificatePEM)
+	m.TrustBundlePEM = attrs.OrNull(info.TrustBundlePEM)
 	m.NotAfter, m.PublishedAt = types.StringNull(), types.StringNull()
 	if !info.NotAfter.IsZero() {
 		m.NotAfter = types.StringValue(formatTimestamp(info.NotAfter))
@@ -114,7 +114,7 @@ func (m *dataSourceModel) setComputedFrom(
 		m.PublishedAt = types.StringValue(formatTimestamp(side.PublishedAt))
 	}
 	var diags diag.Diagnostics
-	m.Leftovers, diags = types.ListValueFrom(ctx, types.StringType,
+	m.LeftoverFiles, diags = types.ListValueFrom(ctx, types.StringType,
 		append([]string{}, side.Leftovers...))
 	return diags
 }

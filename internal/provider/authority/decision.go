@@ -26,30 +26,31 @@ func (candidate possibleDecision) hasSameEffect(other possibleDecision) bool {
 		a.ReplacesLocal == b.ReplacesLocal && a.ReplacesPublished == b.ReplacesPublished
 }
 
-// permittingArgument is an argument that can allow a write. setMostPermissive gives the argument
-// its most permissive value.
-type permittingArgument struct {
+// writePermissionArgument is an argument that can allow a write. setMostPermissive gives the
+// argument its most permissive value.
+type writePermissionArgument struct {
 	name              string
 	unknown           bool
 	setMostPermissive func(*wireshare.Settings)
 }
 
-// permittingArguments returns the arguments that a decision can depend on. For a consent argument,
-// only one value can change the decision: the value that the refusal tells the user to set.
-func (target resolvedTarget) permittingArguments(
+// writePermissionArguments returns the arguments that a decision can depend on. For a consent
+// argument, only one value can change the decision: the value that the refusal tells the user to
+// set.
+func (resolved resolvedConfig) writePermissionArguments(
 	m *model, observed wireshare.Observation,
-) []permittingArgument {
+) []writePermissionArgument {
 	offered := map[string]string{}
 	var refusal *wireshare.Refusal
-	_, err := wireshare.Decide(observed, target.acceptedFingerprint, target.decisionSettings,
+	_, err := wireshare.Decide(observed, resolved.acceptedFingerprint, resolved.decisionSettings,
 		time.Now())
 	if errors.As(err, &refusal) {
 		for _, candidate := range refusal.Consents {
 			offered[candidate.Attribute] = candidate.Value
 		}
 	}
-	return []permittingArgument{
-		{"mint_if_absent", m.MintIfAbsent.IsUnknown() && target.isCreate,
+	return []writePermissionArgument{
+		{"mint_if_absent", m.MintIfAbsent.IsUnknown() && resolved.isCreate,
 			func(s *wireshare.Settings) { s.MintIfAbsent = true }},
 		{wireshare.PublishRotations, m.PublishRotations.IsUnknown(),
 			func(s *wireshare.Settings) { s.PublishRotations = true }},
@@ -65,12 +66,12 @@ func (target resolvedTarget) permittingArguments(
 // possibleDecisions decides for every combination of the unknown arguments. The first candidate
 // leaves all of them unset, because unknown can become null. undecided names the arguments that
 // matter.
-func (target resolvedTarget) possibleDecisions(
+func (resolved resolvedConfig) possibleDecisions(
 	m *model, observed wireshare.Observation, checkStore func(wireshare.Decision) error,
 ) (candidates []possibleDecision, undecided []string) {
-	combinations := []wireshare.Settings{target.decisionSettings}
+	combinations := []wireshare.Settings{resolved.decisionSettings}
 	var names []string
-	for _, candidate := range target.permittingArguments(m, observed) {
+	for _, candidate := range resolved.writePermissionArguments(m, observed) {
 		if !candidate.unknown {
 			continue
 		}
@@ -82,7 +83,7 @@ func (target resolvedTarget) possibleDecisions(
 	}
 	now := time.Now()
 	for _, settings := range combinations {
-		decision, err := wireshare.Decide(observed, target.acceptedFingerprint, settings, now)
+		decision, err := wireshare.Decide(observed, resolved.acceptedFingerprint, settings, now)
 		if err == nil {
 			err = checkStore(decision)
 		}
@@ -121,14 +122,14 @@ func allowedDecisions(candidates []possibleDecision) (decisions []wireshare.Deci
 }
 
 func (op *operation) logDecision(
-	ctx context.Context, step string, target resolvedTarget, observed wireshare.Observation,
+	ctx context.Context, step string, resolved resolvedConfig, observed wireshare.Observation,
 	d wireshare.Decision, err error,
 ) {
 	local, published := observed.Local.Info, observed.Published.Info
 	op.connections.Decided(ctx, step,
-		"authority of deployment "+target.deployment+" in "+target.store.String(),
+		"authority of deployment "+resolved.deployment+" in "+resolved.store.String(),
 		string(d.Action), err, map[string]string{
-			"accepted": target.acceptedFingerprint, "planned": d.Fingerprint,
+			"accepted": resolved.acceptedFingerprint, "planned": d.Fingerprint,
 			"local": local.Fingerprint, "local_previous": local.PreviousFingerprint,
 			"published": published.Fingerprint, "published_previous": published.PreviousFingerprint,
 		})

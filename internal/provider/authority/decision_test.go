@@ -84,7 +84,7 @@ func TestChoose_TriesEveryValueOfUnknownArguments(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			checkStore := func(wireshare.Decision) error { return nil }
-			candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), test.model, test.prior).possibleDecisions(&test.model, test.observed, checkStore)
+			candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveConfig(context.Background(), test.model, test.prior).possibleDecisions(&test.model, test.observed, checkStore)
 			if got := fmt.Sprint(describeChoices(candidates), " ", undecided); got != test.want {
 				t.Errorf("%s, want %s", got, test.want)
 			}
@@ -95,24 +95,24 @@ func TestChoose_TriesEveryValueOfUnknownArguments(t *testing.T) {
 func TestChoose_RefusesWhatStoreCheckRejects(t *testing.T) {
 	absent := wireshare.Side{State: wireshare.Absent}
 	m := model{MintIfAbsent: types.BoolUnknown()}
-	candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), m, model{}).possibleDecisions(&m, wireshare.Observation{Local: absent, Published: absent},
+	candidates, undecided := (&operation{authorityResource: &authorityResource{}}).resolveConfig(context.Background(), m, model{}).possibleDecisions(&m, wireshare.Observation{Local: absent, Published: absent},
 		func(wireshare.Decision) error { return errors.New("too large") })
 	if got := describeChoices(candidates); got != "refused" || undecided != nil {
 		t.Errorf("%s %v", got, undecided)
 	}
 }
 
-func TestSetPlannedValues_KeepsOnlyValuesCommonToAllChoices(t *testing.T) {
+func TestSetComputedFromDecisions_KeepsOnlyValuesCommonToAllChoices(t *testing.T) {
 	observed := wireshare.Observation{Local: holding(printA, ""), Published: holding(printB, "")}
 	publish := possibleDecision{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: printA}}
 	adopt := possibleDecision{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: printB}}
 	refused := possibleDecision{err: wireshare.ErrDiffer}
 	var one, both model
-	one.setPlannedValues(resolvedTarget{}, observed, allowedDecisions([]possibleDecision{refused, publish}))
+	one.setComputedFromDecisions(resolvedConfig{}, observed, allowedDecisions([]possibleDecision{refused, publish}))
 	if one.Fingerprint.ValueString() != printA || !one.Outcome.IsUnknown() {
 		t.Errorf("publish: %v %v", one.Fingerprint, one.Outcome)
 	}
-	both.setPlannedValues(resolvedTarget{}, observed, allowedDecisions([]possibleDecision{refused, publish, adopt}))
+	both.setComputedFromDecisions(resolvedConfig{}, observed, allowedDecisions([]possibleDecision{refused, publish, adopt}))
 	if !both.Fingerprint.IsUnknown() || !both.PublishedFingerprint.IsUnknown() ||
 		!both.LocalPreviousFingerprint.IsNull() {
 		t.Errorf("both: %v %v", both.Fingerprint, both.LocalPreviousFingerprint)
@@ -125,8 +125,8 @@ func TestSetPlannedValues_KeepsOnlyValuesCommonToAllChoices(t *testing.T) {
 func TestResolve_DetectsNewStore(t *testing.T) {
 	prior := model{Store: newStoreObject(kindFile, "/a", types.StringNull()), StateDir: types.StringValue("/s"),
 		Outcome: types.StringValue(string(wireshare.OutcomePublished))}
-	same := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), prior, prior)
-	other := (&operation{authorityResource: &authorityResource{}}).resolveTarget(context.Background(), model{Store: newStoreObject(kindFile, "/b", types.StringNull())}, prior)
+	same := (&operation{authorityResource: &authorityResource{}}).resolveConfig(context.Background(), prior, prior)
+	other := (&operation{authorityResource: &authorityResource{}}).resolveConfig(context.Background(), model{Store: newStoreObject(kindFile, "/b", types.StringNull())}, prior)
 	if same.storeChanged || !other.storeChanged || !other.decisionSettings.NewStore {
 		t.Errorf("%+v\n%+v", same, other)
 	}
@@ -148,15 +148,15 @@ func TestComputed_ListsEveryComputedAttributeOnce(t *testing.T) {
 }
 
 // Some nodes may still trust only an authority that one host has retired.
-func TestReplacementDetail_ReportsDroppedPreviousAuthority(t *testing.T) {
+func TestAuthorityReplacedDetail_ReportsDroppedPreviousAuthority(t *testing.T) {
 	along := wireshare.Warning{Kind: wireshare.WarnReplaces, Fingerprint: "M", Other: "N", Carried: true,
 		Names: []string{"local"}, Along: "OLD"}
-	text := replacementDetail("/d", publishDestination{}, along)
+	text := authorityReplacedDetail("/d", publishDestination{}, along)
 	if !strings.Contains(text, "OLD is dropped too") || strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 	along.Along = ""
-	if text = replacementDetail("/d", publishDestination{}, along); !strings.Contains(text, "No node is cut off") {
+	if text = authorityReplacedDetail("/d", publishDestination{}, along); !strings.Contains(text, "No node is cut off") {
 		t.Error(text)
 	}
 }

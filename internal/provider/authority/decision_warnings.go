@@ -36,7 +36,7 @@ func decisionWarnings(
 			switch outcome := describesApplyOutcome(warning.Kind); {
 			case warning.Kind == wireshare.WarnFirstRun: // reported separately
 			case outcome && candidate.err == nil:
-				diags.Append(lifecycle.WordAsPossible(text, unknown...)) // Append drops duplicates
+				diags.Append(lifecycle.RewordWillAsMay(text, unknown...)) // Append drops duplicates
 			case !outcome && i == 0:
 				diags.Append(text)
 			}
@@ -68,7 +68,7 @@ func billetHasNotRunWarning(
 	if slices.ContainsFunc(allowedDecisions(candidates), billetHasNotRun) {
 		summary, detail := warningText(m, publishDestination{},
 			wireshare.Warning{Kind: wireshare.WarnFirstRun})
-		diags.Append(lifecycle.WordAsPossible(diag.NewWarningDiagnostic(summary, detail), unknown...))
+		diags.Append(lifecycle.RewordWillAsMay(diag.NewWarningDiagnostic(summary, detail), unknown...))
 	}
 	return diags
 }
@@ -88,19 +88,19 @@ func existingAuthorityWarnings(
 		case decision.Fingerprint == accepted:
 			warning = replacementKeepsAuthorityWarning(deployment, accepted)
 		case decision.Action == wireshare.ActionPublish:
-			warning = hostPublishesWarning(m, destination, decision.Fingerprint)
+			warning = publishFromHostWarning(m, destination, decision.Fingerprint)
 		default:
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
 				"%sNothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
 					"that manages this store shares that authority.",
 				billetHasNotRunSentence(decision), decision.Fingerprint, destination))
 		}
-		diags.Append(lifecycle.WordAsPossible(warning, unknown...))
+		diags.Append(lifecycle.RewordWillAsMay(warning, unknown...))
 	}
 	return diags
 }
 
-func hostPublishesWarning(
+func publishFromHostWarning(
 	m model, destination publishDestination, fingerprint string,
 ) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("This host's authority will be published", fmt.Sprintf(
@@ -121,6 +121,6 @@ func replacementKeepsAuthorityWarning(deployment, fingerprint string) diag.Diagn
 // unknownLocationArguments names the unknown arguments for which the plan assumes the value in
 // state.
 func (op *operation) unknownLocationArguments() []string {
-	_, unknown := op.plan.withKnownLocation(op.state)
+	_, unknown := op.plan.withAssumedLocation(op.state)
 	return unknown
 }

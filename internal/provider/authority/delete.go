@@ -16,14 +16,14 @@ import (
 
 func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	defer op.claims.Lock(claims.ObjectIDs{op.state.deploymentLookupKey()})()
-	predecessor := op.recordForReplacement()
+	predecessor := op.asPredecessor()
 	predecessor.Destroyed = predecessor.AcceptedFingerprint != ""
-	predecessor.State.deletedForReplacement = !op.private.Replacement.IsZero()
+	predecessor.ResourceData.deletedForReplacement = !op.private.Replacement.IsZero()
 	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), predecessor)
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	claim := op.claimFromState(ctx, claims.Forget)
-	if err := op.checkReplacement(ctx, claim); err != nil {
+	claim := op.claimFromState(ctx, claims.IntentForget)
+	if err := op.checkReplacementKeepsAuthority(ctx, claim); err != nil {
 		return err
 	}
 	err := op.sharedSteps().CheckBeforeDelete(claim, func() bool {
@@ -38,19 +38,20 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 		return errSecretValueNeeded
 	}
 	// If two hosts both published the same copy, only one of the hosts deletes it.
-	copyID := claim.IDs[0] + " in account " + resolveStoreID(ctx, op.connections,
-		op.state.store()).account
+	account := resolveStoreID(ctx, op.connections, op.state.store()).account
+	copyID := claim.ObjectIDs[0] + " in account " + account
 	if op.claims.Predecessor(copyID).AcceptedFingerprint == claim.AcceptedFingerprint {
 		return nil
 	}
 	store := op.openStoreInState(ctx)
-	deleted, err := wireshare.DeletePublished(ctx, store, claim.Name, claim.AcceptedFingerprint)
+	deleted, err := wireshare.DeletePublished(ctx, store, claim.SecretOrDeployment,
+		claim.AcceptedFingerprint)
 	switch {
 	case err != nil:
 		op.diags.Append(report.TimedOut(ctx, timeout)...)
 		return &deleteError{err}
 	case !deleted.Found:
-		op.diags.Append(nothingToDeleteWarning(op.state)...)
+		op.diags.Append(storeFileNotFoundWarning(op.state)...)
 	default:
 		op.claims.RecordPredecessor(claims.ObjectIDs{copyID}, predecessor)
 	}
@@ -60,34 +61,36 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	return nil
 }
 
-// checkReplacement keeps the instance in state if the create that follows would be refused, would
-// mint, or would adopt a different authority.
-func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) error {
+// checkReplacementKeepsAuthority keeps the instance in state if the create that follows would be
+// refused, would mint, or would adopt a different authority.
+func (op *operation) checkReplacementKeepsAuthority(ctx context.Context, claim claims.Claim) error {
 	next := op.private.Replacement
 	decided := op.private.ReplacementDecision
 	planned := op.private.Observation
-	sameStore := (next.Name == "" || next.Name == claim.Name) && next.MayManageObject(claim.IDs)
+	mayKeepDeployment := next.SecretOrDeployment == "" ||
+		next.SecretOrDeployment == claim.SecretOrDeployment
+	sameStore := mayKeepDeployment && next.MayManageObject(claim.ObjectIDs)
 	switch {
 	case next.IsZero(), claim.AcceptedFingerprint == "":
 		return nil
 	case op.state.hasSpentConsent(decided.Spends):
 		assignment := fmt.Sprintf("%s = %q", decided.Spends.Attribute, decided.Spends)
-		return refusalError{spentConsentError(assignment)}
-	case decided.Deployment == claim.Name && (sameStore || decided.FromHost) &&
+		return refusalError{spentConsentDiagnostic(assignment)}
+	case decided.Deployment == claim.SecretOrDeployment && (sameStore || decided.FromHost) &&
 		decided.ReplaceableKeys != nil &&
 		!slices.Contains(decided.ReplaceableKeys, claim.AcceptedFingerprint):
-		return &claims.ConflictError{Reason: claims.AdoptsDifferentAuthority, First: claim,
+		return &claims.ConflictError{Reason: claims.ChangesAuthorityWithoutConsent, First: claim,
 			Second: claims.Claim{PlannedFingerprint: decided.Fingerprint}}
 	case !sameStore:
 		return nil
 	}
 	_, observed, err := op.observeHostAndStore(ctx)
-	sameHost := next.Name == claim.Name && next.StateDir == claim.StateDir
+	sameHost := next.SecretOrDeployment == claim.SecretOrDeployment && next.StateDir == claim.StateDir
 	switch {
 	case err != nil:
 		return err
 	case observed.Empty() && (sameHost || planned == nil || planned.Local.State != wireshare.Whole):
-		return lifecycle.MissingKeyError(claim)
+		return lifecycle.WouldRegenerateKeyError(claim)
 	case planned == nil:
 		return nil
 	case !sameHost:

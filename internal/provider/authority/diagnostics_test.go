@@ -42,14 +42,14 @@ func exampleStates() (host, storeOnly, deleting model) {
 	host, deleting = storeOnly, storeOnly
 	host.StateDir = text("/srv/billet state")
 	host.Store = newStoreObject(kindFile, "/mnt/share/ca.json", types.StringNull())
-	deleting.DeletionPolicy = text(policyDeletePublished)
+	deleting.DeletionPolicy = text(deletionPolicyDeletePublished)
 	return host, storeOnly, deleting
 }
 
 func TestGolden_ErrorsAreUnchanged(t *testing.T) {
 	host, storeOnly, deleting := exampleStates()
 	write := func(err error, state failure.Outcome) diag.Diagnostic {
-		return operationFailedError(host, host,
+		return operationFailedDiagnostic(host, host,
 			failure.SetWrites(err, failure.Writes{{What: "publication of the authority", Outcome: state}}))
 	}
 	oldID := storeID{kind: kindSecretsManager, name: "billet/ca", region: "eu-west-1", account: "111111111111"}
@@ -61,21 +61,21 @@ func TestGolden_ErrorsAreUnchanged(t *testing.T) {
 		write(fmt.Errorf("%w: %w", wireshare.ErrNotPublished, syscall.ENOSPC), failure.Refused),
 		write(&wireshare.HalfMinted{Err: wireshare.ErrPublishUnknown}, failure.Unknown),
 		write(wireshare.ErrNotConfirmed, failure.Written), write(wireshare.ErrOverwritten, failure.Written),
-		write(wireshare.ErrChanged, failure.Refused), operationFailedError(host, host, wirecert.ErrLockBusy),
-		neverRefreshedError(host), unknownSettingsNeedRefreshError(storeOnly, []string{"region"}),
-		storeInsideStateDirError(checkStoreOutsideStateDir("/mnt/share", host.store())), accountChangedError(oldID, newID),
-		spentConsentError(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), unacceptedDeletionError(deleting),
-		deleteFailedError(deleting, &deleteError{error: wireshare.ErrChanged}),
-		deleteFailedError(deleting, &deleteError{error: context.DeadlineExceeded}),
-		deleteFailedError(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
+		write(wireshare.ErrChanged, failure.Refused), operationFailedDiagnostic(host, host, wirecert.ErrLockBusy),
+		neverRefreshedDiagnostic(host), unknownSettingsNeedRefreshDiagnostic(storeOnly, []string{"region"}),
+		storeInsideStateDirDiagnostic(checkStoreOutsideStateDir("/mnt/share", host.store())), accountChangedDiagnostic(oldID, newID),
+		spentConsentDiagnostic(fmt.Sprintf("allow_replacing_local = %q", oldPrint)), deleteUnacceptedAuthorityDiagnostic(deleting),
+		deleteFailedDiagnostic(deleting, &deleteError{error: wireshare.ErrChanged}),
+		deleteFailedDiagnostic(deleting, &deleteError{error: context.DeadlineExceeded}),
+		deleteFailedDiagnostic(deleting, &deleteError{error: failure.SetWrites(context.DeadlineExceeded,
 			failure.Writes{{What: "deletion of the secret", Outcome: failure.Unknown}})}),
-		badImportIDError(""), badImportIdentityError("deployment is missing."),
-		importNeedsRegionError(errors.New("provider attribute aws.region: no region is configured")),
-		storeNotMovableError("aws_ssm_parameter"),
-		documentNotMovableError("aws_secretsmanager_secret_version", malformed),
-		sourceArgumentMissingError("state_dir", sourceLocal), sourceArgumentUnusedError("store", sourceLocal),
-		readFailedError(from, from.wrapAsUnreadable(malformed)), noAuthorityError(from),
-		authorityExpiredError(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
+		badImportIDDiagnostic(""), badImportIdentityDiagnostic("deployment is missing."),
+		importNeedsRegionDiagnostic(errors.New("provider attribute aws.region: no region is configured")),
+		storeNotMovableDiagnostic("aws_ssm_parameter"),
+		documentNotMovableDiagnostic("aws_secretsmanager_secret_version", malformed),
+		sourceArgumentMissingDiagnostic("state_dir", sourceLocal), sourceArgumentUnusedDiagnostic("store", sourceLocal),
+		readFailedDiagnostic(from, from.wrapAsUnreadable(malformed)), noAuthorityDiagnostic(from),
+		authorityExpiredDiagnostic(from, wirecert.Info{Fingerprint: oldPrint, NotAfter: exampleTime}),
 	})
 }
 
@@ -94,7 +94,7 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&wireshare.Refusal{Err: wireshare.ErrConsent, Detail: wireshare.AllowReplacingLocal,
 			Cause: wirecert.ErrFingerprint},
 	} {
-		diags = append(diags, operationFailedError(host, host, err))
+		diags = append(diags, operationFailedDiagnostic(host, host, err))
 	}
 	const secret = `secret "billet/ca" in region eu-west-1`
 	replica := &secretsmanagerstore.ReplicaError{Subject: secret, PrimaryRegion: "us-east-1"}
@@ -121,15 +121,15 @@ func TestGolden_HostAndAWSErrorsAreUnchanged(t *testing.T) {
 		&failure.Error{Cause: failure.Unreachable, Err: &awsclient.CredentialsError{
 			Problem: "cannot validate the credentials: timed out after 1m0s waiting for a connection to STS"}},
 	} {
-		diags = append(diags, operationFailedError(storeOnly, storeOnly, err))
+		diags = append(diags, operationFailedDiagnostic(storeOnly, storeOnly, err))
 	}
 	golden.Check(t, "authority_host_and_aws", append(diags,
-		tagsRejectedError(storeArgument{kind: kindSSMParameter, name: "/billet"},
+		tagsRejectedDiagnostic(storeArgument{kind: kindSSMParameter, name: "/billet"},
 			storeArgument{kind: kindSSMParameter, tags: map[string]string{"team": "R&D"}}.config(nil).CheckTags(nil)),
-		settingsFailedError(storeOnly.store(), context.DeadlineExceeded),
-		settingsFailedError(storeOnly.store(), &kmsKeyChangeError{errSettingsPostponed, "alias/old"}),
-		deleteFailedError(deleting, &deleteError{error: replica}),
-		deleteFailedError(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
+		settingsFailedDiagnostic(storeOnly.store(), context.DeadlineExceeded),
+		settingsFailedDiagnostic(storeOnly.store(), &kmsKeyChangeError{errSettingsPostponed, "alias/old"}),
+		deleteFailedDiagnostic(deleting, &deleteError{error: replica}),
+		deleteFailedDiagnostic(deleting, &deleteError{error: fmt.Errorf("%w: %s is replicated to us-east-1",
 			secretsmanagerstore.ErrReplicated, secret)})))
 }
 
@@ -190,7 +190,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	staging.Deployment, otherHost.StateDir = types.StringValue("ffffffffffffffffffffffffffffffff"), types.StringValue("/srv/new")
 	staging.Store = newStoreObject(kindSecretsManager, "staging/ca", types.StringNull())
 	op := operation{plan: host, state: host, diags: &diag.Diagnostics{}}
-	op.warnOfUnknownArguments(resolvedTarget{}, []string{"store"})
+	op.warnOfUnknownArguments(resolvedConfig{}, []string{"store"})
 	unrelated := wireshare.Warning{Kind: wireshare.WarnStateDirUnrelated, Fingerprint: newPrint, Names: []string{"/var/lib"}}
 	golden.Check(t, "authority_warnings", slices.Concat(
 		applyWarnings(host, wireshare.Result{Decision: wireshare.Decision{Warnings: []wireshare.Warning{unrelated}}}, nil),
@@ -209,11 +209,11 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 			{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: otherPrint}},
 			{decision: wireshare.Decision{Action: wireshare.ActionPublish, Fingerprint: otherPrint}},
 		}, nil),
-		nothingToDeleteWarning(host), checksDeferredWarning([]string{"region"}), *op.diags,
+		storeFileNotFoundWarning(host), unknownAWSSettingsWarning([]string{"region"}), *op.diags,
 		diag.Diagnostics{
 			replacementWarning("deployment", plannedDestroy{deleting, inAccount}, staging,
-				createPreview{candidates: mint, destination: publishDestination{storeID: inAccount}}),
-			replacementWarning("state_dir", plannedDestroy{state: host}, otherHost, createPreview{destination: publishDestination{storeID: file},
+				previewOfCreate{candidates: mint, destination: publishDestination{storeID: inAccount}}),
+			replacementWarning("state_dir", plannedDestroy{state: host}, otherHost, previewOfCreate{destination: publishDestination{storeID: file},
 				candidates: []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
 			sharedAuthorityWarning(storeOnly.Deployment.ValueString()),
 			consentNeedsStateDirWarning(), destroyWarning(storeOnly, inAccount),
@@ -221,19 +221,19 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 			refreshDeferredWarning([]string{"region"}), storeLeftoversWarning([]string{file.name + ".tmp"}),
 			decisionDeferredWarning(storeOnly, []string{"mint_if_absent"},
 				[]possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),
-			kmsKeyKeptWarning(resolvedTarget{store: storeArgument{kind: kindSSMParameter}, storeID: parameter}, "alias/old"),
-			kmsKeyKeptWarning(resolvedTarget{store: storeArgument{kind: kindSecretsManager}, storeID: inAccount}, "alias/old"),
+			kmsKeyKeptWarning(resolvedConfig{store: storeArgument{kind: kindSSMParameter}, storeID: parameter}, "alias/old"),
+			kmsKeyKeptWarning(resolvedConfig{store: storeArgument{kind: kindSecretsManager}, storeID: inAccount}, "alias/old"),
 			settingsNotReadWarning(storeArgument{kind: kindSecretsManager, name: "billet/authority"}, errors.New("DescribeSecret was denied")),
-			kmsKeyChangeWarning(resolvedTarget{store: storeArgument{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
+			kmsKeyChangeWarning(resolvedConfig{store: storeArgument{kmsKeyID: "alias/new"}, storeID: inAccount}, "alias/old"),
 			kmsKeyDriftWarning(parameter, &awssettings.KeyError{Configured: "alias/billet", Actual: "alias/aws/ssm"}),
 			settingsRetriedWarning(inAccount), externalSettingsKeptWarning(inAccount), tagsRemovedWarning(inAccount, []string{"cost", "team"}),
-			defaultTagsUnknownWarning(inAccount), kmsKeyChangePostponedWarning(resolvedTarget{storeID: inAccount}),
+			defaultTagsUnknownWarning(inAccount), kmsKeyChangePostponedWarning(resolvedConfig{storeID: inAccount}),
 			settingsDeniedWarning(storeOnly.store(), nil, &secretsmanagerstore.ReplicaError{
 				Subject: `secret "billet/ca"`, PrimaryRegion: "us-east-1"}),
 			settingsDeniedWarning(storeOnly.store(), []string{"tags"}, &awscall.Error{Call: "UntagResource",
 				Subject: `secret "billet/ca"`, Code: "AccessDeniedException", Message: "not authorized",
 				Needs: "secretsmanager:UntagResource on the secret"}),
-			replacementPossibleWarning(host, wireshare.AllowReplacingLocal, oldPrint), deletionPendingWarning(deleting),
+			authorityMayBeReplacedWarning(host, wireshare.AllowReplacingLocal, oldPrint), deletionPendingWarning(deleting),
 			storeChangedWarning(file, secret), adoptsFromOtherResourceWarning(storeOnly, newPrint),
 		}))
 }

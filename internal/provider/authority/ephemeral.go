@@ -73,21 +73,21 @@ func (e *ephemeralAuthority) Open(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	if unknown := unknownSettingsForRead(e.Connections, model.readArguments); len(unknown) > 0 {
+	if unknown := unknownAWSSettingsForRead(e.Connections, model.readArguments); len(unknown) > 0 {
 		model.Files = types.MapUnknown(types.StringType)
 		model.Fingerprint, model.PreviousFingerprint = types.StringUnknown(), types.StringUnknown()
 		resp.Diagnostics.Append(connection.OpenedAtApply("aws", unknown))
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
 		return
 	}
-	authority, err := readAuthority(ctx, e.Connections, model.readArguments)
+	authority, err := readAuthorityWithKeys(ctx, e.Connections, model.readArguments)
 	switch {
 	case err != nil:
-		resp.Diagnostics.Append(readFailedError(model.readArguments, err))
+		resp.Diagnostics.Append(readFailedDiagnostic(model.readArguments, err))
 	case authority == nil:
-		resp.Diagnostics.Append(noAuthorityError(model.readArguments))
+		resp.Diagnostics.Append(noAuthorityDiagnostic(model.readArguments))
 	case time.Now().After(authority.Info().NotAfter):
-		resp.Diagnostics.Append(authorityExpiredError(model.readArguments, authority.Info()))
+		resp.Diagnostics.Append(authorityExpiredDiagnostic(model.readArguments, authority.Info()))
 	default:
 		resp.Diagnostics.Append(model.setFiles(ctx, authority)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)

@@ -19,8 +19,9 @@ import (
 // if the argument is computed. These arguments are therefore computed, and an import fills them in,
 // so that the first plan is empty.
 
-// storeAttribute returns the resource's store attribute, with tags and region marked computed.
-func storeAttribute(field attrs.Field) schema.Attribute {
+// resourceStoreAttribute returns the resource's store attribute, with tags and region marked
+// computed.
+func resourceStoreAttribute(field attrs.Field) schema.Attribute {
 	whole := attrs.ResourceAttribute(field).(schema.SingleNestedAttribute)
 	for kind, attribute := range whole.Attributes {
 		nested := attribute.(schema.SingleNestedAttribute)

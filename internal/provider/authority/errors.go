@@ -42,31 +42,31 @@ func (op *operation) errorDiagnostics(err error) diag.Diagnostics {
 		return report.One(e.Diagnostic)
 	}
 	if _, ok := errors.AsType[*filestore.InsideError](err); ok {
-		return report.One(storeInsideStateDirError(err))
+		return report.One(storeInsideStateDirDiagnostic(err))
 	}
 	if e, ok := errors.AsType[*deleteError](err); ok {
-		return report.One(deleteFailedError(op.state, e))
+		return report.One(deleteFailedDiagnostic(op.state, e))
 	}
 	if e, ok := errors.AsType[*storeSettingsError](err); ok {
-		return report.One(settingsFailedError(op.plan.store(), e))
+		return report.One(settingsFailedDiagnostic(op.plan.store(), e))
 	}
-	if shared := lifecycle.Diagnostic(err); shared != nil {
+	if shared := lifecycle.ErrorDiagnostic(err); shared != nil {
 		return report.One(shared)
 	}
-	if op.planWithKnownLocation.Store.IsNull() { // a read or a delete has no plan
-		op.planWithKnownLocation = op.state
+	if op.assumedPlan.Store.IsNull() { // a read or a delete has no plan
+		op.assumedPlan = op.state
 	}
 	// A printed command must name the planned region.
-	op.planWithKnownLocation.appliedScope = op.plannedScope
+	op.assumedPlan.appliedAWSScope = op.plannedAWSScope
 	state := op.state
 	if state.Store.IsNull() { // a tainted instance is planned as a create
-		state = op.findPredecessor().State.model
+		state = op.findPredecessor().ResourceData.model
 	}
 	if state.Store.IsNull() && op.isCreateOfReplacement {
 		// The replaced instance had a different state_dir.
-		state = op.claims.Predecessor(op.plan.deploymentLookupKey()).State.model
+		state = op.claims.Predecessor(op.plan.deploymentLookupKey()).ResourceData.model
 	}
-	return report.One(operationFailedError(op.planWithKnownLocation, state,
+	return report.One(operationFailedDiagnostic(op.assumedPlan, state,
 		op.private.ReadFailure.attachToRefusal(err)))
 }
 
@@ -112,8 +112,8 @@ var errorSummaries = []struct {
 	{wirecert.ErrLock, "Authority cannot be locked"},
 }
 
-// summaryFallback is for errors without a summary of their own.
-const summaryFallback = "Authority operation failed"
+// fallbackErrorSummary is for errors without a summary of their own.
+const fallbackErrorSummary = "Authority operation failed"
 
 // summaryOf prefers the store's own error, which is more specific than the resulting refusal.
 func summaryOf(err error) string {
@@ -158,13 +158,13 @@ func summaryOf(err error) string {
 			return entry.summary
 		}
 	}
-	return summaryFallback
+	return fallbackErrorSummary
 }
 
-// operationFailedError explains an error from a plan, create or update.
-func operationFailedError(planned, state model, err error) diag.Diagnostic {
-	summary, run := summaryOf(err), describeRun(planned, state)
-	run.Written = report.Sentence(failure.WritesOf(err), unknownWriteAdvice)
+// operationFailedDiagnostic explains an error from a plan, create or update.
+func operationFailedDiagnostic(planned, state model, err error) diag.Diagnostic {
+	summary, run := summaryOf(err), refusalContext(planned, state)
+	run.Written = report.Sentence(failure.WritesOf(err), unknownWriteOutcomeAdvice)
 	refusal, refused := errors.AsType[*wireshare.Refusal](err)
 	if !refused {
 		run.Remedy = explainCause(err) + remedyOf(err)
@@ -233,20 +233,20 @@ func remedyOf(err error) string {
 	return ""
 }
 
-// unknownWriteAdvice is the text for the remedy failure.InspectStore. It is printed after every
-// write whose outcome is unknown.
-const unknownWriteAdvice = "The next plan shows what the store holds. " +
+// unknownWriteOutcomeAdvice is the text for the remedy failure.InspectStore. It is printed after
+// every write whose outcome is unknown.
+const unknownWriteOutcomeAdvice = "The next plan shows what the store holds. " +
 	"Read that plan before consenting."
 
-func deleteFailedError(state model, failed *deleteError) diag.Diagnostic {
+func deleteFailedDiagnostic(state model, failed *deleteError) diag.Diagnostic {
 	err, record := failed.error, failure.WritesOf(failed.error)
 	if errors.Is(err, wireshare.ErrChanged) {
 		finding := causeParagraph(err) + report.Sentence(record, "")
-		return diag.NewErrorDiagnostic(unacceptedDeletionSummary,
-			unacceptedDeletionDetail(state, finding, ""))
+		return diag.NewErrorDiagnostic(deleteUnacceptedAuthoritySummary,
+			deleteUnacceptedAuthorityDetail(state, finding, ""))
 	}
 	if errors.Is(err, wireshare.ErrOtherDeployment) {
-		return operationFailedError(state, state, err)
+		return operationFailedDiagnostic(state, state, err)
 	}
 	summary := summaryOf(err)
 	remedy := "If the store is gone for good, " + stateRmAdvice
@@ -256,13 +256,13 @@ func deleteFailedError(state model, failed *deleteError) diag.Diagnostic {
 	case errors.Is(err, secretsmanagerstore.ErrReplicated):
 		remedy = ""
 	case errors.Is(err, wirecert.ErrLockBusy), errors.Is(err, wirecert.ErrLock), // a file store's lock
-		summary == summaryFallback &&
+		summary == fallbackErrorSummary &&
 			(len(record) == 0 || record[len(record)-1].Outcome == failure.Refused):
 		summary = "The published authority was not deleted"
-	case summary == summaryFallback:
+	case summary == fallbackErrorSummary:
 		summary, remedy = "The published authority may not have been deleted", ""
 	}
-	run := describeRun(state, state)
+	run := refusalContext(state, state)
 	run.Written = report.Sentence(record, "Run the destroy again: repeating the deletion is safe.")
 	return diag.NewErrorDiagnostic(summary, advice.Message{
 		Finding: causeParagraph(err) + run.Written, Facts: run.Facts(),

@@ -24,18 +24,18 @@ import (
 // resourceIdentity holds the values that an import needs. An update can change the store, so the
 // identity is mutable.
 type resourceIdentity struct {
-	Deployment     types.String `tfsdk:"deployment"`
-	StateDir       types.String `tfsdk:"state_dir"`
-	SecretsManager types.String `tfsdk:"secrets_manager"`
-	SSMParameter   types.String `tfsdk:"ssm_parameter"`
-	File           types.String `tfsdk:"file"`
-	Region         types.String `tfsdk:"region"`
+	Deployment      types.String `tfsdk:"deployment"`
+	StateDir        types.String `tfsdk:"state_dir"`
+	SecretID        types.String `tfsdk:"secrets_manager"`
+	ParameterPrefix types.String `tfsdk:"ssm_parameter"`
+	FilePath        types.String `tfsdk:"file"`
+	Region          types.String `tfsdk:"region"`
 }
 
 // fieldsByStoreKind maps each kind of store to the identity's field for that kind.
 func (i *resourceIdentity) fieldsByStoreKind() map[string]*types.String {
 	return map[string]*types.String{
-		kindSecretsManager: &i.SecretsManager, kindSSMParameter: &i.SSMParameter, kindFile: &i.File,
+		kindSecretsManager: &i.SecretID, kindSSMParameter: &i.ParameterPrefix, kindFile: &i.FilePath,
 	}
 }
 
@@ -102,9 +102,9 @@ func (r *authorityResource) ImportState(
 	ctx context.Context, req resource.ImportStateRequest, resp *resource.ImportStateResponse,
 ) {
 	var identity resourceIdentity
-	refusal := badImportIDError
+	refusal := badImportIDDiagnostic
 	if req.ID == "" && req.Identity != nil && !req.Identity.Raw.IsFullyNull() {
-		refusal = badImportIdentityError
+		refusal = badImportIdentityDiagnostic
 		resp.Diagnostics.Append(req.Identity.Get(ctx, &identity)...)
 	} else if parts := importIDPattern.FindStringSubmatch(req.ID); parts != nil {
 		identity.Deployment, identity.StateDir = types.StringValue(parts[1]), attrs.OrNull(parts[2])
@@ -130,7 +130,7 @@ func (r *authorityResource) ImportState(
 
 var regionPattern = regexp.MustCompile(`^[a-z0-9-]+$`)
 
-// validate validates the identity, and returns the kind of its store and any problems.
+// validate returns the kind of the identity's store, and any problems.
 func (i *resourceIdentity) validate(ctx context.Context) (kind string, problems []string) {
 	places := i.fieldsByStoreKind()
 	for name, place := range places {
@@ -169,13 +169,13 @@ func (i *resourceIdentity) validate(ctx context.Context) (kind string, problems 
 	return kind, problems
 }
 
-func badImportIdentityError(problem string) diag.Diagnostic {
+func badImportIdentityDiagnostic(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", strings.TrimSpace(
 		"Set deployment (32 lowercase hex characters) and exactly one of secrets_manager, "+
 			"ssm_parameter and file. state_dir and region are optional. Paths must be absolute. "+problem))
 }
 
-func badImportIDError(problem string) diag.Diagnostic {
+func badImportIDDiagnostic(problem string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", "Use one of these forms:"+paste.Block(
 		"deployment=ID,state_dir=PATH,secrets_manager=NAME[,region=REGION]",
 		"deployment=ID,state_dir=PATH,ssm_parameter=PREFIX[,region=REGION]",
@@ -190,9 +190,9 @@ func isRegionError(err error) bool {
 	return ok && invalid.Attribute == "region"
 }
 
-// importNeedsRegionError asks for the region in the import ID, because Terraform does not pass the
-// configuration to an import.
-func importNeedsRegionError(cause error) diag.Diagnostic {
+// importNeedsRegionDiagnostic asks for the region in the import ID, because Terraform does not pass
+// the configuration to an import.
+func importNeedsRegionDiagnostic(cause error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid connection setting",
 		"Nothing was imported. An import cannot see the resource's store argument. If the region is set "+
 			"there, end the import ID with ,region=REGION or add region to the identity."+

@@ -23,32 +23,32 @@ import (
 // acceptedSecretVersion is the version in which the accepted authority was last read, and the
 // public facts of that read.
 type acceptedSecretVersion struct {
-	Version   secretsmanagerstore.SecretVersion `json:"version"`
-	Published wireshare.Side                    `json:"published"`
+	Version            secretsmanagerstore.SecretVersion `json:"version"`
+	PublishedAuthority wireshare.Side                    `json:"published"`
 }
 
-const withReadingRoleClause = "with a role that may read the value, and without " +
+const useRoleWithReadAccessAdvice = "with a role that may read the value, and without " +
 	"aws.metadata_only or BILLET_AWS_METADATA_ONLY"
 
 var (
 	errSecretValueNeeded = metadataOnlyError("aws.metadata_only can only check a Secrets Manager " +
 		"resource that is already in state and has no state_dir. A create, an import, a new store, a " +
 		"deletion, state_dir, Parameter Store, the data source and the ephemeral resource all need " +
-		"the value. Run this " + withReadingRoleClause)
+		"the value. Run this " + useRoleWithReadAccessAdvice)
 	errNoRecordedVersion = metadataOnlyError("aws.metadata_only compares versions of the secret, " +
 		"and the state has no version of the accepted authority yet. To record the version, run " +
-		"this once " + withReadingRoleClause + ":" + paste.Block("terraform apply -refresh-only"))
+		"this once " + useRoleWithReadAccessAdvice + ":" + paste.Block("terraform apply -refresh-only"))
 )
 
-const metadataOnlySection advice.Section = "ci.md#without-the-private-keys"
+const metadataOnlyGuideSection advice.Section = "ci.md#without-the-private-keys"
 
 // metadataOnlyError is a refusal under aws.metadata_only.
 type metadataOnlyError string
 
 func (e metadataOnlyError) Error() string { return string(e) }
 
-func (metadataOnlyError) Section() advice.Section    { return metadataOnlySection }
-func (*versionChangedError) Section() advice.Section { return metadataOnlySection }
+func (metadataOnlyError) Section() advice.Section    { return metadataOnlyGuideSection }
+func (*versionChangedError) Section() advice.Section { return metadataOnlyGuideSection }
 
 // versionChangedError says that AWSCURRENT has moved to a version that was not read and accepted.
 type versionChangedError struct {
@@ -64,7 +64,7 @@ func (e *versionChangedError) Error() string {
 		"version %s. That may be a rotation, a republished copy, or an overwrite, as with another "+
 		"deployment's authority. To find out, plan %s. Applying that plan records the version, "+
 		"even if the plan is empty",
-		e.accepted.ID, current, withReadingRoleClause)
+		e.accepted.ID, current, useRoleWithReadAccessAdvice)
 }
 
 // metadataOnlyAdvice precedes the remedy of report.Cause, which has the opposite condition.
@@ -82,11 +82,11 @@ func (m *model) supportsMetadataOnly() bool {
 	return m.managesStoreOnly() && m.store().kind == kindSecretsManager
 }
 
-// checkMetadataOnly refuses a plan or an update that needs the value of the store.
-func (op *operation) checkMetadataOnly(target resolvedTarget) error {
-	if isMetadataOnly(op.connections, target.store) &&
-		(target.isCreate || target.storeChanged || target.stateDirAddedOrRemoved ||
-			!op.planWithKnownLocation.supportsMetadataOnly()) {
+// checkMetadataOnlySuffices refuses a plan or an update that needs the value of the store.
+func (op *operation) checkMetadataOnlySuffices(resolved resolvedConfig) error {
+	if isMetadataOnly(op.connections, resolved.store) &&
+		(resolved.isCreate || resolved.storeChanged || resolved.stateDirAddedOrRemoved ||
+			!op.assumedPlan.supportsMetadataOnly()) {
 		return errSecretValueNeeded
 	}
 	return nil
@@ -105,7 +105,7 @@ func (op *operation) recordAcceptedVersion(
 		return
 	}
 	op.private.AcceptedVersion = &acceptedSecretVersion{
-		Version: secret.LastRead(), Published: published,
+		Version: secret.LastRead(), PublishedAuthority: published,
 	}
 }
 
@@ -135,14 +135,14 @@ func (op *operation) observeMetadataOnly(
 	case accepted.Version != current:
 		observed.Published = wireshare.UnreadableSide(&versionChangedError{accepted.Version, current})
 	default:
-		observed.Published = accepted.Published
+		observed.Published = accepted.PublishedAuthority
 	}
 	return store, observed, nil
 }
 
 // updateMetadataOnly applies an update that changes only arguments.
-func (op *operation) updateMetadataOnly(ctx context.Context, target resolvedTarget) error {
-	if err := op.checkMetadataOnly(target); err != nil {
+func (op *operation) updateMetadataOnly(ctx context.Context, resolved resolvedConfig) error {
+	if err := op.checkMetadataOnlySuffices(resolved); err != nil {
 		return err
 	}
 	_, observed, err := op.observeMetadataOnly(ctx)
@@ -150,8 +150,8 @@ func (op *operation) updateMetadataOnly(ctx context.Context, target resolvedTarg
 		return err
 	}
 	op.private.ReadFailure = nil // a failure of the refresh must not explain this observation
-	decision, err := wireshare.Decide(observed, target.acceptedFingerprint, target.decisionSettings,
-		time.Now())
+	decision, err := wireshare.Decide(observed, resolved.acceptedFingerprint,
+		resolved.decisionSettings, time.Now())
 	if err != nil {
 		return err
 	}
@@ -162,15 +162,15 @@ func (op *operation) updateMetadataOnly(ctx context.Context, target resolvedTarg
 		}
 	}
 	secret, err := asSecretsManagerStore(
-		openStoreIgnoringMetadataOnly(ctx, op.connections, target.store, ""))
+		openStoreIgnoringMetadataOnly(ctx, op.connections, resolved.store, ""))
 	if err != nil {
 		return err
 	}
-	op.sharedSteps().RecordApply(op.claimFromDecision(target, observed, decision))
+	op.sharedSteps().RecordApply(op.claimFromDecision(resolved, observed, decision))
 	actual := op.state
 	actual.setFromObservation(observed)
 	op.plan.fillUnknownFrom(actual)
 	op.private.Observation = &observed
 	op.private.InstanceID = cmp.Or(op.private.InstanceID, rand.Text())
-	return op.applyStoreSettings(ctx, target, secret, awssettings.Keep)
+	return op.applyStoreSettings(ctx, resolved, secret, awssettings.Keep)
 }

@@ -38,19 +38,19 @@ type model struct {
 	RefreshFailedAt              types.String   `tfsdk:"refresh_failed_at"`
 
 	// These fields are not attributes. They are set only for a state, from its private state.
-	appliedScope             awsScope
+	appliedAWSScope          awsScope
 	previousAuthorityAtApply *string
 }
 
 // store returns the store argument. For a state, the result includes the last applied AWS scope.
 func (m *model) store() storeArgument {
 	s := parseStoreArgument(m.Store)
-	s.appliedScope = m.appliedScope
+	s.appliedAWSScope = m.appliedAWSScope
 	return s
 }
 
 // storeID identifies the store by the model's own AWS scope, and sends no request.
-func (m *model) storeID() storeID { return m.store().idInScope(m.appliedScope) }
+func (m *model) storeID() storeID { return m.store().idInAWSScope(m.appliedAWSScope) }
 
 func (m *model) id() types.String {
 	if m.Deployment.IsUnknown() || m.StateDir.IsUnknown() {
@@ -145,10 +145,10 @@ func (m *model) setCertificates(side wireshare.Side) {
 // destroyDeletesPublished reports whether destroy deletes the published copy. An adopted copy is
 // kept.
 func (m *model) destroyDeletesPublished() bool {
-	return m.DeletionPolicy.ValueString() == policyDeletePublished && m.lastChangeWroteStore()
+	return m.DeletionPolicy.ValueString() == deletionPolicyDeletePublished && m.lastChangeWroteStore()
 }
 
-const policyDeletePublished = "delete_published"
+const deletionPolicyDeletePublished = "delete_published"
 
 func formatTimestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
@@ -170,9 +170,9 @@ func (m *model) resolvedStateDir() string {
 	return wireshare.ResolvePath(m.expandedStateDir())
 }
 
-// locationKey is the text of the arguments that select the host and the store. The store's settings
-// select nothing.
-func (m *model) locationKey() string {
+// locationText is the text of the arguments that select the host and the store. The store's
+// settings select nothing.
+func (m *model) locationText() string {
 	s := m.store()
 	return fmt.Sprintf("%s %s %s %q %q %t", m.Deployment, m.StateDir, s.kind, s.name, s.region,
 		s.locationKnown)

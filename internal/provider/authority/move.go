@@ -19,10 +19,10 @@ import (
 )
 
 var (
-	awsSecretVersionSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
-		Types: []string{"aws_secretsmanager_secret_version"}}
-	awsParameterSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
-		Types: []string{"aws_ssm_parameter"}}
+	awsSecretVersionMoveSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
+		ResourceTypes: []string{"aws_secretsmanager_secret_version"}}
+	awsParameterMoveSource = lifecycle.MoveSource{Provider: "hashicorp/aws",
+		ResourceTypes: []string{"aws_ssm_parameter"}}
 )
 
 // movedAuthority is the published authority as the state of a moved block's source describes it.
@@ -34,8 +34,8 @@ type movedAuthority struct {
 	// account owns the store. Without this record, credentials for a different account would publish
 	// a second copy there.
 	account string
-	// document holds private keys. It is empty if the source used a write-only argument.
-	document string
+	// publishedDocument holds private keys. It is empty if the source used a write-only argument.
+	publishedDocument string
 	// kmsKeyID is a parameter's KMS key, or empty for the account's default key. The move keeps the
 	// key so that the plan shows if the configuration omits it.
 	kmsKeyID string
@@ -48,10 +48,10 @@ type movedAuthority struct {
 func (r *authorityResource) MoveState(context.Context) []resource.StateMover {
 	return lifecycle.StateMovers(
 		lifecycle.MoveDecoder[movedAuthority]{
-			MoveSource: awsSecretVersionSource, Decode: decodeSecretVersionState,
+			MoveSource: awsSecretVersionMoveSource, Decode: decodeSecretVersionState,
 		},
 		lifecycle.MoveDecoder[movedAuthority]{
-			MoveSource: awsParameterSource, Decode: decodeParameterState,
+			MoveSource: awsParameterMoveSource, Decode: decodeParameterState,
 		},
 	)
 }
@@ -62,7 +62,7 @@ func decodeSecretVersionState(state lifecycle.RawObject) movedAuthority {
 		region = types.StringNull()
 	}
 	return movedAuthority{storeKind: kindSecretsManager, storeName: place, region: region,
-		account: arnOf(state).AccountID, document: state.StringAttribute("secret_string")}
+		account: arnOf(state).AccountID, publishedDocument: state.StringAttribute("secret_string")}
 }
 
 func decodeParameterState(state lifecycle.RawObject) movedAuthority {
@@ -71,7 +71,7 @@ func decodeParameterState(state lifecycle.RawObject) movedAuthority {
 		prefix = ""
 	}
 	return movedAuthority{storeKind: kindSSMParameter, storeName: prefix, region: regionOf(state),
-		account: arnOf(state).AccountID, document: state.StringAttribute("value"),
+		account: arnOf(state).AccountID, publishedDocument: state.StringAttribute("value"),
 		kmsKeyID: strings.TrimPrefix(state.StringAttribute("key_id"), "alias/aws/ssm")}
 }
 
@@ -93,11 +93,11 @@ func (m movedAuthority) WriteTargetState(
 		ConfigValue: types.StringValue(m.storeName),
 	}, &found)
 	if found.Diagnostics.HasError() {
-		return report.One(storeNotMovableError(source))
+		return report.One(storeNotMovableDiagnostic(source))
 	}
 	side, deployment, err := m.decodeDocument()
 	if err != nil {
-		return report.One(documentNotMovableError(source, err))
+		return report.One(documentNotMovableDiagnostic(source, err))
 	}
 	diags := lifecycle.SetStateWithDefaults(ctx, &resp.TargetState, map[string]any{
 		"store": withKMSKey(newStoreObject(m.storeKind, m.storeName, m.region), m.storeKind, m.kmsKeyID)})
@@ -119,13 +119,13 @@ func (m movedAuthority) WriteTargetState(
 // decodeDocument decodes the document from the source's state. Without a document, the results are
 // zero.
 func (m movedAuthority) decodeDocument() (side wireshare.Side, deployment string, err error) {
-	if m.document == "" {
+	if m.publishedDocument == "" {
 		return side, "", nil
 	}
-	if deployment, err = wireshare.DeploymentOf([]byte(m.document)); err != nil {
+	if deployment, err = wireshare.DeploymentOf([]byte(m.publishedDocument)); err != nil {
 		return side, "", err
 	}
-	document, err := wireshare.DecodeDocument([]byte(m.document), deployment)
+	document, err := wireshare.DecodeDocument([]byte(m.publishedDocument), deployment)
 	if err != nil {
 		return side, "", err
 	}
@@ -134,14 +134,14 @@ func (m movedAuthority) decodeDocument() (side wireshare.Side, deployment string
 	}, deployment, nil
 }
 
-func storeNotMovableError(source string) diag.Diagnostic {
+func storeNotMovableDiagnostic(source string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The state of the moved resource names no store", fmt.Sprintf(
 		"The %s has no usable store name: a secret version needs secret_id, and a parameter must be "+
 			"named PREFIX%s. Nothing was written.\n\nReplace the moved block with a removed block "+
 			"(destroy = false), and import the authority.", source, parameterstore.Leaf))
 }
 
-func documentNotMovableError(source string, err error) diag.Diagnostic {
+func documentNotMovableDiagnostic(source string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The moved resource holds no published authority", fmt.Sprintf(
 		"The value of the %s is not a billet authority document, and the provider never overwrites "+
 			"other formats. Nothing was written.\n\nReplace the moved block with a removed block "+

@@ -21,80 +21,83 @@ func (op *operation) planCreate(ctx context.Context) error {
 	if unknown := op.normalizePlan(ctx); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferredWarning(unknown...))
 	}
-	target := op.resolveTarget(ctx, op.planWithKnownLocation, model{})
-	claim := newClaim(op.planWithKnownLocation, target.storeID, claims.Create)
-	claim.ObjectUnknown = target.unknownUntilApply
-	op.isCreateOfReplacement = op.private.PlannedLocationKey != ""
+	resolved := op.resolveConfig(ctx, op.assumedPlan, model{})
+	claim := newClaim(op.assumedPlan, resolved.storeID, claims.IntentCreate)
+	claim.ObjectUnknown = resolved.locationUnknown
+	op.isCreateOfReplacement = op.private.PlannedLocationText != ""
 	if op.isCreateOfReplacement && op.plan.StateDir.IsUnknown() && !op.claims.AnyInstanceRefreshed() {
 		return lifecycle.ErrReplacementNeedsRefresh
 	}
-	locationKey := op.config.locationKey()
-	if err := op.sharedSteps().PlanCreate(claim, locationKey, op.plan.DeletionPolicy); err != nil {
+	location := op.config.locationText()
+	if err := op.sharedSteps().RegisterCreate(claim, location, op.plan.DeletionPolicy); err != nil {
 		return err
 	}
 
 	predecessor := op.findPredecessor()
-	target.acceptedFingerprint = predecessor.AcceptedFingerprint
-	target.decisionSettings.Used = predecessor.SpentConsents
+	resolved.acceptedFingerprint = predecessor.AcceptedFingerprint
+	resolved.decisionSettings.Used = predecessor.SpentConsents
 	op.private.Consents.Ledger = op.private.Consents.With(predecessor.SpentConsents)
-	op.plan.TagsAll = op.plannedTags(target)
-	old := predecessor.State.model
+	op.plan.TagsAll = op.plannedTags(resolved)
+	old := predecessor.ResourceData.model
 	if !old.Store.IsNull() { // the delete of a tainted instance receives only this private state
-		op.saveSettings(predecessor.State.settings)
+		op.saveSettingsRecord(predecessor.ResourceData.settings)
 	}
 	switch oldID := resolveStoreID(ctx, op.connections, old.store()); {
-	case target.isInOtherAccount(oldID, old.store()):
-		return refusalError{accountChangedError(oldID, target.storeID)}
+	case resolved.isInOtherAccount(oldID, old.store()):
+		return refusalError{accountChangedDiagnostic(oldID, resolved.storeID)}
 	case old.destroyDeletesPublished() && old.storeHoldsUnacceptedAuthority() &&
 		!op.private.Replacement.MayManageObject(oldID.objectIDs()):
-		return refusalError{unacceptedDeletionError(old)}
-	case target.unknownUntilApply && target.decisionSettings.UsedUp() != "":
-		return refusalError{spentConsentError(target.decisionSettings.UsedUp())}
-	case target.unknownUntilApply:
-		op.deferDecisionToApply(target)
-		return op.planUnknownCreate(ctx, target, claim, predecessor)
+		return refusalError{deleteUnacceptedAuthorityDiagnostic(old)}
+	case resolved.locationUnknown && resolved.decisionSettings.UsedUp() != "":
+		return refusalError{spentConsentDiagnostic(resolved.decisionSettings.UsedUp())}
+	case resolved.locationUnknown:
+		op.deferDecisionToApply(resolved)
+		return op.planCreateAtUnknownLocation(ctx, resolved, claim, predecessor)
 	}
 
-	if err := op.checkTags(ctx, target); err != nil {
+	if err := op.checkTags(ctx, resolved); err != nil {
 		return err
 	}
 	op.plan.ID = op.plan.id()
-	err := op.decideAndPlan(ctx, target, nil)
+	err := op.decideAndPlan(ctx, resolved, nil)
 	if accepted := op.destroyedPredecessorFingerprint(); err != nil && accepted != "" {
 		// Only Create can keep the accepted authority in state, so the refusal is left to Create.
-		op.plan.copyPredecessorValues(op.findPredecessor().State.model, accepted)
+		op.plan.copyPredecessorValues(op.findPredecessor().ResourceData.model, accepted)
 		return nil
 	}
 	return err
 }
 
-// planUnknownCreate plans the replaced instance's fingerprint where possible. Terraform requires
-// apply to return the planned value, so apply cannot adopt an authority that appeared after the
-// plan.
-func (op *operation) planUnknownCreate(
-	ctx context.Context, target resolvedTarget, claim claims.Claim, predecessor predecessorRecord,
+// planCreateAtUnknownLocation plans the replaced instance's fingerprint where possible. Terraform
+// requires apply to return the planned value, so apply cannot adopt an authority that appeared
+// after the plan.
+func (op *operation) planCreateAtUnknownLocation(
+	ctx context.Context, resolved resolvedConfig, claim claims.Claim, predecessor predecessorRecord,
 ) error {
-	claim.Name = cmp.Or(claim.Name, predecessor.State.model.Deployment.ValueString())
+	claim.SecretOrDeployment = cmp.Or(claim.SecretOrDeployment,
+		predecessor.ResourceData.model.Deployment.ValueString())
 	accepted, held := predecessor.AcceptedFingerprint, wireshare.Side{State: wireshare.NoHost}
 	for _, other := range op.claims.PlannedChanges(claim) {
-		if other.LeavesState() {
+		if other.IsDestroy() {
 			accepted = cmp.Or(other.AcceptedFingerprint, accepted)
 		}
 	}
-	if claim.Name != "" {
+	if claim.SecretOrDeployment != "" {
 		var err error
-		if held, err = wireshare.ObserveLocal(ctx, target.stateDir, claim.Name); err != nil {
+		held, err = wireshare.ObserveLocal(ctx, resolved.stateDir, claim.SecretOrDeployment)
+		if err != nil {
 			return err
 		}
 	}
 	mayReplace := op.plan.AllowReplacingLocal.IsUnknown() ||
-		target.decisionSettings.AllowReplacingLocal != ""
+		resolved.decisionSettings.AllowReplacingLocal != ""
 	switch {
 	case held.State == wireshare.Unreadable, cmp.Or(held.Info.Fingerprint, accepted) != accepted:
 	case accepted != "" && !op.plan.StateDir.IsUnknown() && !mayReplace:
 		op.plan.Fingerprint = types.StringValue(accepted)
-	case accepted == "" && (target.decisionSettings.MintIfAbsent || op.plan.MintIfAbsent.IsUnknown()):
-		claim.KeySource = claims.MayGenerate
+	case accepted == "" &&
+		(resolved.decisionSettings.MintIfAbsent || op.plan.MintIfAbsent.IsUnknown()):
+		claim.KeySource = claims.KeyMayBeNew
 		return op.claims.Register(claim)
 	}
 	return nil
@@ -102,84 +105,84 @@ func (op *operation) planUnknownCreate(
 
 // planUpdate plans an instance that stays in state, normally from the observation of the refresh.
 func (op *operation) planUpdate(ctx context.Context) error {
-	op.private.PlannedLocationKey = op.config.locationKey()
-	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.recordForReplacement())
+	op.private.PlannedLocationText = op.config.locationText()
+	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.asPredecessor())
 	op.plan.copyComputed(op.state)
 	op.plan.TagsAll = op.state.TagsAll
 	unknown := op.normalizePlan(ctx)
-	target := op.resolveTarget(ctx, op.planWithKnownLocation, op.state)
-	op.warnOfUnknownArguments(target, unknown)
-	if err := op.checkStoreChange(ctx, target); err != nil {
+	resolved := op.resolveConfig(ctx, op.assumedPlan, op.state)
+	op.warnOfUnknownArguments(resolved, unknown)
+	if err := op.checkStoreChange(ctx, resolved); err != nil {
 		return err
 	}
-	if op.private.DeletionScheduled && !target.storeChanged && op.plan.destroyDeletesPublished() {
+	if op.private.DeletionScheduled && !resolved.storeChanged && op.plan.destroyDeletesPublished() {
 		// A destroy begins with this plan, so the plan must pass. An update fails instead.
 		op.plan.PublishedAt = types.StringUnknown()
 		op.diags.Append(deletionPendingWarning(op.state))
 		return nil
 	}
-	claim := op.claimFromState(ctx, claims.Keep)
-	claim.IDs = target.storeID.objectIDs()
-	if target.storeChanged {
-		claim.DeletingInstanceID = ""
+	claim := op.claimFromState(ctx, claims.IntentKeep)
+	claim.ObjectIDs = resolved.storeID.objectIDs()
+	if resolved.storeChanged {
+		claim.InstanceIDIfDestroyDeletes = ""
 	}
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 
-	if target.stateDirAddedOrRemoved || op.state.ID.IsNull() {
-		op.plan.ID = op.planWithKnownLocation.id()
+	if resolved.stateDirAddedOrRemoved || op.state.ID.IsNull() {
+		op.plan.ID = op.assumedPlan.id()
 	}
 	switch {
-	case target.unknownUntilApply,
-		op.private.RefreshStatus == lifecycle.ConnectionUnknown && !target.storeChanged:
-		op.deferDecisionToApply(target)
+	case resolved.locationUnknown,
+		op.private.RefreshStatus == lifecycle.ConnectionUnknown && !resolved.storeChanged:
+		op.deferDecisionToApply(resolved)
 	case op.private.Observation == nil && !op.state.isUnappliedMove():
-		return refusalError{neverRefreshedError(op.planWithKnownLocation)}
+		return refusalError{neverRefreshedDiagnostic(op.assumedPlan)}
 	default:
-		if err := op.decideAndPlan(ctx, target, op.private.Observation); err != nil {
+		if err := op.decideAndPlan(ctx, resolved, op.private.Observation); err != nil {
 			return err
 		}
 	}
 	if slices.Contains(unknown, "store") {
 		op.plan.markPublishedUnknown() // apply may find a new store and publish there
 		op.plan.Outcome, op.plan.ReplacedFingerprint = types.StringUnknown(), types.StringUnknown()
-		op.warnOfUnspentConsents(target)
+		op.warnOfUnspentConsents(resolved)
 	}
-	op.planStoreSettings(ctx, target)
+	op.planStoreSettings(ctx, resolved)
 	if op.plansNoChange() {
 		return nil
 	}
-	return cmp.Or(op.checkHostLockable(), op.checkTags(ctx, target))
+	return cmp.Or(op.checkHostLockable(), op.checkTags(ctx, resolved))
 }
 
-// normalizePlan sets the optional computed arguments and op.planWithKnownLocation, and names the
+// normalizePlan sets the optional computed arguments and op.assumedPlan, and names the
 // unknown arguments.
 func (op *operation) normalizePlan(ctx context.Context) (unknown []string) {
 	op.plan.suppressEquivalentDiffs(ctx, op.connections, op.config, op.state)
-	op.planWithKnownLocation, unknown = op.plan.withKnownLocation(op.state)
+	op.assumedPlan, unknown = op.plan.withAssumedLocation(op.state)
 	return unknown
 }
 
 // checkStoreChange refuses a change of store that the configuration does not show.
-func (op *operation) checkStoreChange(ctx context.Context, target resolvedTarget) error {
+func (op *operation) checkStoreChange(ctx context.Context, resolved resolvedConfig) error {
 	applied := op.state.store()
 	switch oldID := resolveStoreID(ctx, op.connections, applied); {
 	case op.private.RefreshStatus == lifecycle.Refreshed && !op.state.isUnappliedMove() &&
-		len(unknownProviderSettings(op.connections, applied)) > 0:
+		len(unknownAWSSettings(op.connections, applied)) > 0:
 		return refusalError{
-			unknownSettingsNeedRefreshError(op.planWithKnownLocation,
-				unknownProviderSettings(op.connections, applied))}
-	case !target.storeChanged:
+			unknownSettingsNeedRefreshDiagnostic(op.assumedPlan,
+				unknownAWSSettings(op.connections, applied))}
+	case !resolved.storeChanged:
 	case op.private.RefreshStatus == lifecycle.ConnectionUnknown &&
 		op.plan.store().hasSameLocationText(applied):
-		return &lifecycle.ObjectChangedError{
-			Argument: "store", From: oldID.String(), To: target.storeID.String(),
+		return &lifecycle.LocationChangedError{
+			Argument: "store", From: oldID.String(), To: resolved.storeID.String(),
 		}
-	case target.isInOtherAccount(oldID, applied):
-		return refusalError{accountChangedError(oldID, target.storeID)}
+	case resolved.isInOtherAccount(oldID, applied):
+		return refusalError{accountChangedDiagnostic(oldID, resolved.storeID)}
 	default:
-		op.diags.Append(storeChangedWarning(oldID, target.storeID))
+		op.diags.Append(storeChangedWarning(oldID, resolved.storeID))
 	}
 	return nil
 }
@@ -196,76 +199,76 @@ func (op *operation) checkHostLockable() error {
 
 func (op *operation) plansNoChange() bool {
 	state := op.state
-	state.appliedScope = op.plan.appliedScope
+	state.appliedAWSScope = op.plan.appliedAWSScope
 	state.previousAuthorityAtApply = op.plan.previousAuthorityAtApply
 	return reflect.DeepEqual(op.plan, state)
 }
 
 // deferDecisionToApply leaves every check to apply.
-func (op *operation) deferDecisionToApply(target resolvedTarget) {
+func (op *operation) deferDecisionToApply(resolved resolvedConfig) {
 	op.plan.markComputedUnknown()
-	if target.isCreate || op.private.RefreshStatus == lifecycle.Refreshed {
-		op.diags.Append(checksDeferredWarning(unknownProviderSettings(op.connections, target.store))...)
+	if resolved.isCreate || op.private.RefreshStatus == lifecycle.Refreshed {
+		op.diags.Append(unknownAWSSettingsWarning(unknownAWSSettings(op.connections, resolved.store))...)
 	}
-	op.warnOfUnspentConsents(target)
+	op.warnOfUnspentConsents(resolved)
 }
 
 // decideAndPlan observes, consults the decision table, checks for conflicts and sets the planned
 // values.
 func (op *operation) decideAndPlan(
-	ctx context.Context, target resolvedTarget, refreshed *wireshare.Observation,
+	ctx context.Context, resolved resolvedConfig, refreshed *wireshare.Observation,
 ) error {
-	if err := checkStoreOutsideStateDir(target.stateDir, target.store); err != nil {
+	if err := checkStoreOutsideStateDir(resolved.stateDir, resolved.store); err != nil {
 		return err
 	}
-	if err := op.checkMetadataOnly(target); err != nil {
+	if err := op.checkMetadataOnlySuffices(resolved); err != nil {
 		return err
 	}
-	store := op.openPlannedStore(ctx, target)
+	store := op.openPlannedStore(ctx, resolved)
 	defer op.warnOfAutomaticRotation(store)
-	observed, err := target.observe(ctx, store, refreshed)
+	observed, err := resolved.observe(ctx, store, refreshed)
 	if err != nil {
 		return err
 	}
-	candidates, undecided := target.possibleDecisions(&op.plan, observed,
+	candidates, undecided := resolved.possibleDecisions(&op.plan, observed,
 		func(d wireshare.Decision) error {
 			if checker, ok := store.(publishChecker); ok && writesStore(d) {
 				return checker.CheckPublish(ctx, observed.Local.DocumentSize)
 			}
 			return nil
 		})
-	op.logDecision(ctx, connection.InPlan, target, observed, candidates[0].decision, candidates[0].err)
+	op.logDecision(ctx, connection.InPlan, resolved, observed, candidates[0].decision,
+		candidates[0].err)
 	decisions := allowedDecisions(candidates)
-	if source, found := op.findResourceSupplyingAuthority(target, candidates); found {
+	if source, found := op.findResourceSupplyingAuthority(resolved, candidates); found {
 		op.plan.markComputedUnknown()
 		if len(decisions) > 0 {
 			op.plan.Fingerprint = types.StringValue(source.PlannedFingerprint)
 		}
-		op.diags.Append(adoptsFromOtherResourceWarning(op.planWithKnownLocation,
-			source.PlannedFingerprint))
+		op.diags.Append(adoptsFromOtherResourceWarning(op.assumedPlan, source.PlannedFingerprint))
 		return nil
 	}
-	op.warnOfDecision(ctx, target, store, observed, candidates, undecided)
+	op.addDecisionWarnings(ctx, resolved, store, observed, candidates, undecided)
 	if len(decisions) == 0 {
 		return candidates[0].err
 	}
-	claim := op.claimFromDecision(target, observed, decisions[0])
+	claim := op.claimFromDecision(resolved, observed, decisions[0])
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 
-	op.plan.setPlannedValues(target, observed, decisions)
+	op.plan.setComputedFromDecisions(resolved, observed, decisions)
 	if len(undecided) > 0 {
 		op.plan.Outcome = types.StringUnknown()
-		op.diags.Append(decisionDeferredWarning(op.planWithKnownLocation, undecided, candidates))
+		op.diags.Append(decisionDeferredWarning(op.assumedPlan, undecided, candidates))
 	}
 	op.private.Observation = &observed
-	if target.isCreate {
+	if resolved.isCreate {
 		op.private.ReplacementDecision = replacementDecision{
-			Deployment:      target.deployment,
+			Deployment:      resolved.deployment,
 			Fingerprint:     claim.PlannedFingerprint,
 			ReplaceableKeys: claim.ReplaceableKeys,
-			FromHost:        claim.KeySource == claims.FromHost,
+			FromHost:        claim.KeySource == claims.KeyFromHost,
 			Spends:          decisions[0].Spends,
 		}
 	}
@@ -276,16 +279,16 @@ func (op *operation) decideAndPlan(
 // that found none. The instance needs depends_on, so that Terraform plans and applies that resource
 // first.
 func (op *operation) findResourceSupplyingAuthority(
-	target resolvedTarget, candidates []possibleDecision,
+	resolved resolvedConfig, candidates []possibleDecision,
 ) (source claims.Claim, found bool) {
 	mayMint := anyMints(candidates)
-	if !target.isCreate || !mayMint && !errors.Is(candidates[0].err, wireshare.ErrNothingToAdopt) {
+	if !resolved.isCreate || !mayMint && !errors.Is(candidates[0].err, wireshare.ErrNothingToAdopt) {
 		return source, false
 	}
-	claim := newClaim(op.planWithKnownLocation, target.storeID, claims.Create)
+	claim := newClaim(op.assumedPlan, resolved.storeID, claims.IntentCreate)
 	for _, other := range op.claims.PlannedChanges(claim) {
 		if other.KeySource != 0 && other.PlannedFingerprint != "" && other.SharesStoreOrHost(&claim) ||
-			other.KeySource == claims.Generate && !mayMint && other.IDs.Overlap(claim.IDs) {
+			other.KeySource == claims.KeyIsNew && !mayMint && other.ObjectIDs.Overlap(claim.ObjectIDs) {
 			return other, true
 		}
 	}
@@ -293,7 +296,7 @@ func (op *operation) findResourceSupplyingAuthority(
 }
 
 // deploymentOrStateDirChange returns the known change of deployment or state directory, or nil.
-func (op *operation) deploymentOrStateDirChange() *lifecycle.ObjectChangedError {
+func (op *operation) deploymentOrStateDirChange() *lifecycle.LocationChangedError {
 	argument, from, to := "deployment", op.state.Deployment, op.plan.Deployment
 	if !changeRequiresReplace(from, to) {
 		argument, from, to = "state_dir", op.state.StateDir, op.plan.StateDir
@@ -301,14 +304,14 @@ func (op *operation) deploymentOrStateDirChange() *lifecycle.ObjectChangedError 
 	if !changeRequiresReplace(from, to) {
 		return nil
 	}
-	return &lifecycle.ObjectChangedError{
+	return &lifecycle.LocationChangedError{
 		Argument: argument, From: from.ValueString(), To: to.ValueString(),
 	}
 }
 
 // planDestroy warns of what the destroy leaves behind, or refuses a deletion that would fail.
 func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error {
-	switch destroy, err := op.checkDestroy(ctx, claim); {
+	switch destroy, err := op.registerDestroy(ctx, claim); {
 	case err != nil:
 		return err
 	case destroy != nil:
@@ -317,23 +320,24 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 	return nil
 }
 
-// checkDestroy returns what the destroy does, or nil if a successor is already applied.
-func (op *operation) checkDestroy(
+// registerDestroy returns what the destroy does, or nil if a successor is already applied.
+func (op *operation) registerDestroy(
 	ctx context.Context, claim claims.Claim,
 ) (*plannedDestroy, error) {
-	switch err, applied := op.sharedSteps().PlanDestroy(claim), op.claims.AppliedChanges(claim); {
+	switch err, applied := op.sharedSteps().RegisterDestroy(claim), op.claims.AppliedChanges(claim); {
 	case err != nil:
 		return nil, err
 	case len(applied) > 0:
 		if slices.ContainsFunc(applied, func(next claims.Claim) bool { // create_before_destroy
-			return next.Intent == claims.Create && next.StateDir == claim.StateDir &&
+			return next.Intent == claims.IntentCreate && next.StateDir == claim.StateDir &&
 				next.PlannedFingerprint == claim.AcceptedFingerprint
 		}) {
-			op.diags.Append(replacementKeepsAuthorityWarning(claim.Name, claim.AcceptedFingerprint))
+			op.diags.Append(replacementKeepsAuthorityWarning(claim.SecretOrDeployment,
+				claim.AcceptedFingerprint))
 		}
 		return nil, nil
 	case op.state.destroyDeletesPublished() && op.state.storeHoldsUnacceptedAuthority():
-		return nil, refusalError{unacceptedDeletionError(op.state)}
+		return nil, refusalError{deleteUnacceptedAuthorityDiagnostic(op.state)}
 	}
 	var id storeID // a destroy that deletes nothing must send no request
 	if op.state.destroyDeletesPublished() {

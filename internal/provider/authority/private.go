@@ -36,8 +36,8 @@ type privateState struct {
 	// VersionWithKnownKMSKey is the last version of a parameter whose KMS key needs no lookup, or
 	// empty.
 	VersionWithKnownKMSKey wireshare.Version
-	// LastRead is nil unless the last refresh could not read a side.
-	LastRead *lastReadValues
+	// StaleLiveValues is nil unless the last refresh could not read a side.
+	StaleLiveValues *staleLiveValues
 }
 
 // replacementDecision holds the authority that a planned create will use, and the consent that the
@@ -52,18 +52,18 @@ type replacementDecision struct {
 
 func (p *privateState) entries() lifecycle.PrivateEntries {
 	return append(p.Entries(),
-		lifecycle.BindEntry("observation", &p.Observation),
-		lifecycle.BindEntry("read_failure", &p.ReadFailure),
-		lifecycle.BindEntry("local_previous", &p.PreviousAuthorityAtApply),
-		lifecycle.BindEntry("owner", &p.InstanceID),
-		lifecycle.BindEntry("scheduled", &p.DeletionScheduled),
-		lifecycle.BindEntry("home", &p.AppliedAWSScope),
-		lifecycle.BindEntry("takes", &p.ReplacementDecision),
-		lifecycle.BindEntry("accepted_version", &p.AcceptedVersion),
-		lifecycle.BindEntry("settings", &p.Settings),
-		lifecycle.BindEntry("store_settings", &p.LegacySettings),
-		lifecycle.BindEntry("key_version", &p.VersionWithKnownKMSKey),
-		lifecycle.BindEntry("last_read", &p.LastRead),
+		lifecycle.NewPrivateEntry("observation", &p.Observation),
+		lifecycle.NewPrivateEntry("read_failure", &p.ReadFailure),
+		lifecycle.NewPrivateEntry("local_previous", &p.PreviousAuthorityAtApply),
+		lifecycle.NewPrivateEntry("owner", &p.InstanceID),
+		lifecycle.NewPrivateEntry("scheduled", &p.DeletionScheduled),
+		lifecycle.NewPrivateEntry("home", &p.AppliedAWSScope),
+		lifecycle.NewPrivateEntry("takes", &p.ReplacementDecision),
+		lifecycle.NewPrivateEntry("accepted_version", &p.AcceptedVersion),
+		lifecycle.NewPrivateEntry("settings", &p.Settings),
+		lifecycle.NewPrivateEntry("store_settings", &p.LegacySettings),
+		lifecycle.NewPrivateEntry("key_version", &p.VersionWithKnownKMSKey),
+		lifecycle.NewPrivateEntry("last_read", &p.StaleLiveValues),
 	)
 }
 

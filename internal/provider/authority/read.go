@@ -17,7 +17,7 @@ import (
 // read refreshes the state and registers the instance. It returns errNotFound if an import finds
 // no authority.
 func (op *operation) read(ctx context.Context) error {
-	switch unknown := unknownProviderSettings(op.connections, op.state.store()); {
+	switch unknown := unknownAWSSettings(op.connections, op.state.store()); {
 	case op.state.isUnappliedMove(): // only the configuration names the host, so the plan reads
 	case len(unknown) > 0:
 		op.diags.Append(refreshDeferredWarning(unknown))
@@ -27,12 +27,13 @@ func (op *operation) read(ctx context.Context) error {
 			return err
 		}
 	}
-	claim := op.claimFromState(ctx, claims.Refresh)
-	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.recordForReplacement())
+	claim := op.claimFromState(ctx, claims.IntentRefresh)
+	op.claims.RecordPredecessor(op.state.predecessorLookupKeys(), op.asPredecessor())
 	// Terraform 1.9 to 1.11 plan a delete before the refresh. An error would stop -refresh-only too.
-	if destroy, _ := op.sharedSteps().PlannedDestroy(claim); destroy.Intent == claims.Delete &&
+	destroy, _ := op.sharedSteps().FindPlannedDestroy(claim)
+	if destroy.Intent == claims.IntentDelete &&
 		op.state.storeHoldsUnacceptedAuthority() {
-		op.diags.Append(report.AsWarning(unacceptedDeletionError(op.state)))
+		op.diags.Append(report.AsWarning(deleteUnacceptedAuthorityDiagnostic(op.state)))
 	}
 	return op.sharedSteps().RegisterRefresh(claim)
 }
@@ -84,7 +85,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	case observed.Local.Err() != nil, observed.Published.Err() != nil:
 		_, err := wireshare.Decide(observed, "", wireshare.Settings{}, time.Now())
 		if state.store().explicitRegion() == "" && isRegionError(observed.Published.Err()) {
-			return refusalError{importNeedsRegionError(observed.Published.Err())}
+			return refusalError{importNeedsRegionDiagnostic(observed.Published.Err())}
 		}
 		return err
 	case observed.Empty() && private.RefreshStatus == lifecycle.Refreshed:
@@ -117,7 +118,7 @@ func (op *operation) refresh(ctx context.Context) error {
 		op.recordAcceptedVersion(*state, store, observed.Published)
 	}
 	op.recordInitialSettings()
-	op.showRemovedDefaultTags(ctx)
+	op.recordRemovedDefaultTagsAsDrift(ctx)
 	op.refreshKMSKey(ctx, store, observed.Published)
 	if private.Observation != nil {
 		observed = observed.Since(*private.Observation, false)

@@ -44,8 +44,9 @@ const (
 
 // readArgumentFields returns the arguments that the data source and the ephemeral resource share.
 func readArgumentFields() map[string]attrs.Field {
-	store := storeField("The store to read, required with `published` only. Set exactly one kind. " +
-		"Arguments for publishing are ignored.")
+	store := storeSchemaField(
+		"The store to read, required with `published` only. Set exactly one kind. " +
+			"Arguments for publishing are ignored.")
 	store.Required = false
 	return map[string]attrs.Field{
 		"deployment": {Required: true, Checks: []validator.String{deploymentValidator()},
@@ -76,9 +77,9 @@ func (args readArguments) validate() diag.Diagnostics {
 		switch {
 		case place.value.IsUnknown():
 		case place.needed && place.value.IsNull():
-			diags.Append(sourceArgumentMissingError(place.attribute, args.Source.ValueString()))
+			diags.Append(sourceArgumentMissingDiagnostic(place.attribute, args.Source.ValueString()))
 		case !place.needed && !place.value.IsNull():
-			diags.Append(sourceArgumentUnusedError(place.attribute, args.Source.ValueString()))
+			diags.Append(sourceArgumentUnusedDiagnostic(place.attribute, args.Source.ValueString()))
 		}
 	}
 	return diags
@@ -92,16 +93,17 @@ func (args readArguments) describeLocation() string {
 	return parseStoreArgument(args.Store).String()
 }
 
-// unknownSettingsForRead names the unknown provider settings that prevent reading the copy.
-func unknownSettingsForRead(connections *connection.Connections, args readArguments) []string {
+// unknownAWSSettingsForRead names the unknown provider settings that prevent reading the copy.
+func unknownAWSSettingsForRead(connections *connection.Connections, args readArguments) []string {
 	if args.Source.ValueString() == sourceLocal {
 		return nil
 	}
-	return unknownProviderSettings(connections, parseStoreArgument(args.Store))
+	return unknownAWSSettings(connections, parseStoreArgument(args.Store))
 }
 
-// readPublicInfo reads the public facts of the copy. It takes no lock and creates nothing.
-func readPublicInfo(
+// readAuthorityWithoutKeys reads the public facts of the copy. It takes no lock and creates
+// nothing.
+func readAuthorityWithoutKeys(
 	ctx context.Context, connections *connection.Connections, args readArguments,
 ) (wireshare.Side, error) {
 	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
@@ -122,8 +124,9 @@ func readPublicInfo(
 	return side, args.wrapAsUnreadable(err)
 }
 
-// readAuthority reads the copy with its private keys. It returns nil if no authority exists.
-func readAuthority(
+// readAuthorityWithKeys reads the copy with its private keys. It returns nil if no authority
+// exists.
+func readAuthorityWithKeys(
 	ctx context.Context, connections *connection.Connections, args readArguments,
 ) (*wirecert.Authority, error) {
 	ctx, cancel := context.WithTimeout(ctx, attrs.DefaultTimeout)
@@ -158,30 +161,31 @@ func (args readArguments) wrapAsUnreadable(err error) error {
 	return fmt.Errorf("%w: %w", wireshare.ErrPublishedUnreadable, err)
 }
 
-func sourceArgumentMissingError(attribute, source string) diag.Diagnostic {
+func sourceArgumentMissingDiagnostic(attribute, source string) diag.Diagnostic {
 	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Missing argument for this source",
 		fmt.Sprintf("source = %q reads %s: set it.", source, attribute))
 }
 
-func sourceArgumentUnusedError(attribute, source string) diag.Diagnostic {
+func sourceArgumentUnusedDiagnostic(attribute, source string) diag.Diagnostic {
 	return diag.NewAttributeErrorDiagnostic(path.Root(attribute), "Argument does not apply to this "+
 		"source",
 		fmt.Sprintf("source = %q does not read %s: remove it.", source, attribute))
 }
 
-func authorityExpiredError(args readArguments, info wirecert.Info) diag.Diagnostic {
+func authorityExpiredDiagnostic(args readArguments, info wirecert.Info) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(wireshare.ErrExpired), fmt.Sprintf(
 		"Authority %s in %s expired on %s. Rotate the authority with billet on the host that has it."+
 			"\n\nSteps: %s", info.Fingerprint, args.describeLocation(), formatTimestamp(info.NotAfter),
 		situation.StartOver))
 }
 
-func readFailedError(args readArguments, err error) diag.Diagnostic {
+func readFailedDiagnostic(args readArguments, err error) diag.Diagnostic {
 	// The medium matters only for a deleted secret.
 	run := situation.Run{Spelling: situation.Terraform, Medium: situation.AWS,
 		Written: failure.NothingWritten, Remedy: explainCause(err)}
 	if errors.Is(err, wirecert.ErrDeployment) {
-		run.Remedy = "Check the deployment ID, and the place that is read. " + lifecycle.WorkspaceQuestion
+		run.Remedy = "Check the deployment ID, and the place that is read. " +
+			lifecycle.CheckWorkspaceAdvice
 	}
 	message := run.Failure(causeParagraph(err), err)
 	message.Facts = []advice.Fact{{Label: "Deployment", Value: args.Deployment.ValueString()},
@@ -189,7 +193,7 @@ func readFailedError(args readArguments, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summaryOf(err), message.String())
 }
 
-func noAuthorityError(args readArguments) diag.Diagnostic {
+func noAuthorityDiagnostic(args readArguments) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("There is no authority to read", fmt.Sprintf(
 		"Deployment %s: %s holds no authority, and an ephemeral resource never mints. %s",
 		args.Deployment.ValueString(), args.describeLocation(), report.SameRunHint("outcome of the "+

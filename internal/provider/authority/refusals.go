@@ -17,15 +17,16 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/situation"
 )
 
-// Commands that end an instance check nothing, so no message sets them apart for pasting.
+// Commands that remove an instance from state check nothing, so no message sets them apart for
+// pasting.
 const (
 	stateRmAdvice = "remove only this instance from the configuration, and then from the state " +
 		"with terraform state rm."
 	keepStoreAdvice = "To leave the store unchanged, " + stateRmAdvice
 )
 
-// describeRun compares the planned inputs with the state, which is zero for a new resource.
-func describeRun(planned, state model) situation.Run {
+// refusalContext compares the planned inputs with the state, which is zero for a new resource.
+func refusalContext(planned, state model) situation.Run {
 	store, newID, oldID := planned.store(), planned.storeID(), state.storeID()
 	run := situation.Run{
 		Spelling:   situation.Terraform,
@@ -45,7 +46,7 @@ func describeRun(planned, state model) situation.Run {
 	}
 	if store.kind != kindFile && store.locationKnown {
 		run.Medium, run.StoreName = situation.AWS, newID.String()
-		run.Region = cmp.Or(store.explicitRegion(), store.appliedScope.Region)
+		run.Region = cmp.Or(store.explicitRegion(), store.appliedAWSScope.Region)
 	}
 	if changeRequiresReplace(state.StateDir, planned.StateDir) {
 		run.LastStateDir = state.expandedStateDir()
@@ -73,26 +74,27 @@ func (m *model) previousFingerprintInBundle() string {
 	return fingerprint
 }
 
-var planWithRefreshOption = advice.Option{Text: "Plan without -refresh=false or -minimal-refresh."}
+var planWithRefreshAdvice = advice.Option{Text: "Plan without -refresh=false or -minimal-refresh."}
 
-// neverRefreshedError refuses -refresh=false for a state that a killed provider left incomplete.
-func neverRefreshedError(m model) diag.Diagnostic {
+// neverRefreshedDiagnostic refuses -refresh=false for a state that a killed provider left
+// incomplete.
+func neverRefreshedDiagnostic(m model) diag.Diagnostic {
 	return report.Refusal("Interrupted apply requires a refreshed plan", advice.Message{
 		Finding: "The run that wrote this state was interrupted. " + failure.NothingWritten,
-		Facts:   describeRun(m, m).Facts(), First: planWithRefreshOption, Section: situation.PlanAgain,
+		Facts:   refusalContext(m, m).Facts(), First: planWithRefreshAdvice, Section: situation.PlanAgain,
 	})
 }
 
-func unknownSettingsNeedRefreshError(m model, unknown []string) diag.Diagnostic {
+func unknownSettingsNeedRefreshDiagnostic(m model, unknown []string) diag.Diagnostic {
 	return report.Refusal("Unknown AWS settings require a refreshed plan", advice.Message{
 		Finding: "Unknown until apply: " + connection.SettingNames("aws", unknown) + ". Without a " +
 			"refresh, apply cannot detect that these settings select a different store. " +
 			failure.NothingWritten,
-		Facts: describeRun(m, m).Facts(), First: planWithRefreshOption, Section: situation.PlanAgain,
+		Facts: refusalContext(m, m).Facts(), First: planWithRefreshAdvice, Section: situation.PlanAgain,
 	})
 }
 
-func storeInsideStateDirError(err error) diag.Diagnostic {
+func storeInsideStateDirDiagnostic(err error) diag.Diagnostic {
 	return report.Refusal("The store is inside the state directory", advice.Message{
 		Finding: "The store's file is inside state_dir: " + err.Error() + report.Remedy(err) + ". " +
 			failure.NothingWritten,
@@ -100,18 +102,19 @@ func storeInsideStateDirError(err error) diag.Diagnostic {
 	})
 }
 
-const unacceptedDeletionSummary = "Refusing to delete an authority that was not accepted"
+const deleteUnacceptedAuthoritySummary = "Refusing to delete an authority that was not accepted"
 
-func unacceptedDeletionError(state model) diag.Diagnostic {
-	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"), unacceptedDeletionSummary,
-		unacceptedDeletionDetail(state, failure.NothingWritten,
+func deleteUnacceptedAuthorityDiagnostic(state model) diag.Diagnostic {
+	return diag.NewAttributeErrorDiagnostic(path.Root("deletion_policy"),
+		deleteUnacceptedAuthoritySummary,
+		deleteUnacceptedAuthorityDetail(state, failure.NothingWritten,
 			attrs.Fingerprint(state.PublishedFingerprint)))
 }
 
-func unacceptedDeletionDetail(state model, outcome, published string) string {
+func deleteUnacceptedAuthorityDetail(state model, outcome, published string) string {
 	return advice.Message{
 		Finding: "The store no longer holds the accepted authority. " + outcome,
-		Facts: append(describeRun(state, state).Facts(),
+		Facts: append(refusalContext(state, state).Facts(),
 			advice.Fact{Label: "Accepted", Value: attrs.Fingerprint(state.Fingerprint)},
 			advice.Fact{Label: "Published", Value: published}),
 		First:  advice.Option{Text: "To delete what the store holds now, accept it with an apply first."},
@@ -119,8 +122,8 @@ func unacceptedDeletionDetail(state model, outcome, published string) string {
 	}.String()
 }
 
-// accountChangedError refuses a store that differs only because the credentials differ.
-func accountChangedError(oldID, newID storeID) diag.Diagnostic {
+// accountChangedDiagnostic refuses a store that differs only because the credentials differ.
+func accountChangedDiagnostic(oldID, newID storeID) diag.Diagnostic {
 	return report.Refusal("AWS account changed since the last apply", advice.Message{
 		Finding: "The current credentials select a different store. " + failure.NothingWritten,
 		Facts:   situation.Run{StoreName: newID.String(), LastStoreName: oldID.String()}.Facts(),
@@ -131,7 +134,7 @@ func accountChangedError(oldID, newID storeID) diag.Diagnostic {
 	})
 }
 
-func spentConsentError(argument string) diag.Diagnostic {
+func spentConsentDiagnostic(argument string) diag.Diagnostic {
 	return report.Refusal("Replacement would reuse a spent consent", advice.Message{
 		Finding: argument + " was used before, and this replacement cannot inherit that record. " +
 			failure.NothingWritten,

@@ -45,8 +45,8 @@ type change struct{ planned, state model }
 
 func (r *refusalRecord) terraform(want situation.Situation, c change, err error) {
 	r.t.Helper()
-	r.expect(want, err, describeRun(c.planned, c.state))
-	r.diags = append(r.diags, operationFailedError(c.planned, c.state, err))
+	r.expect(want, err, refusalContext(c.planned, c.state))
+	r.diags = append(r.diags, operationFailedDiagnostic(c.planned, c.state, err))
 }
 
 func (r *refusalRecord) plan(want situation.Situation, c change, host, store wireshare.Side) {
@@ -99,7 +99,7 @@ func TestGolden_EverySituationIsRecorded(t *testing.T) {
 func (r *refusalRecord) recordStoreOnly() {
 	_, unconfirmed, _ := exampleStates()
 	state := unconfirmed
-	state.appliedScope = awsScope{Region: "eu-west-1", Account: "111111111111"}
+	state.appliedAWSScope = awsScope{Region: "eu-west-1", Account: "111111111111"}
 	same, moved, created := change{state, state}, change{state, state}, change{planned: state}
 	moved.planned.Store = newStoreObject(kindSecretsManager, "staging/ca", types.StringNull())
 
@@ -226,7 +226,7 @@ func (r *refusalRecord) recordCommands() {
 }
 
 // An earlier release's refresh put a restored overlap into the bundle, and no update recorded the overlap.
-func TestDescribeRun_TakesAnUnrecordedPreviousAuthorityFromTheBundle(t *testing.T) {
+func TestRefusalContext_TakesAnUnrecordedPreviousAuthorityFromTheBundle(t *testing.T) {
 	old, err := wirecerttest.NewPair(wirecerttest.Options{})
 	latest, latestErr := wirecerttest.NewPair(wirecerttest.Options{})
 	if err := errors.Join(err, latestErr); err != nil {
@@ -244,7 +244,7 @@ func TestDescribeRun_TakesAnUnrecordedPreviousAuthorityFromTheBundle(t *testing.
 		state.Fingerprint, state.previousAuthorityAtApply = types.StringValue(test.accepted), new("")
 		state.CertificatePEM = types.StringValue(string(latest.CertificatePEM))
 		state.TrustBundlePEM = types.StringValue(string(latest.CertificatePEM) + string(test.previous))
-		if got := describeRun(state, state).ExpectedPrevious; got != test.want {
+		if got := refusalContext(state, state).ExpectedPrevious; got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}
@@ -256,7 +256,7 @@ func TestRefusal_QuotesTheReasonThatAnEarlierReleaseStored(t *testing.T) {
 	state, _, _ := exampleStates()
 	recorded := &readFailure{Summary: "The local authority cannot be read", Message: reason}
 	err := observing(wireshare.Side{State: wireshare.Unreadable, Reason: reason}, sideOld).CheckReadable(oldPrint)
-	got := operationFailedError(state, state, recorded.attachToRefusal(err))
+	got := operationFailedDiagnostic(state, state, recorded.attachToRefusal(err))
 	golden.CheckShape(t, got.Detail())
 	if got.Summary() != recorded.Summary || !strings.Contains(got.Detail(), reason) {
 		t.Errorf("got %v", got)

@@ -19,7 +19,7 @@ func TestRemedyOf_AsksToApplyAgainAfterUnfinishedMint(t *testing.T) {
 	} {
 		err := failure.SetWrites(&wireshare.HalfMinted{Err: fmt.Errorf("%w: reset", reason)},
 			failure.Writes{{What: "publication", Outcome: failure.Unknown}})
-		text := remedyOf(err) + report.Sentence(failure.WritesOf(err), unknownWriteAdvice)
+		text := remedyOf(err) + report.Sentence(failure.WritesOf(err), unknownWriteOutcomeAdvice)
 		if !strings.Contains(text, "pply again before starting billet") ||
 			strings.Contains(text, "this host holds") {
 			t.Errorf("%v: %s", reason, text)

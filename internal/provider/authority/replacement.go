@@ -17,16 +17,17 @@ import (
 
 // planReplacement plans the destroy half. Terraform then plans the create with a null state.
 func (op *operation) planReplacement(ctx context.Context) error {
-	op.private.PlannedLocationKey = op.config.locationKey()
+	op.private.PlannedLocationText = op.config.locationText()
 	op.normalizePlan(ctx)
-	op.claims.RecordPredecessor(claims.ObjectIDs{op.plan.hostLookupKey()}, op.recordForReplacement())
-	claim := op.claimFromState(ctx, claims.Forget)
+	op.claims.RecordPredecessor(claims.ObjectIDs{op.plan.hostLookupKey()}, op.asPredecessor())
+	claim := op.claimFromState(ctx, claims.IntentForget)
 	claim.PartOfReplacement = true
 	change := op.deploymentOrStateDirChange()
-	if err := op.sharedSteps().PlanReplacement(claim, change, op.plan.DeletionPolicy); err != nil {
+	err := op.sharedSteps().CheckReplacementPlan(claim, change, op.plan.DeletionPolicy)
+	if err != nil {
 		return err
 	}
-	destroy, err := op.checkDestroy(ctx, claim)
+	destroy, err := op.registerDestroy(ctx, claim)
 	if err != nil {
 		return err
 	}
@@ -36,25 +37,24 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	if op.plan.Deployment.IsUnknown() {
 		if len(create.candidates) > 0 && create.candidates[0].decision.Action == wireshare.ActionMint &&
 			claim.AcceptedFingerprint != "" {
-			return lifecycle.MissingKeyError(claim)
+			return lifecycle.WouldRegenerateKeyError(claim)
 		}
-		create = createPreview{} // the preview has assumed the deployment in state
+		create = previewOfCreate{} // the preview has assumed the deployment in state
 	}
 	if destroy != nil {
-		op.diags.Append(replacementWarning(change.Argument, *destroy, op.planWithKnownLocation, create))
+		op.diags.Append(replacementWarning(change.Argument, *destroy, op.assumedPlan, create))
 	}
 	others := withoutWarning(create.candidates, wireshare.WarnMint) // replacementWarning includes it
-	op.diags.Append(decisionWarnings(op.planWithKnownLocation, create.destination, others,
+	op.diags.Append(decisionWarnings(op.assumedPlan, create.destination, others,
 		create.unknownArguments)...)
-	op.diags.Append(billetHasNotRunWarning(op.planWithKnownLocation, others,
-		create.unknownArguments)...)
+	op.diags.Append(billetHasNotRunWarning(op.assumedPlan, others, create.unknownArguments)...)
 	op.diags.Append(kmsKeyRegionWarning(create.destination.storeID, create.destination.kmsKey)...)
 	return nil
 }
 
-// createPreview is the plan of a replacement's create. It is zero if the checks must wait for
+// previewOfCreate is the plan of a replacement's create. It is zero if the checks must wait for
 // apply.
-type createPreview struct {
+type previewOfCreate struct {
 	candidates       []possibleDecision
 	unknownArguments []string
 	destination      publishDestination
@@ -62,21 +62,21 @@ type createPreview struct {
 
 // previewCreate predicts what the replacement's create will decide. It reports no error, because
 // the create's own plan does.
-func (op *operation) previewCreate(ctx context.Context) createPreview {
-	target := op.resolveTarget(ctx, op.planWithKnownLocation, model{})
-	if target.unknownUntilApply || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
-		return createPreview{}
+func (op *operation) previewCreate(ctx context.Context) previewOfCreate {
+	resolved := op.resolveConfig(ctx, op.assumedPlan, model{})
+	if resolved.locationUnknown || op.plan.StateDir.IsUnknown() || !op.plan.store().locationKnown {
+		return previewOfCreate{}
 	}
-	target.decisionSettings.Used = op.findPredecessor().SpentConsents
-	store := openStore(ctx, op.connections, target.store, target.stateDir)
-	observed, err := target.observe(ctx, store, nil)
+	resolved.decisionSettings.Used = op.findPredecessor().SpentConsents
+	store := openStore(ctx, op.connections, resolved.store, resolved.stateDir)
+	observed, err := resolved.observe(ctx, store, nil)
 	if err != nil {
-		return createPreview{}
+		return previewOfCreate{}
 	}
-	candidates, undecided := target.possibleDecisions(&op.plan, observed,
+	candidates, undecided := resolved.possibleDecisions(&op.plan, observed,
 		func(wireshare.Decision) error { return nil })
-	destination, _ := target.previewDestination(ctx, store, observed, allowedDecisions(candidates))
-	return createPreview{candidates, undecided, destination}
+	destination, _ := resolved.previewDestination(ctx, store, observed, allowedDecisions(candidates))
+	return previewOfCreate{candidates, undecided, destination}
 }
 
 // withoutWarning drops a warning that the caller reports in a different way.
@@ -93,7 +93,7 @@ func withoutWarning(candidates []possibleDecision, kind wireshare.WarningKind) [
 // state or variables cause such a replacement, and each half alone looks like an ordinary destroy
 // or create.
 func replacementWarning(
-	argument string, destroy plannedDestroy, planned model, create createPreview,
+	argument string, destroy plannedDestroy, planned model, create previewOfCreate,
 ) diag.Diagnostic {
 	summary := "Replacement changes " + argument
 	if destroy.deletesPublished() {
@@ -102,13 +102,13 @@ func replacementWarning(
 	old := attrs.Fingerprint(destroy.state.Fingerprint)
 	return diag.NewWarningDiagnostic(summary, fmt.Sprintf(
 		"The state names %s, but this run names %s. %s%s%s\n\n%s",
-		destroy.state.displayName(), planned.displayName(), lifecycle.WorkspaceQuestion,
+		destroy.state.displayName(), planned.displayName(), lifecycle.CheckWorkspaceAdvice,
 		paste.Block("Old authority: "+old, "New authority: "+create.describeAuthority()),
 		destroy.describeEffect(), create.describeEffect(planned, old)))
 }
 
 // describeAuthority names the authority that the create would accept.
-func (p createPreview) describeAuthority() string {
+func (p previewOfCreate) describeAuthority() string {
 	switch decisions := allowedDecisions(p.candidates); {
 	case len(p.candidates) == 0, len(p.unknownArguments) > 0:
 		return "unknown until apply"
@@ -122,7 +122,7 @@ func (p createPreview) describeAuthority() string {
 }
 
 // describeEffect says where the create's authority comes from. old is the replaced fingerprint.
-func (p createPreview) describeEffect(planned model, old string) string {
+func (p previewOfCreate) describeEffect(planned model, old string) string {
 	var sentences []string
 	if len(p.unknownArguments) > 0 {
 		sentences = append(sentences,

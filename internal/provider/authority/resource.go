@@ -29,13 +29,13 @@ func NewResource() resource.Resource { return &authorityResource{} }
 // ProviderData is what the resource needs from the configured provider.
 type ProviderData interface {
 	Connections() *connection.Connections
-	AuthorityClaims() *claims.Registry[PredecessorState]
+	AuthorityClaims() *claims.Registry[PredecessorData]
 	Deployments() *claims.DeploymentTracker
 }
 
 type authorityResource struct {
 	connections *connection.Connections
-	claims      *claims.Registry[PredecessorState]
+	claims      *claims.Registry[PredecessorData]
 	deployments *claims.DeploymentTracker
 }
 
@@ -47,10 +47,10 @@ type operation struct {
 	private             privateState
 	// storeSettings is the record of the store's settings, in whichever form private state holds it.
 	storeSettings settingsRecord
-	// planWithKnownLocation is the plan, with the values in state standing in for an unknown location.
-	planWithKnownLocation model
-	// plannedScope is the AWS region and account of the store that resolveTarget saw last.
-	plannedScope awsScope
+	// assumedPlan is the plan, with the values in state standing in for an unknown location.
+	assumedPlan model
+	// plannedAWSScope is the AWS region and account of the store that resolveConfig saw last.
+	plannedAWSScope awsScope
 	// isCreateOfReplacement means that this plan of a create follows the plan of the instance that it
 	// replaces.
 	isCreateOfReplacement bool
@@ -77,7 +77,7 @@ func (r *authorityResource) Configure(
 		r.connections, r.claims = data.Connections(), data.AuthorityClaims()
 		r.deployments = data.Deployments()
 	} else {
-		r.claims = claims.NewRegistry[PredecessorState]()
+		r.claims = claims.NewRegistry[PredecessorData]()
 	}
 }
 
@@ -88,7 +88,7 @@ func (r *authorityResource) ValidateConfig(
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
 	if err := checkStoreOutsideStateDir(config.expandedStateDir(), config.store()); err != nil {
-		resp.Diagnostics.Append(storeInsideStateDirError(err))
+		resp.Diagnostics.Append(storeInsideStateDirDiagnostic(err))
 	}
 }
 
@@ -112,7 +112,7 @@ func (r *authorityResource) ModifyPlan(
 	var err error
 	switch {
 	case req.Plan.Raw.IsNull():
-		err = op.planDestroy(ctx, op.claimFromState(ctx, claims.Forget))
+		err = op.planDestroy(ctx, op.claimFromState(ctx, claims.IntentForget))
 	case op.config.checkRequiredArguments() != nil:
 		err = op.config.checkRequiredArguments()
 	case req.State.Raw.IsNull():
@@ -140,10 +140,10 @@ func (r *authorityResource) Create(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.claims.BeginCall(claims.Creating, op.private.LastApplyRunID)
+	op.claims.BeginCall(claims.CallCreate, op.private.LastApplyRunID)
 	err := op.create(ctx, timeout)
 	if err == nil || !op.state.Fingerprint.IsNull() {
-		op.plan.fillTagsAll(op.storeSettings)
+		op.plan.setTagsAllIfUnknown(op.storeSettings)
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
@@ -156,9 +156,8 @@ func (r *authorityResource) Create(
 func (r *authorityResource) Read(
 	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
 ) {
-	op := r.newOperation(ctx, lifecycle.Request{
-		State: req.State, Private: req.Private,
-	}, &resp.Diagnostics)
+	op := r.newOperation(ctx,
+		lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
@@ -166,8 +165,8 @@ func (r *authorityResource) Read(
 	defer cancel()
 	resp.Diagnostics.Append(op.state.refreshIdentity(ctx, resp.Identity)...)
 	stored := op.state // after a failed refresh, at least refresh_failed_at changes
-	op.copyAppliedSettingsTo(ctx, &op.state)
-	op.claims.BeginCall(claims.Reading, op.private.LastApplyRunID)
+	op.copyLastKnownSettingsTo(ctx, &op.state)
+	op.claims.BeginCall(claims.CallRead, op.private.LastApplyRunID)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
@@ -189,15 +188,15 @@ func (r *authorityResource) Update(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.copyAppliedSettingsTo(ctx, &op.state) // -refresh=false has skipped Read
+	op.copyLastKnownSettingsTo(ctx, &op.state) // -refresh=false has skipped Read
 	err := op.update(ctx, timeout)
 	op.private.LastApplyRunID = op.claims.EndApply()
 	op.reportAndSavePrivate(ctx, err, resp.Private)
 	if _, onlySettings := errors.AsType[*storeSettingsError](err); onlySettings ||
 		!resp.Diagnostics.HasError() {
-		op.plan.fillTagsAll(op.storeSettings)
+		op.plan.setTagsAllIfUnknown(op.storeSettings)
 		if onlySettings {
-			op.copyAppliedSettingsTo(ctx, &op.plan)
+			op.copyLastKnownSettingsTo(ctx, &op.plan)
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
@@ -209,9 +208,8 @@ func (r *authorityResource) Update(
 func (r *authorityResource) Delete(
 	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
 ) {
-	op := r.newOperation(ctx, lifecycle.Request{
-		State: req.State, Private: req.Private,
-	}, &resp.Diagnostics)
+	op := r.newOperation(ctx,
+		lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
@@ -227,11 +225,11 @@ func (r *authorityResource) newOperation(
 	op := &operation{authorityResource: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state.appliedScope = op.private.AppliedAWSScope
+	op.state.appliedAWSScope = op.private.AppliedAWSScope
 	op.state.previousAuthorityAtApply = op.private.PreviousAuthorityAtApply
-	op.state.restoreStaleLiveValues(op.private.LastRead)
-	op.storeSettings = op.loadSettings()
-	op.planWithKnownLocation = op.plan
+	op.state.restoreStaleLiveValues(op.private.StaleLiveValues)
+	op.storeSettings = op.loadSettingsRecord()
+	op.assumedPlan = op.plan
 	// A placeholder in the store may quote the deployment ID.
 	r.connections.Show(op.state.Deployment.ValueString(), op.plan.Deployment.ValueString())
 	return op
@@ -246,7 +244,7 @@ func (op *operation) reportAndSavePrivate(
 	op.diags.Append(op.private.Save(ctx, private)...)
 }
 
-func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorState] {
-	return lifecycle.SharedSteps[PredecessorState]{
+func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorData] {
+	return lifecycle.SharedSteps[PredecessorData]{
 		Claims: op.claims, Private: &op.private.SharedPrivateState, Diags: op.diags}
 }

@@ -58,9 +58,10 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				"in CI, a plan checks only the store. Adding or removing it keeps the accepted " +
 				"authority; changing it replaces the resource.",
 		},
-		"store": storeAttribute(storeField("Where the authority is published. Set exactly one kind. " +
-			"After a change, the old store keeps its copy; without `state_dir`, the new store must " +
-			"already hold the authority.")),
+		"store": resourceStoreAttribute(
+			storeSchemaField("Where the authority is published. Set exactly one kind. " +
+				"After a change, the old store keeps its copy; without `state_dir`, the new store must " +
+				"already hold the authority.")),
 		"mint_if_absent": schema.BoolAttribute{
 			Optional: true, Computed: true, Default: booldefault.StaticBool(true),
 			MarkdownDescription: "Mint an authority on create if none exists. Default `true`.",
@@ -82,9 +83,11 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				"consent. Needs `state_dir`. Default `false`.",
 		},
 		"deletion_policy": schema.StringAttribute{
-			Optional: true, Computed: true, Default: stringdefault.StaticString(lifecycle.PolicyRetain),
-			Validators: []validator.String{attrs.OneOf(lifecycle.PolicyRetain,
-				policyDeletePublished)},
+			Optional: true, Computed: true,
+			Default: stringdefault.StaticString(lifecycle.DeletionPolicyRetain),
+			Validators: []validator.String{
+				attrs.OneOf(lifecycle.DeletionPolicyRetain, deletionPolicyDeletePublished),
+			},
 			MarkdownDescription: "`retain` (default) deletes nothing. `delete_published` deletes the " +
 				"published copy on destroy if it is the accepted authority and `outcome` is `minted` or " +
 				"`published`. The whole secret is deleted, whoever created it, with 30 days to recover; a " +
@@ -124,8 +127,8 @@ var nameAttributeByStoreKind = map[string]string{
 
 const parameterPermissionsURL = advice.Guides + "permissions.md#parameter-store"
 
-// storeField describes the store argument, which selects where the authority is published.
-func storeField(description string) attrs.Field {
+// storeSchemaField describes the store argument, which selects where the authority is published.
+func storeSchemaField(description string) attrs.Field {
 	region := attrs.Field{Description: "Overrides the provider's region.",
 		Checks: []validator.String{regionValidator()}}
 	return attrs.Field{
@@ -170,7 +173,7 @@ func storeField(description string) attrs.Field {
 
 // storeNameValidator returns the validator for the location of this kind of store.
 func storeNameValidator(kind string) validator.String {
-	return storeField("").Fields[kind].Fields[nameAttributeByStoreKind[kind]].Checks[0]
+	return storeSchemaField("").Fields[kind].Fields[nameAttributeByStoreKind[kind]].Checks[0]
 }
 
 // filePathValidator warns about a trailing slash. An error would break stores that are in use.
@@ -196,9 +199,7 @@ func (filePathValidator) ValidateString(
 // set nor omitted, because a variable may choose between two kinds.
 type exactlyOneStoreValidator struct{}
 
-func (v exactlyOneStoreValidator) MarkdownDescription(
-	ctx context.Context,
-) string {
+func (v exactlyOneStoreValidator) MarkdownDescription(ctx context.Context) string {
 	return v.Description(ctx)
 }
 

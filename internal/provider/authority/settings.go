@@ -43,58 +43,58 @@ var errSettingsPostponed = errors.New("a different resource has just published t
 
 // settingsRecordBeforeApply returns the record from which an apply starts. The KMS key of a store
 // that is new to this resource counts as unchanged, because no plan has shown a change of that key.
-func (target resolvedTarget) settingsRecordBeforeApply(done awssettings.Intent) settingsRecord {
+func (resolved resolvedConfig) settingsRecordBeforeApply(done awssettings.Intent) settingsRecord {
 	switch {
-	case target.keepsStore:
-		return target.lastSettings
-	case done == awssettings.Adopt && target.adoptionWritesNoTags():
-		return settingsRecord{Applied: target.wantedSettings}
+	case resolved.sameStoreAsPrior:
+		return resolved.priorSettings
+	case done == awssettings.Adopt && resolved.adoptionWritesNoTags():
+		return settingsRecord{LastKnown: resolved.wantedSettings}
 	}
-	return settingsRecord{Applied: awssettings.Settings{KMSKeyID: target.wantedSettings.KMSKeyID}}
+	return settingsRecord{LastKnown: awssettings.Settings{KMSKeyID: resolved.wantedSettings.KMSKeyID}}
 }
 
 // adoptionWritesNoTags reports whether the store is new to this resource, and would get no tags
 // from an adoption. After a move, the tags that were managed stay managed.
-func (target resolvedTarget) adoptionWritesNoTags() bool {
-	return !target.keepsStore && !target.store.hasDescriptionOrTags() &&
-		len(target.lastSettings.Written.Tags) == 0
+func (resolved resolvedConfig) adoptionWritesNoTags() bool {
+	return !resolved.sameStoreAsPrior && !resolved.store.hasDescriptionOrTags() &&
+		len(resolved.priorSettings.LastWritten.Tags) == 0
 }
 
 // needsKMSKeyChange reports whether the store must move to a different KMS key. Removing a
 // parameter's kms_key_id moves nothing.
-func (target resolvedTarget) needsKMSKeyChange() bool {
-	old := target.lastSettings.baselineFor(target.wantedSettings).KMSKeyID
-	wanted := target.wantedSettings.KMSKeyID
-	return target.keepsStore && old != wanted &&
-		(wanted != "" || target.store.kind == kindSecretsManager)
+func (resolved resolvedConfig) needsKMSKeyChange() bool {
+	old := resolved.priorSettings.diffBaseFor(resolved.wantedSettings).KMSKeyID
+	wanted := resolved.wantedSettings.KMSKeyID
+	return resolved.sameStoreAsPrior && old != wanted &&
+		(wanted != "" || resolved.store.kind == kindSecretsManager)
 }
 
 // changesKMSKeyInThisApply reports whether this apply moves the store to a different KMS key. A
 // replacement does not, because a failure would taint the new instance.
-func (target resolvedTarget) changesKMSKeyInThisApply() bool {
-	return target.needsKMSKeyChange() && !target.isCreate
+func (resolved resolvedConfig) changesKMSKeyInThisApply() bool {
+	return resolved.needsKMSKeyChange() && !resolved.isCreate
 }
 
-// baselineSettingsFrom returns the settings from which this apply goes to the wanted settings.
-func (target resolvedTarget) baselineSettingsFrom(start settingsRecord) awssettings.Settings {
-	before := start.baselineFor(target.wantedSettings)
-	if !target.changesKMSKeyInThisApply() {
-		before.KMSKeyID = target.wantedSettings.KMSKeyID
+// settingsDiffBaseFrom returns the settings from which this apply goes to the wanted settings.
+func (resolved resolvedConfig) settingsDiffBaseFrom(start settingsRecord) awssettings.Settings {
+	before := start.diffBaseFor(resolved.wantedSettings)
+	if !resolved.changesKMSKeyInThisApply() {
+		before.KMSKeyID = resolved.wantedSettings.KMSKeyID
 	}
 	return before
 }
 
-// baselineSettings is baselineSettingsFrom for an apply that writes the store's settings.
-func (target resolvedTarget) baselineSettings() awssettings.Settings {
-	return target.baselineSettingsFrom(target.settingsRecordBeforeApply(awssettings.Keep))
+// settingsDiffBase is settingsDiffBaseFrom for an apply that writes the store's settings.
+func (resolved resolvedConfig) settingsDiffBase() awssettings.Settings {
+	return resolved.settingsDiffBaseFrom(resolved.settingsRecordBeforeApply(awssettings.Keep))
 }
 
 // openPlannedStore opens the planned store, and lets a publish apply a changed kms_key_id first.
 func (op *operation) openPlannedStore(
-	ctx context.Context, target resolvedTarget,
+	ctx context.Context, resolved resolvedConfig,
 ) wireshare.Deleter {
-	opened := openStore(ctx, op.connections, target.store, target.stateDir)
-	if store, ok := opened.(awssettings.Store); ok && target.changesKMSKeyInThisApply() {
+	opened := openStore(ctx, op.connections, resolved.store, resolved.stateDir)
+	if store, ok := opened.(awssettings.Store); ok && resolved.changesKMSKeyInThisApply() {
 		store.AllowKeyChange()
 	}
 	return opened
@@ -102,16 +102,16 @@ func (op *operation) openPlannedStore(
 
 // previewDestination is the planned store, with the KMS key under which the decisions would
 // publish. keyDoubt is not nil if apply may leave the store with a different key than kms_key_id.
-func (target resolvedTarget) previewDestination(
+func (resolved resolvedConfig) previewDestination(
 	ctx context.Context, opened wireshare.Deleter, observed wireshare.Observation,
 	decisions []wireshare.Decision,
 ) (destination publishDestination, keyDoubt error) {
-	destination = publishDestination{storeID: target.storeID}
+	destination = publishDestination{storeID: resolved.storeID}
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings || len(decisions) == 0 {
 		return destination, nil
 	}
-	intent := target.intentWithoutPublish()
+	intent := resolved.settingsIntentWithoutPublish()
 	if slices.ContainsFunc(decisions, writesStore) {
 		intent = awssettings.Overwrite
 		if observed.Published.State == wireshare.Absent {
@@ -120,76 +120,79 @@ func (target resolvedTarget) previewDestination(
 	}
 	preview := store.Preview(ctx, intent)
 	destination.kmsKey = preview.Key
-	destination.kmsKeySentence = describeEncryption(target.store, preview.Key)
+	destination.kmsKeySentence = describeEncryption(resolved.store, preview.Key)
 	return destination, preview.KeyDoubt
 }
 
-func (target resolvedTarget) intentWithoutPublish() awssettings.Intent {
-	if target.isCreate || target.storeChanged {
+func (resolved resolvedConfig) settingsIntentWithoutPublish() awssettings.Intent {
+	if resolved.isCreate || resolved.storeChanged {
 		return awssettings.Adopt
 	}
 	return awssettings.Keep
 }
 
-// intentOfOutcome returns what an apply with this outcome has done with the authority in the store.
-func (target resolvedTarget) intentOfOutcome(outcome wireshare.Outcome) awssettings.Intent {
+// settingsIntentOf returns what an apply with this outcome has done with the authority in the
+// store.
+func (resolved resolvedConfig) settingsIntentOf(outcome wireshare.Outcome) awssettings.Intent {
 	switch outcome {
 	case wireshare.OutcomeMinted:
 		return awssettings.Fill
 	case wireshare.OutcomePublished:
 		return awssettings.Overwrite
 	default:
-		return target.intentWithoutPublish()
+		return resolved.settingsIntentWithoutPublish()
 	}
 }
 
 // applyStoreSettings sends the changed settings after the authority is in place.
 func (op *operation) applyStoreSettings(
-	ctx context.Context, target resolvedTarget, opened wireshare.Deleter, done awssettings.Intent,
+	ctx context.Context, resolved resolvedConfig, opened wireshare.Deleter, done awssettings.Intent,
 ) error {
 	store, hasSettings := opened.(awssettings.Store)
 	if !hasSettings {
 		op.private.Settings, op.private.LegacySettings = nil, nil
 		return nil
 	}
-	start := target.settingsRecordBeforeApply(done)
+	start := resolved.settingsRecordBeforeApply(done)
 	result := store.ApplySettings(ctx, awssettings.Change{
-		Before:      target.baselineSettingsFrom(start),
+		Before:      resolved.settingsDiffBaseFrom(start),
 		Done:        done,
-		Deployment:  target.deployment,
+		Deployment:  resolved.deployment,
 		Fingerprint: attrs.Fingerprint(op.plan.Fingerprint),
 	})
 	op.private.VersionWithKnownKMSKey = cmp.Or(result.KeyVersion, op.private.VersionWithKnownKMSKey)
 	if result.Created { // even an adopted store is no longer someone else's
 		start = settingsRecord{}
 	}
-	record := start.afterApply(target.wantedSettings, result.Applied, target.store.tags)
+	record := start.afterApply(resolved.wantedSettings, result.Applied, resolved.store.tags)
 	failed := slices.ContainsFunc(result.Failures,
 		func(err error) bool { return !isPermanentDenial(err) })
 	if !failed {
-		record.DeniedDefaultTags = record.unwrittenDefaultTags(target.wantedSettings.Tags,
-			target.store.tags)
+		record.DeniedDefaultTags = record.unwrittenDefaultTags(resolved.wantedSettings.Tags,
+			resolved.store.tags)
 	}
-	unapplied := record.changedArguments(target.wantedSettings, target.store.tags)
-	if target.isCreate && target.needsKMSKeyChange() && done != awssettings.Fill && !result.Created {
-		record.Applied.KMSKeyID, record.Written.KMSKeyID = start.Applied.KMSKeyID, start.Written.KMSKeyID
-		op.diags.Append(kmsKeyChangePostponedWarning(target))
+	unapplied := record.changedArguments(resolved.wantedSettings, resolved.store.tags)
+	if resolved.isCreate && resolved.needsKMSKeyChange() && done != awssettings.Fill &&
+		!result.Created {
+		record.LastKnown.KMSKeyID = start.LastKnown.KMSKeyID
+		record.LastWritten.KMSKeyID = start.LastWritten.KMSKeyID
+		op.diags.Append(kmsKeyChangePostponedWarning(resolved))
 	} else {
-		op.diags.Append(kmsKeyCheckWarning(target.store, result.KeyDoubt)...)
+		op.diags.Append(kmsKeyCheckWarning(resolved.store, result.KeyDoubt)...)
 	}
-	op.saveSettings(record)
+	op.saveSettingsRecord(record)
 	switch err := errors.Join(result.Failures...); {
 	case err == nil:
-	case result.Applied.KMSKeyID != target.wantedSettings.KMSKeyID:
+	case result.Applied.KMSKeyID != resolved.wantedSettings.KMSKeyID:
 		// A create never gets here, because a create changes no KMS key.
 		return &storeSettingsError{&kmsKeyChangeError{err, result.Applied.KMSKeyID}}
 	case !failed:
 		if len(unapplied) > 0 { // like the store argument, tags_all shows the denial at the next refresh
-			attrs.SetIfUnknown(&op.plan.TagsAll, tagsValue(target.wantedSettings.Tags))
+			attrs.SetIfUnknown(&op.plan.TagsAll, tagsValue(resolved.wantedSettings.Tags))
 		}
-		op.diags.Append(settingsDeniedWarning(target.store, unapplied, err))
-	case target.isCreate: // an error would taint the new instance
-		op.diags.Append(report.AsWarning(settingsFailedError(target.store, err)))
+		op.diags.Append(settingsDeniedWarning(resolved.store, unapplied, err))
+	case resolved.isCreate: // an error would taint the new instance
+		op.diags.Append(report.AsWarning(settingsFailedDiagnostic(resolved.store, err)))
 	default:
 		return &storeSettingsError{err}
 	}
@@ -197,13 +200,13 @@ func (op *operation) applyStoreSettings(
 }
 
 // postponeStoreSettings leaves a change of settings to the next apply.
-func (op *operation) postponeStoreSettings(target resolvedTarget) error {
-	if target.store.kind != kindFile {
-		op.saveSettings(target.lastSettings)
+func (op *operation) postponeStoreSettings(resolved resolvedConfig) error {
+	if resolved.store.kind != kindFile {
+		op.saveSettingsRecord(resolved.priorSettings)
 	}
-	if target.changesKMSKeyInThisApply() {
+	if resolved.changesKMSKeyInThisApply() {
 		return &storeSettingsError{
-			&kmsKeyChangeError{errSettingsPostponed, target.lastSettings.Applied.KMSKeyID}}
+			&kmsKeyChangeError{errSettingsPostponed, resolved.priorSettings.LastKnown.KMSKeyID}}
 	}
 	return nil
 }

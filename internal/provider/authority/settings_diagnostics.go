@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	changeKMSKeySection      advice.Section = "stores.md#change-the-kms-key"
-	defaultKMSKeyRiskSection advice.Section = "permissions.md#parameter-store"
+	changeKMSKeyGuideSection      advice.Section = "stores.md#change-the-kms-key"
+	defaultKMSKeyRiskGuideSection advice.Section = "permissions.md#parameter-store"
 )
 
 // publishDestination is a store that a plan may write to.
@@ -63,7 +63,7 @@ func defaultKMSKeyRiskSentence(s storeArgument, key string) string {
 		return ""
 	}
 	return " Under the default KMS key, runner hosts may be able to read the private key: " +
-		defaultKMSKeyRiskSection.String()
+		defaultKMSKeyRiskGuideSection.String()
 }
 
 // kmsKeyRegionWarning warns of a write under key. The plan does not refuse, because an emulator may
@@ -127,39 +127,39 @@ func kmsKeyDriftWarning(id storeID, found *awssettings.KeyError) diag.Diagnostic
 
 // kmsKeyKeptWarning warns that the store stays under the old KMS key although kms_key_id is
 // removed. Deleting the old key would make the published authority unreadable.
-func kmsKeyKeptWarning(target resolvedTarget, old string) diag.Diagnostic {
+func kmsKeyKeptWarning(resolved resolvedConfig, old string) diag.Diagnostic {
 	fallback := secretsmanagerstore.DefaultKey
-	if target.store.kind == kindSSMParameter {
+	if resolved.store.kind == kindSSMParameter {
 		fallback = parameterstore.DefaultKey
 	}
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
-		capitalizedStoreNoun(target.store.kind)+" keeps its KMS key", fmt.Sprintf(
+		capitalizedStoreNoun(resolved.store.kind)+" keeps its KMS key", fmt.Sprintf(
 			"Removing kms_key_id does not re-encrypt %s, so keep the old key (%s) enabled. To use the "+
-				"default key, set kms_key_id = %q. Steps: %s", target.storeID, old, fallback,
-			changeKMSKeySection))
+				"default key, set kms_key_id = %q. Steps: %s", resolved.storeID, old, fallback,
+			changeKMSKeyGuideSection))
 }
 
 // kmsKeyChangeWarning warns that the store moves to a different KMS key. Deleting the old key
 // before that move has succeeded would make the published authority unreadable.
-func kmsKeyChangeWarning(target resolvedTarget, old string) diag.Diagnostic {
+func kmsKeyChangeWarning(resolved resolvedConfig, old string) diag.Diagnostic {
 	at := path.Root("store")
-	key, unknown := cmp.Or(target.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
-	if target.store.kmsKeyUnknown {
+	key, unknown := cmp.Or(resolved.store.kmsKeyID, secretsmanagerstore.DefaultKey), []string(nil)
+	if resolved.store.kmsKeyUnknown {
 		key, unknown = "the new kms_key_id", []string{"kms_key_id"}
 	}
-	notes := defaultKMSKeyRiskSentence(target.store, target.store.kmsKeyID) +
-		unknownAccountHint(target.storeID)
+	notes := defaultKMSKeyRiskSentence(resolved.store, resolved.store.kmsKeyID) +
+		unknownAccountHint(resolved.storeID)
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
 		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
 			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
 			"not protect that key. Keep the old key until you have checked the change: %s",
-		target.storeID, old, key, notes, changeKMSKeySection))
-	return lifecycle.WordAsPossible(warning, unknown...)
+		resolved.storeID, old, key, notes, changeKMSKeyGuideSection))
+	return lifecycle.RewordWillAsMay(warning, unknown...)
 }
 
-// tagsRejectedError names no attribute, because Terraform would quote the tags, which may hold a
-// key.
-func tagsRejectedError(s storeArgument, err error) diag.Diagnostic {
+// tagsRejectedDiagnostic names no attribute, because Terraform would quote the tags, which may hold
+// a key.
+func tagsRejectedDiagnostic(s storeArgument, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("The store would reject these tags",
 		fmt.Sprintf("Check the tags of %s, and the provider's default_tags: %s. %s",
 			s, withoutArgumentName(err), failure.NothingWritten))
@@ -180,12 +180,12 @@ func defaultTagsUnknownWarning(id storeID) diag.Diagnostic {
 			"another update of this resource applies them. Use values that are known during the plan.", id))
 }
 
-func kmsKeyChangePostponedWarning(target resolvedTarget) diag.Diagnostic {
+func kmsKeyChangePostponedWarning(resolved resolvedConfig) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root("store"),
 		"Replacement did not change the KMS key", fmt.Sprintf(
 			"A replacement never moves a store to a different KMS key, so keep the old key of %s enabled. "+
 				"The next plan shows the change of kms_key_id. Apply that plan, and check the change: %s",
-			target.storeID, changeKMSKeySection))
+			resolved.storeID, changeKMSKeyGuideSection))
 }
 
 func externalSettingsKeptWarning(id storeID) diag.Diagnostic {
@@ -226,7 +226,7 @@ func settingsDeniedWarning(s storeArgument, arguments []string, err error) diag.
 		"No permission to change the store's settings", fmt.Sprintf("%s\n\nCause: %s", finding, err))
 }
 
-func settingsFailedError(s storeArgument, err error) diag.Diagnostic {
+func settingsFailedDiagnostic(s storeArgument, err error) diag.Diagnostic {
 	if change, ok := errors.AsType[*kmsKeyChangeError](err); ok {
 		return report.Refusal("KMS key of the store was not changed", advice.Message{
 			Finding: fmt.Sprintf("Keep the old key (%s) enabled: the authority in %s may be unreadable "+
@@ -234,7 +234,7 @@ func settingsFailedError(s storeArgument, err error) diag.Diagnostic {
 			First: advice.Option{Text: "Before you apply again, run:", Line: "terraform plan"},
 			Second: advice.Option{Text: "If that plan destroys the old key, put the key back in the " +
 				"configuration, or apply only this resource with -target. Then fix the cause."},
-			Section: changeKMSKeySection,
+			Section: changeKMSKeyGuideSection,
 		})
 	}
 	return diag.NewErrorDiagnostic("Store settings were not applied", fmt.Sprintf("Changing the KMS "+

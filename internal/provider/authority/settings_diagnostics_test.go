@@ -27,12 +27,12 @@ func TestDescribeEncryption_NamesTheRiskOnlyOfAParametersDefaultKey(t *testing.T
 		"secret":               {storeArgument{kind: kindSecretsManager}, "alias/aws/secretsmanager", false},
 		"secret, lookup fails": {storeArgument{kind: kindSecretsManager}, "", false},
 	} {
-		if text := describeEncryption(test.store, test.key); strings.HasSuffix(text, defaultKMSKeyRiskSection.String()) != test.risky {
+		if text := describeEncryption(test.store, test.key); strings.HasSuffix(text, defaultKMSKeyRiskGuideSection.String()) != test.risky {
 			t.Errorf("%s: %s", name, text)
 		}
 	}
-	change := kmsKeyChangeWarning(resolvedTarget{store: storeArgument{kind: kindSSMParameter, kmsKeyUnknown: true}}, "alias/old")
-	if strings.Contains(change.Detail(), defaultKMSKeyRiskSection.String()) {
+	change := kmsKeyChangeWarning(resolvedConfig{store: storeArgument{kind: kindSSMParameter, kmsKeyUnknown: true}}, "alias/old")
+	if strings.Contains(change.Detail(), defaultKMSKeyRiskGuideSection.String()) {
 		t.Errorf("an unknown key counts as the default key: %s", change.Detail())
 	}
 }
@@ -59,7 +59,7 @@ func TestGolden_WarningsAboutTheKMSKeyAreUnchanged(t *testing.T) {
 	destination := publishDestination{storeID: id, kmsKeySentence: describeEncryption(storeArgument{kind: kindSSMParameter}, "alias/aws/ssm")}
 	golden.Check(t, "authority_kms_key", slices.Concat(
 		decisionWarnings(storeOnly, destination, mint, nil),
-		diag.Diagnostics{kmsKeyChangeWarning(resolvedTarget{store: storeArgument{kind: kindSSMParameter, kmsKeyID: "alias/aws/ssm"}, storeID: id}, "alias/old")},
+		diag.Diagnostics{kmsKeyChangeWarning(resolvedConfig{store: storeArgument{kind: kindSSMParameter, kmsKeyID: "alias/aws/ssm"}, storeID: id}, "alias/old")},
 		kmsKeyRegionWarning(id, exampleKeyARN),
 	))
 }

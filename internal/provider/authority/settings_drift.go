@@ -32,7 +32,7 @@ func (op *operation) refreshStoreSettings(ctx context.Context, opened wireshare.
 	if err != nil {
 		return err
 	}
-	live := record.Applied
+	live := record.LastKnown
 	// A KMS key that cannot be compared counts as unchanged.
 	if watchesKey && awssettings.DifferentKey ==
 		awssettings.CompareKeys(s.kmsKeyID, found.KMSKeyID, secretsmanagerstore.DefaultKey) {
@@ -49,7 +49,7 @@ func (op *operation) refreshStoreSettings(ctx context.Context, opened wireshare.
 			delete(live.Tags, key)
 		}
 	}
-	if !live.Equal(record.Applied) {
+	if !live.Equal(record.LastKnown) {
 		op.recordSettingsDrift(ctx, live)
 	}
 	return nil
@@ -66,10 +66,10 @@ func (op *operation) redactIfSecret(value, known string) string {
 // recordSettingsDrift makes the live settings those from which the next apply starts.
 func (op *operation) recordSettingsDrift(ctx context.Context, live awssettings.Settings) {
 	record := op.storeSettings
-	record.Applied = live
-	op.saveSettings(record)
+	record.LastKnown = live
+	op.saveSettingsRecord(record)
 	op.state.setTagsAll(record)
-	op.copyAppliedSettingsTo(ctx, &op.state)
+	op.copyLastKnownSettingsTo(ctx, &op.state)
 }
 
 // refreshKMSKey looks up a parameter's KMS key once for each new version, because each version has
@@ -96,7 +96,7 @@ func (op *operation) refreshKMSKey(
 	doubt := store.CheckKey(ctx)
 	switch mismatch := awssettings.Mismatch(doubt); {
 	case mismatch != nil:
-		live := op.storeSettings.Applied
+		live := op.storeSettings.LastKnown
 		live.KMSKeyID = mismatch.Actual
 		op.recordSettingsDrift(ctx, live)
 		op.diags.Append(kmsKeyDriftWarning(resolveStoreID(ctx, op.connections, applied), mismatch))

@@ -12,14 +12,14 @@ import (
 // store's settings, and send no request. In their parameters, wanted is the configuration with the
 // default tags merged in, and storeTags is the store's tags argument.
 type settingsRecord struct {
-	// Applied is what the last apply left or the last refresh found. The state cannot serve instead,
-	// because an apply that only warns of a denial must return the planned values. Applied keeps a
+	// LastKnown is what the last apply left or the last refresh found. The state cannot serve instead,
+	// because an apply that only warns of a denial must return the planned values. LastKnown keeps a
 	// denied change in the plan, even for a role that may not read the settings. An adoption counts
 	// the default tags as applied without writing them.
-	Applied awssettings.Settings `json:"applied"`
-	// Written holds the values that an apply last put on the store. Any other value is someone else's,
-	// and is not removed with its argument.
-	Written awssettings.Settings `json:"written,omitzero"`
+	LastKnown awssettings.Settings `json:"applied"`
+	// LastWritten holds the values that an apply last put on the store. Any other value is someone
+	// else's, and is not removed with its argument.
+	LastWritten awssettings.Settings `json:"written,omitzero"`
 	// DeniedDefaultTags holds the default tags whose first write was denied. No plan shows those tags,
 	// because a role that may not tag would never see an empty plan.
 	DeniedDefaultTags map[string]string `json:"denied,omitempty"`
@@ -27,9 +27,9 @@ type settingsRecord struct {
 
 // managedTags returns the value of tags_all.
 func (r settingsRecord) managedTags(storeTags map[string]string) map[string]string {
-	managed := awstags.Merge(r.Applied.Tags, nil)
+	managed := awstags.Merge(r.LastKnown.Tags, nil)
 	maps.DeleteFunc(managed, func(key, _ string) bool {
-		return !hasKey(storeTags, key) && !hasKey(r.Written.Tags, key)
+		return !hasKey(storeTags, key) && !hasKey(r.LastWritten.Tags, key)
 	})
 	return managed
 }
@@ -39,15 +39,15 @@ func (r settingsRecord) changedArguments(
 	wanted awssettings.Settings, storeTags map[string]string,
 ) []string {
 	var arguments []string
-	if r.Applied.KMSKeyID != wanted.KMSKeyID {
+	if r.LastKnown.KMSKeyID != wanted.KMSKeyID {
 		arguments = append(arguments, "kms_key_id")
 	}
-	if r.Applied.Description != wanted.Description {
+	if r.LastKnown.Description != wanted.Description {
 		arguments = append(arguments, "description")
 	}
 	for key, value := range wanted.Tags {
 		switch {
-		case hasTag(r.Applied.Tags, key, value):
+		case hasTag(r.LastKnown.Tags, key, value):
 		case hasKey(storeTags, key):
 			arguments = append(arguments, "tags")
 		case !hasTag(r.DeniedDefaultTags, key, value):
@@ -62,27 +62,28 @@ func (r settingsRecord) changedArguments(
 	return slices.Compact(slices.Sorted(slices.Values(arguments)))
 }
 
-// baselineFor returns the settings from which an apply goes to the wanted settings. Someone else's
+// diffBaseFor returns the settings from which an apply goes to the wanted settings. Someone else's
 // value of a setting that is no longer wanted is left out, so that the value stays on the store.
-func (r settingsRecord) baselineFor(wanted awssettings.Settings) awssettings.Settings {
-	before := r.Applied
-	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.Written.KMSKeyID, "") == awssettings.SameKey
+func (r settingsRecord) diffBaseFor(wanted awssettings.Settings) awssettings.Settings {
+	before := r.LastKnown
+	ownKey := awssettings.CompareKeys(before.KMSKeyID, r.LastWritten.KMSKeyID, "") ==
+		awssettings.SameKey
 	if wanted.KMSKeyID == "" && !ownKey || awssettings.IsRespelled(before.KMSKeyID, wanted.KMSKeyID) {
 		before.KMSKeyID = wanted.KMSKeyID
 	}
-	if wanted.Description == "" && before.Description != r.Written.Description {
+	if wanted.Description == "" && before.Description != r.LastWritten.Description {
 		before.Description = ""
 	}
 	before.Tags = maps.Clone(before.Tags)
 	maps.DeleteFunc(before.Tags, func(key, value string) bool {
-		return !hasKey(wanted.Tags, key) && !hasTag(r.Written.Tags, key, value)
+		return !hasKey(wanted.Tags, key) && !hasTag(r.LastWritten.Tags, key, value)
 	})
 	return before
 }
 
 // removedTags returns the sorted keys of the tags that an apply removes from the store.
 func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
-	keys := slices.Sorted(maps.Keys(r.baselineFor(wanted).Tags))
+	keys := slices.Sorted(maps.Keys(r.diffBaseFor(wanted).Tags))
 	return slices.DeleteFunc(keys, func(key string) bool {
 		return hasKey(wanted.Tags, key)
 	})
@@ -93,30 +94,30 @@ func (r settingsRecord) removedTags(wanted awssettings.Settings) []string {
 func (r settingsRecord) leavesStoreUntagged(
 	wanted awssettings.Settings, storeTags map[string]string,
 ) bool {
-	return len(r.Written.Tags) == 0 && len(storeTags) == 0 && r.baselineFor(wanted).Equal(wanted)
+	return len(r.LastWritten.Tags) == 0 && len(storeTags) == 0 && r.diffBaseFor(wanted).Equal(wanted)
 }
 
 // afterApply returns the record of an apply that has left the applied settings on the store.
 func (r settingsRecord) afterApply(
 	wanted, applied awssettings.Settings, storeTags map[string]string,
 ) settingsRecord {
-	next := settingsRecord{Applied: applied, Written: r.Written}
+	next := settingsRecord{LastKnown: applied, LastWritten: r.LastWritten}
 	if applied.KMSKeyID == wanted.KMSKeyID {
-		next.Written.KMSKeyID = wanted.KMSKeyID
+		next.LastWritten.KMSKeyID = wanted.KMSKeyID
 	}
 	if applied.Description == wanted.Description {
-		next.Written.Description = wanted.Description
+		next.LastWritten.Description = wanted.Description
 	}
 	if r.leavesStoreUntagged(wanted, storeTags) {
 		return next
 	}
-	next.Written.Tags = awstags.Merge(r.Written.Tags, nil)
-	maps.DeleteFunc(next.Written.Tags, func(key, _ string) bool {
+	next.LastWritten.Tags = awstags.Merge(r.LastWritten.Tags, nil)
+	maps.DeleteFunc(next.LastWritten.Tags, func(key, _ string) bool {
 		return !hasKey(wanted.Tags, key) && !hasKey(applied.Tags, key)
 	})
 	for key, value := range wanted.Tags {
 		if hasTag(applied.Tags, key, value) {
-			next.Written.Tags[key] = value
+			next.LastWritten.Tags[key] = value
 		}
 	}
 	return next
@@ -128,7 +129,8 @@ func (r settingsRecord) unwrittenDefaultTags(
 ) map[string]string {
 	unwritten := maps.Clone(wanted)
 	maps.DeleteFunc(unwritten, func(key, value string) bool {
-		return hasKey(storeTags, key) || hasKey(r.Written.Tags, key) || hasTag(r.Applied.Tags, key, value)
+		return hasKey(storeTags, key) || hasKey(r.LastWritten.Tags, key) ||
+			hasTag(r.LastKnown.Tags, key, value)
 	})
 	return unwritten
 }
@@ -137,8 +139,8 @@ func (r settingsRecord) unwrittenDefaultTags(
 // has deleted is among them, so that a repair by hand empties the plan.
 func (r settingsRecord) tagKeysToRefresh(wanted, storeTags map[string]string) []string {
 	keys := slices.Collect(maps.Keys(storeTags))
-	for key := range r.Written.Tags {
-		if !hasKey(storeTags, key) && (hasKey(r.Applied.Tags, key) || hasKey(wanted, key)) {
+	for key := range r.LastWritten.Tags {
+		if !hasKey(storeTags, key) && (hasKey(r.LastKnown.Tags, key) || hasKey(wanted, key)) {
 			keys = append(keys, key)
 		}
 	}

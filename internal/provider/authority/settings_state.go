@@ -33,9 +33,9 @@ func (op *operation) configuredSettings(s storeArgument) awssettings.Settings {
 	return s.config(op.defaultTags()).Settings()
 }
 
-// loadSettings returns the record of the instance in state. A state without a record counts as
-// fully applied.
-func (op *operation) loadSettings() settingsRecord {
+// loadSettingsRecord returns the record of the instance in state. A state without a record counts
+// as fully applied.
+func (op *operation) loadSettingsRecord() settingsRecord {
 	s := op.state.store()
 	switch legacy := op.private.LegacySettings; {
 	case op.private.Settings != nil && legacy != nil:
@@ -46,12 +46,12 @@ func (op *operation) loadSettings() settingsRecord {
 		return legacy.upgrade(op.state, op.defaultTags())
 	}
 	configured := op.configuredSettings(s)
-	record := settingsRecord{Applied: configured, Written: configured}
+	record := settingsRecord{LastKnown: configured, LastWritten: configured}
 	// Without a refresh, the delete of a tainted instance has tags_all but no record.
 	if tags := attrs.TextsOf(op.state.TagsAll); len(tags) > 0 {
-		record.Applied.Tags, record.Written.Tags = tags, tags
+		record.LastKnown.Tags, record.LastWritten.Tags = tags, tags
 	} else if !s.hasDescriptionOrTags() {
-		record.Written.Tags = nil
+		record.LastWritten.Tags = nil
 	}
 	return record
 }
@@ -60,9 +60,9 @@ func (op *operation) loadSettings() settingsRecord {
 // not make an adoption write to someone else's secret.
 func (s storeArgument) hasDescriptionOrTags() bool { return s.description != "" || len(s.tags) > 0 }
 
-// saveSettings replaces the record in private state. A refresh may do so only for a new finding,
-// because -refresh-only reports any change of private state.
-func (op *operation) saveSettings(record settingsRecord) {
+// saveSettingsRecord replaces the record in private state. A refresh may do so only for a new
+// finding, because -refresh-only reports any change of private state.
+func (op *operation) saveSettingsRecord(record settingsRecord) {
 	op.storeSettings, op.private.Settings, op.private.LegacySettings = record, &record, nil
 }
 
@@ -71,16 +71,16 @@ func (op *operation) saveSettings(record settingsRecord) {
 func (op *operation) recordInitialSettings() {
 	if s := op.state.store(); op.private.Settings == nil && op.private.LegacySettings == nil &&
 		s.takesDefaultTags() && !op.hasUnknownDefaultTags(s) {
-		op.saveSettings(op.storeSettings)
+		op.saveSettingsRecord(op.storeSettings)
 	}
 }
 
-// copyAppliedSettingsTo puts the applied settings into the store argument and tags_all, so that
-// Terraform plans the unapplied settings as an ordinary change. An apply that only warns must
-// return the planned values, so in that case the next refresh calls copyAppliedSettingsTo.
+// copyLastKnownSettingsTo puts the last known settings into the store argument and tags_all, so
+// that Terraform plans the unapplied settings as an ordinary change. An apply that only warns must
+// return the planned values, so in that case the next refresh calls copyLastKnownSettingsTo.
 //
 // A null tags_all stays null, because filling it in would be drift in every upgraded state.
-func (op *operation) copyAppliedSettingsTo(ctx context.Context, m *model) {
+func (op *operation) copyLastKnownSettingsTo(ctx context.Context, m *model) {
 	s, record := m.store(), op.storeSettings
 	nested, ok := m.Store.Attributes()[s.kind].(types.Object)
 	if !ok || s.kind == kindFile {
@@ -96,11 +96,11 @@ func (op *operation) copyAppliedSettingsTo(ctx context.Context, m *model) {
 		m.setTagsAll(record)
 	}
 	kinds, arguments := m.Store.Attributes(), nested.Attributes() // copies
-	if record.Applied.KMSKeyID != s.kmsKeyID {
-		arguments["kms_key_id"] = attrs.OrNull(record.Applied.KMSKeyID)
+	if record.LastKnown.KMSKeyID != s.kmsKeyID {
+		arguments["kms_key_id"] = attrs.OrNull(record.LastKnown.KMSKeyID)
 	}
-	if record.Applied.Description != s.description {
-		arguments["description"] = attrs.OrNull(record.Applied.Description)
+	if record.LastKnown.Description != s.description {
+		arguments["description"] = attrs.OrNull(record.LastKnown.Description)
 	}
 	if !maps.Equal(storeTags, s.tags) {
 		arguments["tags"] = tagsValue(storeTags)
@@ -116,8 +116,8 @@ func (m *model) setTagsAll(record settingsRecord) {
 	}
 }
 
-// fillTagsAll sets tags_all after an apply, if the plan left it unknown.
-func (m *model) fillTagsAll(record settingsRecord) {
+// setTagsAllIfUnknown sets tags_all after an apply, if the plan left it unknown.
+func (m *model) setTagsAllIfUnknown(record settingsRecord) {
 	if m.TagsAll.IsUnknown() {
 		m.setTagsAll(record)
 	}

@@ -10,7 +10,7 @@ import (
 
 // legacySettingsRecord is the record that releases without tags_all stored. It is only read.
 type legacySettingsRecord struct {
-	Applied awssettings.Settings `json:"applied"`
+	LastKnown awssettings.Settings `json:"applied"`
 	// DefaultTags are the default tags that the last apply tried to write.
 	DefaultTags map[string]string `json:"default_tags,omitempty"`
 	// UnremovedTags lists the tags that were removed from the tags argument but are still on the
@@ -19,7 +19,7 @@ type legacySettingsRecord struct {
 	// NeedsRetry means that the last apply failed for a reason other than a denial.
 	NeedsRetry  bool `json:"retry,omitempty"`
 	TagsWritten bool `json:"tags_written,omitempty"`
-	// SetExternally holds the values in Applied that a refresh found, and that no apply has set.
+	// SetExternally holds the values in LastKnown that a refresh found, and that no apply has set.
 	SetExternally awssettings.Settings `json:"foreign,omitzero"`
 }
 
@@ -29,15 +29,15 @@ func (legacy *legacySettingsRecord) upgrade(
 ) settingsRecord {
 	s, written := state.store(), awssettings.Settings{Tags: map[string]string{}}
 	if legacy.SetExternally.KMSKeyID == "" {
-		written.KMSKeyID = legacy.Applied.KMSKeyID
+		written.KMSKeyID = legacy.LastKnown.KMSKeyID
 	}
 	if legacy.SetExternally.Description == "" {
-		written.Description = legacy.Applied.Description
+		written.Description = legacy.LastKnown.Description
 	}
 	// Not every release recorded TagsWritten, but each wrote the tags when it minted.
 	if legacy.TagsWritten || s.hasDescriptionOrTags() || len(legacy.UnremovedTags) > 0 ||
 		state.Outcome.ValueString() == string(wireshare.OutcomeMinted) {
-		for key, value := range legacy.Applied.Tags {
+		for key, value := range legacy.LastKnown.Tags {
 			switch {
 			case !hasKey(legacy.SetExternally.Tags, key):
 				written.Tags[key] = value
@@ -46,7 +46,7 @@ func (legacy *legacySettingsRecord) upgrade(
 			}
 		}
 	}
-	record := settingsRecord{Applied: legacy.Applied, Written: written}
+	record := settingsRecord{LastKnown: legacy.LastKnown, LastWritten: written}
 	if !legacy.NeedsRetry {
 		record.DeniedDefaultTags = record.unwrittenDefaultTags(legacy.DefaultTags, s.tags)
 	}
@@ -54,33 +54,34 @@ func (legacy *legacySettingsRecord) upgrade(
 }
 
 // mergeInto returns the record of a state that an earlier release has used after this release. Only
-// that order leaves both records, because saveSettings removes the earlier release's record.
+// that order leaves both records, because saveSettingsRecord removes the earlier release's record.
 // The older record still holds for the settings that the earlier release has not changed.
 func (legacy *legacySettingsRecord) mergeInto(
 	record settingsRecord, state model, defaultTags map[string]string,
 ) settingsRecord {
 	newer := legacy.upgrade(state, defaultTags)
-	if newer.Applied.KMSKeyID != record.Applied.KMSKeyID {
-		record.Applied.KMSKeyID, record.Written.KMSKeyID = newer.Applied.KMSKeyID, newer.Written.KMSKeyID
+	if newer.LastKnown.KMSKeyID != record.LastKnown.KMSKeyID {
+		record.LastKnown.KMSKeyID = newer.LastKnown.KMSKeyID
+		record.LastWritten.KMSKeyID = newer.LastWritten.KMSKeyID
 	}
-	if newer.Applied.Description != record.Applied.Description {
-		record.Applied.Description = newer.Applied.Description
-		record.Written.Description = newer.Written.Description
+	if newer.LastKnown.Description != record.LastKnown.Description {
+		record.LastKnown.Description = newer.LastKnown.Description
+		record.LastWritten.Description = newer.LastWritten.Description
 	}
 	if legacy.TagsWritten {
 		// The earlier release cannot have removed a default tag that only the older record names.
-		record.Applied.Tags = awstags.Merge(record.Applied.Tags, newer.Applied.Tags)
-		record.Written.Tags = awstags.Merge(record.Written.Tags, newer.Written.Tags)
+		record.LastKnown.Tags = awstags.Merge(record.LastKnown.Tags, newer.LastKnown.Tags)
+		record.LastWritten.Tags = awstags.Merge(record.LastWritten.Tags, newer.LastWritten.Tags)
 		record.DeniedDefaultTags = newer.DeniedDefaultTags
 	}
 	return record
 }
 
-// showRemovedDefaultTags fills in an earlier release's null tags_all once a default tag has left
-// the configuration, so that the plan shows the removal.
-func (op *operation) showRemovedDefaultTags(ctx context.Context) {
+// recordRemovedDefaultTagsAsDrift fills in an earlier release's null tags_all once a default tag
+// has left the configuration, so that the plan shows the removal.
+func (op *operation) recordRemovedDefaultTagsAsDrift(ctx context.Context) {
 	if s := op.state.store(); op.state.TagsAll.IsNull() && !op.hasUnknownDefaultTags(s) &&
 		len(op.storeSettings.removedTags(op.configuredSettings(s))) > 0 {
-		op.recordSettingsDrift(ctx, op.storeSettings.Applied)
+		op.recordSettingsDrift(ctx, op.storeSettings.LastKnown)
 	}
 }

@@ -39,9 +39,9 @@ func TestEarlierSettings_KeepWrittenAndForeignValuesApart(t *testing.T) {
 	state.Outcome = types.StringValue("adopted") // only tags_written shows that the tags were written
 	got := private.LegacySettings.upgrade(state, map[string]string{"team": "ci", "cost": "1"})
 	want := settingsRecord{
-		Applied: awssettings.Settings{KMSKeyID: "alias/own", Description: "theirs",
+		LastKnown: awssettings.Settings{KMSKeyID: "alias/own", Description: "theirs",
 			Tags: map[string]string{"team": "ci", "cost": "9", "owner": "them"}},
-		Written:           awssettings.Settings{KMSKeyID: "alias/own", Tags: map[string]string{"team": "ci", "cost": "1"}},
+		LastWritten:       awssettings.Settings{KMSKeyID: "alias/own", Tags: map[string]string{"team": "ci", "cost": "1"}},
 		DeniedDefaultTags: map[string]string{},
 	}
 	if !reflect.DeepEqual(got, want) {

@@ -14,17 +14,17 @@ import (
 // check block would pass on stale values. The guards still need the last values read, so private
 // state keeps those values, and newOperation puts them back into the model.
 
-// lastReadValues holds the hidden values of each side that could not be read.
-type lastReadValues struct {
+// staleLiveValues holds the hidden values of each side that could not be read.
+type staleLiveValues struct {
 	Local     *liveAttributeValues `json:"local,omitempty"`
 	Published *liveAttributeValues `json:"published,omitempty"`
 }
 
 // liveAttributeValues are the attributes that report a read of one side. "" stands for null.
 type liveAttributeValues struct {
-	Fingerprint string `json:"fingerprint,omitempty"`
-	Previous    string `json:"previous,omitempty"`
-	PublishedAt string `json:"published_at,omitempty"`
+	Fingerprint         string `json:"fingerprint,omitempty"`
+	PreviousFingerprint string `json:"previous,omitempty"`
+	PublishedAt         string `json:"published_at,omitempty"`
 }
 
 // hideStaleLiveValues is the last step of a refresh. It moves the values of each unreadable side to
@@ -34,32 +34,32 @@ type liveAttributeValues struct {
 // Terraform reports drift only for a changed attribute, so each failed refresh sets a new time.
 func (op *operation) hideStaleLiveValues() {
 	state, observed := &op.state, op.private.Observation
-	state.RefreshFailedAt, op.private.LastRead = types.StringNull(), nil
+	state.RefreshFailedAt, op.private.StaleLiveValues = types.StringNull(), nil
 	if state.isUnappliedMove() {
 		return
 	}
-	var hidden lastReadValues
+	var hidden staleLiveValues
 	deferred := op.private.RefreshStatus == lifecycle.ConnectionUnknown || observed == nil
 	if !state.managesStoreOnly() && (deferred || observed.Local.State == wireshare.Unreadable) {
 		hidden.Local = &liveAttributeValues{Fingerprint: state.LocalFingerprint.ValueString(),
-			Previous: state.LocalPreviousFingerprint.ValueString()}
+			PreviousFingerprint: state.LocalPreviousFingerprint.ValueString()}
 		state.setLocalValues(liveAttributeValues{})
 	}
 	if deferred || observed.Published.State == wireshare.Unreadable {
 		hidden.Published = &liveAttributeValues{Fingerprint: state.PublishedFingerprint.ValueString(),
-			Previous:    state.PublishedPreviousFingerprint.ValueString(),
-			PublishedAt: state.PublishedAt.ValueString()}
+			PreviousFingerprint: state.PublishedPreviousFingerprint.ValueString(),
+			PublishedAt:         state.PublishedAt.ValueString()}
 		state.setPublishedValues(liveAttributeValues{})
 	}
-	if hidden != (lastReadValues{}) {
-		op.private.LastRead = &hidden
+	if hidden != (staleLiveValues{}) {
+		op.private.StaleLiveValues = &hidden
 		state.RefreshFailedAt = types.StringValue(time.Now().UTC().Format(time.RFC3339Nano))
 	}
 }
 
 // restoreStaleLiveValues puts the values that hideStaleLiveValues moved to private state back into
 // the model.
-func (m *model) restoreStaleLiveValues(last *lastReadValues) {
+func (m *model) restoreStaleLiveValues(last *staleLiveValues) {
 	if m.RefreshFailedAt.IsNull() || last == nil {
 		return
 	}
@@ -73,11 +73,11 @@ func (m *model) restoreStaleLiveValues(last *lastReadValues) {
 
 func (m *model) setLocalValues(values liveAttributeValues) {
 	m.LocalFingerprint = attrs.OrNull(values.Fingerprint)
-	m.LocalPreviousFingerprint = attrs.OrNull(values.Previous)
+	m.LocalPreviousFingerprint = attrs.OrNull(values.PreviousFingerprint)
 }
 
 func (m *model) setPublishedValues(values liveAttributeValues) {
 	m.PublishedFingerprint = attrs.OrNull(values.Fingerprint)
-	m.PublishedPreviousFingerprint = attrs.OrNull(values.Previous)
+	m.PublishedPreviousFingerprint = attrs.OrNull(values.PreviousFingerprint)
 	m.PublishedAt = attrs.OrNull(values.PublishedAt)
 }

@@ -31,8 +31,8 @@ type storeArgument struct {
 	kmsKeyUnknown, descriptionUnknown, tagsUnknown bool
 	// instanceID identifies the instance, which must recognize a deletion that it scheduled itself.
 	instanceID string
-	// appliedScope is set only for the store in state.
-	appliedScope awsScope
+	// appliedAWSScope is set only for the store in state.
+	appliedAWSScope awsScope
 }
 
 // awsScope is an AWS region and account. Private state records the last applied scope, so that a
@@ -109,8 +109,8 @@ func (s storeArgument) config(defaultTags map[string]string) stores.Config {
 // String names the store in messages.
 func (s storeArgument) String() string { return s.kind + " " + s.name }
 
-// unknownProviderSettings names the unknown provider settings that the store needs.
-func unknownProviderSettings(connections *connection.Connections, s storeArgument) []string {
+// unknownAWSSettings names the unknown provider settings that the store needs.
+func unknownAWSSettings(connections *connection.Connections, s storeArgument) []string {
 	if connections == nil || s.kind == kindFile {
 		return nil
 	}
@@ -124,7 +124,7 @@ func openStore(
 	ctx context.Context, connections *connection.Connections, s storeArgument, dir string,
 ) wireshare.Deleter {
 	if isMetadataOnly(connections, s) {
-		return unreachableStore{errSecretValueNeeded}
+		return unopenableStore{errSecretValueNeeded}
 	}
 	return openStoreIgnoringMetadataOnly(ctx, connections, s, dir)
 }
@@ -134,7 +134,7 @@ func asSecretsManagerStore(store wireshare.Deleter) (*secretsmanagerstore.Store,
 	switch opened := store.(type) {
 	case *secretsmanagerstore.Store:
 		return opened, nil
-	case unreachableStore:
+	case unopenableStore:
 		return nil, opened.err
 	}
 	return nil, errSecretValueNeeded
@@ -156,7 +156,7 @@ func openStoreIgnoringMetadataOnly(
 		return config.Open(nil, redactor)
 	}
 	if connections == nil {
-		return unreachableStore{connection.ErrNotConfigured}
+		return unopenableStore{connection.ErrNotConfigured}
 	}
 	account, err := connections.AWS.OpenFor(ctx, s.explicitRegion())
 	if err != nil {
@@ -164,16 +164,16 @@ func openStoreIgnoringMetadataOnly(
 		if errors.As(err, &invalid) && invalid.Attribute != "" {
 			err = fmt.Errorf("provider attribute aws.%w", err)
 		}
-		return unreachableStore{err}
+		return unopenableStore{err}
 	}
 	if owner := secretsmanagerstore.AccountOf(s.name); account.Forbids(owner) {
-		return unreachableStore{
+		return unopenableStore{
 			fmt.Errorf("%s is in AWS account %s, which is one of forbidden_account_ids", s, owner)}
 	}
-	scope := s.appliedScope.withDefaultsFrom(awsScope{account.Region(), account.ID()})
+	scope := s.appliedAWSScope.withDefaultsFrom(awsScope{account.Region(), account.ID()})
 	own := account.ID()
 	if own != "" && scope.Account != own && secretsmanagerstore.AccountOf(s.name) == "" {
-		return unreachableStore{
+		return unopenableStore{
 			fmt.Errorf("%s is in AWS account %s, but the credentials belong to account "+
 				"%s; use credentials for the store's account", s, scope.Account, account.ID())}
 	}
@@ -188,20 +188,18 @@ type publishChecker interface {
 	CheckPublish(ctx context.Context, size int) error
 }
 
-// unreachableStore is a store that cannot be opened.
-type unreachableStore struct{ err error }
+// unopenableStore is a store that cannot be opened.
+type unopenableStore struct{ err error }
 
-func (u unreachableStore) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
+func (u unopenableStore) ReadAuthority(context.Context) ([]byte, wireshare.Version, error) {
 	return nil, "", u.err
 }
 
-func (u unreachableStore) SwapAuthority(
-	context.Context, []byte, wireshare.Version,
-) error {
+func (u unopenableStore) SwapAuthority(context.Context, []byte, wireshare.Version) error {
 	return u.err
 }
 
-func (u unreachableStore) Delete(context.Context, wireshare.Version) (wireshare.Deleted, error) {
+func (u unopenableStore) Delete(context.Context, wireshare.Version) (wireshare.Deleted, error) {
 	return wireshare.Deleted{}, u.err
 }
 
@@ -210,7 +208,7 @@ type replicatedStore interface {
 	CheckReplication(ctx context.Context) error
 }
 
-var storeAttributeTypes = attrs.AttrTypes(storeField("").Fields)
+var storeAttributeTypes = attrs.AttrTypes(storeSchemaField("").Fields)
 
 // newStoreObject builds a store argument with only its location set.
 func newStoreObject(kind, place string, region types.String) types.Object {

@@ -24,20 +24,20 @@ func resolveStoreID(
 	ctx context.Context, connections *connection.Connections, s storeArgument,
 ) storeID {
 	if !s.locationKnown || s.kind == kindFile {
-		return s.idInScope(awsScope{})
+		return s.idInAWSScope(awsScope{})
 	}
-	return s.idInScope(providerScope(ctx, connections, s))
+	return s.idInAWSScope(providerAWSScope(ctx, connections, s))
 }
 
-// idInScope is resolveStoreID for a provider with the given region and account.
-func (s storeArgument) idInScope(provider awsScope) storeID {
+// idInAWSScope is resolveStoreID for a provider with the given region and account.
+func (s storeArgument) idInAWSScope(provider awsScope) storeID {
 	switch {
 	case !s.locationKnown:
 		return storeID{}
 	case s.kind == kindFile:
 		return storeID{kind: s.kind, name: wireshare.ResolvePath(s.name)}
 	}
-	scope := s.appliedScope.withDefaultsFrom(provider)
+	scope := s.appliedAWSScope.withDefaultsFrom(provider)
 	region, account := scope.Region, scope.Account
 	if s.region != "" {
 		region = s.region
@@ -54,9 +54,9 @@ func (s storeArgument) idInScope(provider awsScope) storeID {
 	return storeID{s.kind, secretsmanagerstore.Place(s.name, region), region, account, s.name}
 }
 
-// providerScope returns the provider's region and account, where known. The region is returned even
-// if STS fails, so that a store keeps one ID throughout a run. openStore reports the error.
-func providerScope(
+// providerAWSScope returns the provider's region and account, where known. The region is returned
+// even if STS fails, so that a store keeps one ID throughout a run. openStore reports the error.
+func providerAWSScope(
 	ctx context.Context, connections *connection.Connections, s storeArgument,
 ) awsScope {
 	if connections == nil || connections.AWS == nil || len(connections.AWS.Unknown()) > 0 {
@@ -73,8 +73,8 @@ func providerScope(
 // matches.
 func (id storeID) mayBeSameStore(other storeID) bool {
 	if id.region == "" || other.region == "" {
-		id.name, other.name = strings.TrimPrefix(id.name, id.region), strings.TrimPrefix(other.name,
-			other.region)
+		id.name = strings.TrimPrefix(id.name, id.region)
+		other.name = strings.TrimPrefix(other.name, other.region)
 	}
 	return id.kind != "" && id.kind == other.kind && id.name == other.name &&
 		(id.account == "" || other.account == "" || id.account == other.account) &&
@@ -129,7 +129,7 @@ func (op *operation) recordAWSScope(
 	if s.kind == kindFile {
 		return
 	}
-	op.private.AppliedAWSScope = providerScope(ctx, op.connections, s)
+	op.private.AppliedAWSScope = providerAWSScope(ctx, op.connections, s)
 	secret, ok := opened.(interface{ Account() string })
 	if ok && op.private.AppliedAWSScope.Account == "" &&
 		secretsmanagerstore.AccountOf(s.name) == "" {

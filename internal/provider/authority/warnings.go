@@ -27,7 +27,7 @@ import (
 // and what applying does, and never what is true now.
 
 const (
-	storeUnknownWarningTitle = "The store is unknown until apply"
+	storeUnknownSummary = "The store is unknown until apply"
 	// Provider processes cannot see each other's claims, so a rename across provider instances
 	// is not refused.
 	movedBlockAdvice = "A rename needs a moved block, which prevents this deletion."
@@ -36,36 +36,35 @@ const (
 		"then name the new fingerprint."
 )
 
-// warnOfDecision reports the decision's own warnings, leftovers, and arguments without effect.
-func (op *operation) warnOfDecision(
-	ctx context.Context, target resolvedTarget, store wireshare.Deleter,
+// addDecisionWarnings reports the decision's own warnings, leftovers, and arguments without effect.
+func (op *operation) addDecisionWarnings(
+	ctx context.Context, resolved resolvedConfig, store wireshare.Deleter,
 	observed wireshare.Observation, candidates []possibleDecision, undecided []string,
 ) {
 	unknown := slices.Concat(op.unknownLocationArguments(), undecided)
 	decisions := allowedDecisions(candidates)
-	destination, keyDoubt := target.previewDestination(ctx, store, observed, decisions)
-	op.diags.Append(decisionWarnings(op.planWithKnownLocation, destination, candidates, unknown)...)
+	destination, keyDoubt := resolved.previewDestination(ctx, store, observed, decisions)
+	op.diags.Append(decisionWarnings(op.assumedPlan, destination, candidates, unknown)...)
 	publishing := slices.IndexFunc(decisions, writesStore)
 	switch {
-	case target.isCreate:
-		op.diags.Append(existingAuthorityWarnings(op.planWithKnownLocation, destination,
-			target.acceptedFingerprint, candidates, unknown)...)
-	case target.storeChanged && publishing >= 0:
-		warning := hostPublishesWarning(op.planWithKnownLocation, destination,
-			decisions[publishing].Fingerprint)
-		op.diags.Append(lifecycle.WordAsPossible(warning, unknown...))
+	case resolved.isCreate:
+		op.diags.Append(existingAuthorityWarnings(op.assumedPlan, destination,
+			resolved.acceptedFingerprint, candidates, unknown)...)
+	case resolved.storeChanged && publishing >= 0:
+		warning := publishFromHostWarning(op.assumedPlan, destination, decisions[publishing].Fingerprint)
+		op.diags.Append(lifecycle.RewordWillAsMay(warning, unknown...))
 	default:
-		op.diags.Append(billetHasNotRunWarning(op.planWithKnownLocation, candidates, unknown)...)
+		op.diags.Append(billetHasNotRunWarning(op.assumedPlan, candidates, unknown)...)
 	}
-	if op.plan.managesStoreOnly() && target.decisionSettings.AllowReplacingPublished != "" {
+	if op.plan.managesStoreOnly() && resolved.decisionSettings.AllowReplacingPublished != "" {
 		op.diags.Append(consentNeedsStateDirWarning())
 	}
 	if reporter, ok := store.(wireshare.LeftoverReporter); ok && publishing >= 0 {
 		if names := reporter.Leftovers(ctx); len(names) > 0 {
-			op.diags.Append(lifecycle.WordAsPossible(storeLeftoversWarning(names), unknown...))
+			op.diags.Append(lifecycle.RewordWillAsMay(storeLeftoversWarning(names), unknown...))
 		}
 	}
-	op.diags.Append(kmsKeyCheckWarning(target.store, keyDoubt)...)
+	op.diags.Append(kmsKeyCheckWarning(resolved.store, keyDoubt)...)
 	op.diags.Append(kmsKeyRegionWarning(destination.storeID, destination.kmsKey)...)
 }
 
@@ -79,26 +78,26 @@ func (op *operation) warnOfAutomaticRotation(store wireshare.Store) {
 }
 
 // warnOfUnknownArguments says what an update assumes for its unknown arguments.
-func (op *operation) warnOfUnknownArguments(target resolvedTarget, unknown []string) {
+func (op *operation) warnOfUnknownArguments(resolved resolvedConfig, unknown []string) {
 	isStore := func(argument string) bool { return argument == "store" }
 	if rest := slices.DeleteFunc(slices.Clone(unknown), isStore); len(rest) > 0 {
-		op.diags.Append(lifecycle.UnknownObjectWarning(op.state.displayName(), rest...))
+		op.diags.Append(lifecycle.AssumedLocationWarning(op.state.displayName(), rest...))
 	}
 	switch {
 	case !slices.ContainsFunc(unknown, isStore):
 	case op.plan.managesStoreOnly():
 		op.diags.Append(onlyCopyAtRiskWarning(op.state))
-	case !target.storeChanged:
-		op.diags.AddWarning(storeUnknownWarningTitle, fmt.Sprintf("The plan assumes %s. If "+
+	case !resolved.storeChanged:
+		op.diags.AddWarning(storeUnknownSummary, fmt.Sprintf("The plan assumes %s. If "+
 			"apply finds a different store, it publishes this host's authority there. If the plan is "+
 			"refused because the old store is gone, first create the new store with -target.",
 			op.state.store()))
 	}
 }
 
-func (op *operation) warnOfUnspentConsents(target resolvedTarget) {
-	for _, argument := range target.decisionSettings.Standing() {
-		op.diags.Append(replacementPossibleWarning(op.planWithKnownLocation, argument[0], argument[1]))
+func (op *operation) warnOfUnspentConsents(resolved resolvedConfig) {
+	for _, argument := range resolved.decisionSettings.Standing() {
+		op.diags.Append(authorityMayBeReplacedWarning(op.assumedPlan, argument[0], argument[1]))
 	}
 }
 
@@ -129,7 +128,7 @@ func warningText(
 			"trust a new authority, so minting is safe only for a new deployment. If you expected an "+
 			"authority, check the deployment ID and the store. %s%s If the authority was lost: %s",
 			detail, destination, destination.kmsKeyAndAccountSentences(), deployment,
-			lifecycle.WorkspaceQuestion, unmountedShareHint(m), advice.Guides+"ca-repair.md#a-lost-store")
+			lifecycle.CheckWorkspaceAdvice, unmountedShareHint(m), advice.Guides+"ca-repair.md#a-lost-store")
 	case wireshare.WarnCopyGone:
 		return "The published copy was missing", fmt.Sprintf("The plan found no authority at %s. "+
 			"Applying publishes %s there.%s%s If this host has missed a rotation, that authority is out "+
@@ -138,9 +137,9 @@ func warningText(
 			wireshare.TrustedController)
 	case wireshare.WarnReplaces:
 		if w.Drops {
-			return "Previous authority will be dropped", replacementDetail(dir, destination, w)
+			return "Previous authority will be dropped", authorityReplacedDetail(dir, destination, w)
 		}
-		return "Authority will be replaced", replacementDetail(dir, destination, w)
+		return "Authority will be replaced", authorityReplacedDetail(dir, destination, w)
 	case wireshare.WarnDirectoryGone:
 		return "Local authority was missing", fmt.Sprintf("The plan did not find %s in %s. Applying "+
 			"adopts the published copy. Check that the directory's disk is mounted.", w.Fingerprint, dir)
@@ -217,14 +216,16 @@ func unmountedShareHint(m model) string {
 	return ""
 }
 
-// replacementDetail says what is replaced, where a copy remains, and which nodes lose access.
-func replacementDetail(dir string, destination publishDestination, w wireshare.Warning) string {
+// authorityReplacedDetail says what is replaced, where a copy remains, and which nodes lose access.
+func authorityReplacedDetail(
+	dir string, destination publishDestination, w wireshare.Warning,
+) string {
 	where := destination.String()
 	copies := "Hosts keep their copies." + destination.kmsKeyAndAccountSentences()
 	if slices.Contains(w.Names, "local") {
 		where, copies = dir, "The old ca/ is kept as ca.superseded-TIME, with its private keys."
 	} else if w.Along != "" || w.Renamed || !w.Carried && w.Other != w.Fingerprint {
-		copies = keptInStoreSentence(destination.storeID) + " " + copies
+		copies = oldAuthorityKeptSentence(destination.storeID) + " " + copies
 	}
 	if w.Drops {
 		return fmt.Sprintf("%s stays in use, and the previous authority %s is dropped from %s. %s "+
@@ -254,8 +255,8 @@ func replacementDetail(dir string, destination publishDestination, w wireshare.W
 	return text
 }
 
-// keptInStoreSentence says where a replaced document stays. The apply names the exact place.
-func keptInStoreSentence(id storeID) string {
+// oldAuthorityKeptSentence says where a replaced document stays. The apply names the exact place.
+func oldAuthorityKeptSentence(id storeID) string {
 	if id.kind == kindFile {
 		return "The old file is kept beside the store, with the suffix .superseded-TIME."
 	}
@@ -303,14 +304,15 @@ func (d plannedDestroy) describeEffect() string {
 	case d.deletesPublished():
 		return fmt.Sprintf("deletion_policy = %q deletes the published copy of deployment %s at %s "+
 			"if it is still %s. New hosts then have no authority to adopt.%s",
-			policyDeletePublished, deployment, d.storeID, accepted,
+			deletionPolicyDeletePublished, deployment, d.storeID, accepted,
 			cmp.Or(rest, " The published copy may be the only copy of the authority."))
 	case state.destroyDeletesPublished():
 		rest += fmt.Sprintf(" The store was empty at the last refresh. If %s reappears before apply, "+
-			"deletion_policy = %q deletes it.%s", accepted, policyDeletePublished, unmountedShareHint(state))
-	case state.DeletionPolicy.ValueString() == policyDeletePublished:
+			"deletion_policy = %q deletes it.%s", accepted, deletionPolicyDeletePublished,
+			unmountedShareHint(state))
+	case state.DeletionPolicy.ValueString() == deletionPolicyDeletePublished:
 		rest += fmt.Sprintf(" deletion_policy = %q does not apply, because outcome is %s.",
-			policyDeletePublished, state.Outcome.ValueString())
+			deletionPolicyDeletePublished, state.Outcome.ValueString())
 	}
 	if state.managesStoreOnly() && !state.PublishedFingerprint.IsNull() {
 		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
@@ -339,7 +341,7 @@ func consentNeedsStateDirWarning() diag.Diagnostic {
 // onlyCopyAtRiskWarning warns that a store may be replaced while no host can publish to the new
 // store. A module's depends_on also makes a store unknown, so the plan may replace nothing.
 func onlyCopyAtRiskWarning(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(storeUnknownWarningTitle, fmt.Sprintf(
+	return diag.NewWarningDiagnostic(storeUnknownSummary, fmt.Sprintf(
 		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is "+
 			"needed.\n\nA plan that does replace the store may delete the only copy of authority %s. "+
 			"Without state_dir, Terraform cannot copy the authority and refuses an empty store. To "+
@@ -348,9 +350,9 @@ func onlyCopyAtRiskWarning(state model) diag.Diagnostic {
 		state.store(), attrs.Fingerprint(state.Fingerprint), wireshare.TrustedController))
 }
 
-// nothingToDeleteWarning warns that the destroy found no store file, although the file may still
+// storeFileNotFoundWarning warns that the destroy found no store file, although the file may still
 // exist.
-func nothingToDeleteWarning(state model) diag.Diagnostics {
+func storeFileNotFoundWarning(state model) diag.Diagnostics {
 	if state.store().kind != kindFile {
 		return nil
 	}
@@ -460,8 +462,8 @@ func storeLeftoversWarning(names []string) diag.Diagnostic {
 			"readable, even without a label.", strings.Join(names, ", ")))
 }
 
-// replacementPossibleWarning warns of a consent in a plan that could not read the authority.
-func replacementPossibleWarning(m model, attribute, value string) diag.Diagnostic {
+// authorityMayBeReplacedWarning warns of a consent in a plan that could not read the authority.
+func authorityMayBeReplacedWarning(m model, attribute, value string) diag.Diagnostic {
 	return diag.NewAttributeWarningDiagnostic(path.Root(attribute), "An authority may be replaced",
 		fmt.Sprintf("%s names %s, and the authority of deployment %s cannot be read until apply. If "+
 			"apply replaces that authority, nodes that trust no other authority are cut off.",
@@ -477,9 +479,9 @@ func deletionPendingWarning(state model) diag.Diagnostic {
 			"restore-secret.", state.store()))
 }
 
-// checksDeferredWarning names the unknown provider settings that keep a plan from reading the
+// unknownAWSSettingsWarning names the unknown provider settings that keep a plan from reading the
 // store.
-func checksDeferredWarning(unknown []string) diag.Diagnostics {
+func unknownAWSSettingsWarning(unknown []string) diag.Diagnostics {
 	if len(unknown) == 0 {
 		return nil // Terraform shows which argument is unknown
 	}
@@ -495,7 +497,7 @@ func storeChangedWarning(oldID, newID storeID) diag.Diagnostic {
 	}
 	return diag.NewWarningDiagnostic("Store will change", fmt.Sprintf(
 		"The new store is %s. This resource leaves the private keys in the old store, %s. %s",
-		at, oldID, lifecycle.WorkspaceQuestion))
+		at, oldID, lifecycle.CheckWorkspaceAdvice))
 }
 
 // adoptsFromOtherResourceWarning warns that a new instance will get its authority from a different

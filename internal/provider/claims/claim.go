@@ -28,55 +28,56 @@ func (ids ObjectIDs) Overlap(other ObjectIDs) bool {
 // KeyKind is the key material that a resource manages, as diagnostics name it.
 type KeyKind string
 
-// There is one GossipKey per Secret, and one Authority per deployment across all its stores.
+// There is one gossip key per Secret, and one authority per deployment across all its stores.
 const (
-	GossipKey KeyKind = "key"
-	Authority KeyKind = "authority"
+	KindGossipKey KeyKind = "key"
+	KindAuthority KeyKind = "authority"
 )
 
 // Intent is what the run does with a resource instance.
 type Intent int
 
 const (
-	// Refresh is an instance in state whose plan is not known. A tainted instance has no other claim.
-	Refresh Intent = iota
-	// Keep leaves the instance in state.
-	Keep
-	// Create adds the instance to state.
-	Create
-	// Forget removes the instance from state and leaves the remote object.
-	Forget
-	// Delete removes the instance from state and deletes the remote object.
-	Delete
+	// IntentRefresh is an instance in state whose plan is not known. A tainted instance has no other
+	// claim.
+	IntentRefresh Intent = iota
+	// IntentKeep leaves the instance in state.
+	IntentKeep
+	// IntentCreate adds the instance to state.
+	IntentCreate
+	// IntentForget removes the instance from state and leaves the remote object.
+	IntentForget
+	// IntentDelete removes the instance from state and deletes the remote object.
+	IntentDelete
 )
 
 // KeySource is where an instance obtains its key. The zero KeySource means that it obtains none.
 type KeySource int
 
 const (
-	// FromRemoteObject takes the key that the Secret or the store holds.
-	FromRemoteObject KeySource = iota + 1
-	// FromHost publishes the authority in the state directory.
-	FromHost
-	// Generate writes a first key, generated or supplied.
-	Generate
-	// MayGenerate means that the plan could not read and that the configuration allows minting.
-	MayGenerate
+	// KeyFromRemoteObject takes the key that the Secret or the store holds.
+	KeyFromRemoteObject KeySource = iota + 1
+	// KeyFromHost publishes the authority in the state directory.
+	KeyFromHost
+	// KeyIsNew writes a first key, generated or supplied.
+	KeyIsNew
+	// KeyMayBeNew means that the plan could not read and that the configuration allows minting.
+	KeyMayBeNew
 )
 
-// PlannedContent is a value that a plan needs a location to hold. A location holds only one value,
+// RequiredValue is a value that a plan needs a location to hold. A location holds only one value,
 // so two claims that need different values there conflict.
-type PlannedContent struct{ Location, Value string }
+type RequiredValue struct{ Location, Value string }
 
 // Claim states what a run intends for one resource instance. It holds no key material.
 type Claim struct {
 	Kind   KeyKind
 	Intent Intent
-	// IDs identify the Secret or the store, and DisplayName names that object in diagnostics.
-	IDs         ObjectIDs
+	// ObjectIDs identify the Secret or the store, and DisplayName names that object in diagnostics.
+	ObjectIDs   ObjectIDs
 	DisplayName string
-	// Name is the Secret's namespace/name or the deployment; empty if unknown.
-	Name string
+	// SecretOrDeployment is the Secret's namespace/name or the deployment; empty if unknown.
+	SecretOrDeployment string
 	// ClusterUID is the UID of a Secret's cluster; empty without allow_new_cluster.
 	ClusterUID string
 	// StateDir is an authority's resolved state directory, if any.
@@ -85,9 +86,9 @@ type Claim struct {
 	ObjectUnknown bool
 	// PartOfReplacement marks either half of a replacement.
 	PartOfReplacement bool
-	// DeletingInstanceID identifies the instance if destroying the instance deletes the remote object,
-	// and is otherwise empty.
-	DeletingInstanceID string
+	// InstanceIDIfDestroyDeletes identifies the instance, whatever its Intent. The ID is empty if a
+	// destroy would leave the remote object.
+	InstanceIDIfDestroyDeletes string
 
 	// AcceptedFingerprint is the fingerprint in state. AcceptedKeyMissing means that the last read did
 	// not find that key.
@@ -100,21 +101,21 @@ type Claim struct {
 	PlannedFingerprint string
 	// ReplaceableKeys lists the accepted keys that PlannedFingerprint may replace. Nil allows any key.
 	ReplaceableKeys []string
-	Contents        []PlannedContent
+	RequiredValues  []RequiredValue
 	// RotationTrigger is a new Secret resource's rotate_when_changed, as text. The replaced instance
 	// compares that text with its own value, to report a rotation that does not happen.
 	RotationTrigger string
 }
 
-// LeavesState reports whether the instance leaves the state.
-func (c *Claim) LeavesState() bool { return c.Intent == Forget || c.Intent == Delete }
+// IsDestroy reports whether the instance leaves the state, with or without its remote object.
+func (c *Claim) IsDestroy() bool { return c.Intent == IntentForget || c.Intent == IntentDelete }
 
-// SharesKey reports whether both instances must agree on one key.
-func (c *Claim) SharesKey(other *Claim) bool {
-	if c.Kind == Authority {
-		return c.Name != "" && c.Name == other.Name
+// MustShareKey reports whether both instances must agree on one key.
+func (c *Claim) MustShareKey(other *Claim) bool {
+	if c.Kind == KindAuthority {
+		return c.SecretOrDeployment != "" && c.SecretOrDeployment == other.SecretOrDeployment
 	}
-	return c.IDs.Overlap(other.IDs) && !DifferentClusters(c.ClusterUID, other.ClusterUID)
+	return c.ObjectIDs.Overlap(other.ObjectIDs) && !DifferentClusters(c.ClusterUID, other.ClusterUID)
 }
 
 // DifferentClusters reports whether both cluster UIDs are known and differ.
@@ -122,7 +123,7 @@ func DifferentClusters(a, b string) bool { return a != "" && b != "" && a != b }
 
 // SharesStoreOrHost reports whether both instances use the same store or the same host.
 func (c *Claim) SharesStoreOrHost(other *Claim) bool {
-	return c.IDs.Overlap(other.IDs) || c.sameHost(other)
+	return c.ObjectIDs.Overlap(other.ObjectIDs) || c.sameHost(other)
 }
 
 func (c *Claim) sameHost(other *Claim) bool {
@@ -132,5 +133,5 @@ func (c *Claim) sameHost(other *Claim) bool {
 // plansChange reports whether the claim plans a change. Two claims cannot conflict if neither plans
 // a change.
 func (c *Claim) plansChange() bool {
-	return c.Intent == Create || c.LeavesState() || c.KeySource != 0 || len(c.Contents) > 0
+	return c.Intent == IntentCreate || c.IsDestroy() || c.KeySource != 0 || len(c.RequiredValues) > 0
 }

@@ -15,21 +15,22 @@ const (
 	// RegeneratesAcceptedKey means that the second instance generates a key in place of the key that
 	// the first instance has accepted.
 	RegeneratesAcceptedKey
-	// AdoptsDifferentAuthority means that the first instance ends with an accepted authority, and the
-	// second instance takes an unrelated authority without consent.
-	AdoptsDifferentAuthority
-	// MayBeRenamedResource means that the first instance ends with an accepted authority, and the
-	// second instance is created at an unknown store or host.
+	// ChangesAuthorityWithoutConsent means that the first instance has accepted an authority and is
+	// destroyed, and the second instance takes an unrelated authority without consent.
+	ChangesAuthorityWithoutConsent
+	// MayBeRenamedResource means that the first instance has accepted an authority and is destroyed,
+	// and the second instance is created at an unknown store or host.
 	MayBeRenamedResource
 	// MayDeleteObjectInUse means that the first instance deletes its object, and the second instance
 	// is created at an unknown object.
 	MayDeleteObjectInUse
-	// MayRegenerateAcceptedKey means that the first instance ends with its key missing. The second
-	// instance is created at an unknown object, or generates a key for a Secret of the same name at
-	// any address.
+	// MayRegenerateAcceptedKey means that the first instance is destroyed while its key is missing.
+	// The second instance is created at an unknown object, or generates a key for a Secret of the same
+	// name at any address.
 	MayRegenerateAcceptedKey
-	// DifferentContents means that the instances plan different values for one Secret, store or host.
-	DifferentContents
+	// RequireDifferentValues means that the instances plan different values for one Secret, store or
+	// host.
+	RequireDifferentValues
 	// MayCreateTwoAuthorities means that the first instance holds or mints an authority, and the
 	// second instance may mint without reaching that authority.
 	MayCreateTwoAuthorities
@@ -63,35 +64,36 @@ func FindConflict(a, b *Claim) *ConflictError {
 // conflictReason returns why the claims conflict, checking each rule with first and second in this
 // order only. FindConflict tries both orders.
 func conflictReason(first, second *Claim) ConflictReason {
-	sameObject, sameKey := first.IDs.Overlap(second.IDs), first.SharesKey(second)
-	creates, generates := second.Intent == Create, second.KeySource == Generate
+	sameObject, sameKey := first.ObjectIDs.Overlap(second.ObjectIDs), first.MustShareKey(second)
+	creates, generates := second.Intent == IntentCreate, second.KeySource == KeyIsNew
 	unknown := creates && second.ObjectUnknown
-	endsAccepted := first.LeavesState() && first.AcceptedFingerprint != ""
+	destroysAccepted := first.IsDestroy() && first.AcceptedFingerprint != ""
 	// A create on an instance's own host can only be the replacement of that instance.
 	replaces := creates && !unknown &&
 		(first.sameHost(second) || second.PartOfReplacement && first.StateDir == second.StateDir)
-	_, _, differ := DifferingContents(first, second)
+	_, _, differ := FindDifferingValues(first, second)
 
 	switch {
-	case sameObject && first.Intent == Delete && (second.Intent == Keep || creates && !unknown),
-		sameObject && first.DeletingInstanceID != "" && replaces:
+	case sameObject && first.Intent == IntentDelete &&
+		(second.Intent == IntentKeep || creates && !unknown),
+		sameObject && first.InstanceIDIfDestroyDeletes != "" && replaces:
 		return DeletesObjectInUse
 	case sameKey && first.AcceptedFingerprint != "" && generates:
 		return RegeneratesAcceptedKey
-	case sameKey && endsAccepted && second.KeySource != 0 && second.ReplaceableKeys != nil &&
+	case sameKey && destroysAccepted && second.KeySource != 0 && second.ReplaceableKeys != nil &&
 		!slices.Contains(second.ReplaceableKeys, first.AcceptedFingerprint):
-		return AdoptsDifferentAuthority
-	case first.Kind == Authority && endsAccepted && !first.PartOfReplacement && unknown &&
-		(sameKey || second.Name == ""):
+		return ChangesAuthorityWithoutConsent
+	case first.Kind == KindAuthority && destroysAccepted && !first.PartOfReplacement && unknown &&
+		(sameKey || second.SecretOrDeployment == ""):
 		return MayBeRenamedResource
-	case first.Intent == Delete && unknown:
+	case first.Intent == IntentDelete && unknown:
 		return MayDeleteObjectInUse
-	case endsAccepted && first.AcceptedKeyMissing &&
-		(unknown || generates && first.Name == second.Name):
+	case destroysAccepted && first.AcceptedKeyMissing &&
+		(unknown || generates && first.SecretOrDeployment == second.SecretOrDeployment):
 		return MayRegenerateAcceptedKey
 	case differ:
-		return DifferentContents
-	case first.Kind == Authority && sameKey && mayMintSecondAuthority(first, second):
+		return RequireDifferentValues
+	case first.Kind == KindAuthority && sameKey && mayMintSecondAuthority(first, second):
 		return MayCreateTwoAuthorities
 	}
 	return 0
@@ -101,27 +103,28 @@ func conflictReason(first, second *Claim) ConflictReason {
 // holds.
 func mayMintSecondAuthority(first, second *Claim) bool {
 	switch {
-	case second.KeySource == MayGenerate:
+	case second.KeySource == KeyMayBeNew:
 		return first.AcceptedFingerprint != "" &&
-			(first.AcceptedKeyMissing || first.Intent == Keep && !first.IDs.Overlap(second.IDs))
-	case second.KeySource != Generate:
+			(first.AcceptedKeyMissing ||
+				first.Intent == IntentKeep && !first.ObjectIDs.Overlap(second.ObjectIDs))
+	case second.KeySource != KeyIsNew:
 		return false
-	case first.KeySource == FromHost:
+	case first.KeySource == KeyFromHost:
 		return !first.sameHost(second)
-	case first.KeySource == FromRemoteObject:
-		return !first.IDs.Overlap(second.IDs)
+	case first.KeySource == KeyFromRemoteObject:
+		return !first.ObjectIDs.Overlap(second.ObjectIDs)
 	}
-	return first.KeySource == Generate && !first.SharesStoreOrHost(second)
+	return first.KeySource == KeyIsNew && !first.SharesStoreOrHost(second)
 }
 
-// DifferingContents finds a location for which the claims plan different values.
-func DifferingContents(a, b *Claim) (ofA, ofB PlannedContent, found bool) {
-	for _, ofA := range a.Contents {
-		for _, ofB := range b.Contents {
+// FindDifferingValues finds a location for which the claims plan different values.
+func FindDifferingValues(a, b *Claim) (ofA, ofB RequiredValue, found bool) {
+	for _, ofA := range a.RequiredValues {
+		for _, ofB := range b.RequiredValues {
 			if ofA.Location == ofB.Location && ofA.Value != ofB.Value {
 				return ofA, ofB, true
 			}
 		}
 	}
-	return PlannedContent{}, PlannedContent{}, false
+	return RequiredValue{}, RequiredValue{}, false
 }

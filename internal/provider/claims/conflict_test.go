@@ -17,16 +17,16 @@ func enumerate(kind KeyKind) []Claim {
 			}
 		}
 	}
-	vary(func(c *Claim) { c.Intent = Keep }, func(c *Claim) { c.Intent, c.DeletingInstanceID = Keep, "owner" },
-		func(c *Claim) { c.Intent = Create }, func(c *Claim) { c.Intent, c.ObjectUnknown = Create, true },
-		func(c *Claim) { c.Intent = Forget }, func(c *Claim) { c.Intent, c.DeletingInstanceID = Delete, "owner" })
-	vary(func(c *Claim) { c.IDs, c.Name = ObjectIDs{"a"}, "n" }, func(c *Claim) { c.IDs, c.Name = ObjectIDs{"b"}, "n" },
-		func(c *Claim) { c.IDs, c.Name = ObjectIDs{"c"}, "m" })
+	vary(func(c *Claim) { c.Intent = IntentKeep }, func(c *Claim) { c.Intent, c.InstanceIDIfDestroyDeletes = IntentKeep, "owner" },
+		func(c *Claim) { c.Intent = IntentCreate }, func(c *Claim) { c.Intent, c.ObjectUnknown = IntentCreate, true },
+		func(c *Claim) { c.Intent = IntentForget }, func(c *Claim) { c.Intent, c.InstanceIDIfDestroyDeletes = IntentDelete, "owner" })
+	vary(func(c *Claim) { c.ObjectIDs, c.SecretOrDeployment = ObjectIDs{"a"}, "n" }, func(c *Claim) { c.ObjectIDs, c.SecretOrDeployment = ObjectIDs{"b"}, "n" },
+		func(c *Claim) { c.ObjectIDs, c.SecretOrDeployment = ObjectIDs{"c"}, "m" })
 	vary(func(c *Claim) { c.AcceptedFingerprint = "F" }, func(c *Claim) { c.AcceptedFingerprint, c.AcceptedKeyMissing = "F", true },
-		func(c *Claim) { c.KeySource = Generate }, func(c *Claim) { c.KeySource = MayGenerate },
-		func(c *Claim) { c.KeySource, c.ReplaceableKeys = FromRemoteObject, []string{"G"} },
-		func(c *Claim) { c.KeySource, c.ReplaceableKeys = FromHost, []string{"F"} },
-		func(c *Claim) { c.Contents = []PlannedContent{{"x", "1"}} }, func(c *Claim) { c.Contents = []PlannedContent{{"x", "2"}} })
+		func(c *Claim) { c.KeySource = KeyIsNew }, func(c *Claim) { c.KeySource = KeyMayBeNew },
+		func(c *Claim) { c.KeySource, c.ReplaceableKeys = KeyFromRemoteObject, []string{"G"} },
+		func(c *Claim) { c.KeySource, c.ReplaceableKeys = KeyFromHost, []string{"F"} },
+		func(c *Claim) { c.RequiredValues = []RequiredValue{{"x", "1"}} }, func(c *Claim) { c.RequiredValues = []RequiredValue{{"x", "2"}} })
 	vary(func(c *Claim) { c.PartOfReplacement = true })
 	vary(func(c *Claim) { c.StateDir = "/host" })
 	return all
@@ -41,12 +41,12 @@ func reasonOf(a, b *Claim) ConflictReason {
 
 func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
 	reached := map[ConflictReason]bool{}
-	for _, kind := range []KeyKind{GossipKey, Authority} {
+	for _, kind := range []KeyKind{KindGossipKey, KindAuthority} {
 		all := enumerate(kind)
 		for i := range all {
 			for j := range all {
 				a, b := &all[i], &all[j]
-				got, same := reasonOf(a, b), a.IDs.Overlap(b.IDs)
+				got, same := reasonOf(a, b), a.ObjectIDs.Overlap(b.ObjectIDs)
 				reached[got] = true
 				var broken string
 				switch {
@@ -54,11 +54,11 @@ func TestConflict_InvariantsHoldForAllClaimPairs(t *testing.T) {
 					broken = "the result depends on the order"
 				case got != 0 && !a.plansChange() && !b.plansChange():
 					broken = "claims that the registry never compares conflict"
-				case got != 0 && a.Name == "n" && b.Name == "m" && !a.ObjectUnknown && !b.ObjectUnknown && a.Contents == nil:
+				case got != 0 && a.SecretOrDeployment == "n" && b.SecretOrDeployment == "m" && !a.ObjectUnknown && !b.ObjectUnknown && a.RequiredValues == nil:
 					broken = "unrelated objects conflict"
-				case got == 0 && a.Intent == Delete && (b.ObjectUnknown || same && (b.Intent == Keep || b.Intent == Create)):
+				case got == 0 && a.Intent == IntentDelete && (b.ObjectUnknown || same && (b.Intent == IntentKeep || b.Intent == IntentCreate)):
 					broken = "an object in use may be deleted"
-				case got == 0 && same && a.AcceptedFingerprint != "" && b.KeySource == Generate:
+				case got == 0 && same && a.AcceptedFingerprint != "" && b.KeySource == KeyIsNew:
 					broken = "an accepted key is regenerated"
 				}
 				if broken != "" {
@@ -76,21 +76,21 @@ func TestConflict_GivesTheReasonForEachPairOnOneSecret(t *testing.T) {
 	const none ConflictReason = 0
 	object := ObjectIDs{"object"}
 	// The second instance keeps, adopts, generates, or is created at an unknown Secret.
-	seconds := [4]Claim{{Intent: Keep, IDs: object, AcceptedFingerprint: "F"}, {Intent: Create, IDs: object},
-		{Intent: Create, IDs: object, KeySource: Generate}, {Intent: Create, ObjectUnknown: true}}
+	seconds := [4]Claim{{Intent: IntentKeep, ObjectIDs: object, AcceptedFingerprint: "F"}, {Intent: IntentCreate, ObjectIDs: object},
+		{Intent: IntentCreate, ObjectIDs: object, KeySource: KeyIsNew}, {Intent: IntentCreate, ObjectUnknown: true}}
 	for _, row := range []struct {
 		first Claim
 		want  [4]ConflictReason
 	}{
-		{Claim{Intent: Keep}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
-		{Claim{Intent: Forget}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
-		{Claim{Intent: Forget, AcceptedKeyMissing: true}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, MayRegenerateAcceptedKey}},
-		{Claim{Intent: Delete, DeletingInstanceID: "owner"}, [4]ConflictReason{DeletesObjectInUse, DeletesObjectInUse, DeletesObjectInUse, MayDeleteObjectInUse}},
+		{Claim{Intent: IntentKeep}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
+		{Claim{Intent: IntentForget}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, none}},
+		{Claim{Intent: IntentForget, AcceptedKeyMissing: true}, [4]ConflictReason{none, none, RegeneratesAcceptedKey, MayRegenerateAcceptedKey}},
+		{Claim{Intent: IntentDelete, InstanceIDIfDestroyDeletes: "owner"}, [4]ConflictReason{DeletesObjectInUse, DeletesObjectInUse, DeletesObjectInUse, MayDeleteObjectInUse}},
 	} {
 		first := row.first
-		first.Kind, first.IDs, first.AcceptedFingerprint = GossipKey, object, "F"
+		first.Kind, first.ObjectIDs, first.AcceptedFingerprint = KindGossipKey, object, "F"
 		for i, second := range seconds {
-			second.Kind = GossipKey
+			second.Kind = KindGossipKey
 			if got := reasonOf(&first, &second); got != row.want[i] {
 				t.Errorf("got reason %d, want %d:\n%+v\n%+v", got, row.want[i], first, second)
 			}
@@ -99,8 +99,8 @@ func TestConflict_GivesTheReasonForEachPairOnOneSecret(t *testing.T) {
 }
 
 func TestRegistry_FindsConflictInEitherOrder(t *testing.T) {
-	keep := Claim{Intent: Keep, IDs: ObjectIDs{"second address", "uid"}}
-	remove := Claim{Intent: Delete, IDs: ObjectIDs{"address", "uid"}, DeletingInstanceID: "uid"}
+	keep := Claim{Intent: IntentKeep, ObjectIDs: ObjectIDs{"second address", "uid"}}
+	remove := Claim{Intent: IntentDelete, ObjectIDs: ObjectIDs{"address", "uid"}, InstanceIDIfDestroyDeletes: "uid"}
 	for _, order := range [][2]Claim{{keep, remove}, {remove, keep}} {
 		registry := NewRegistry[struct{}]()
 		if err := registry.Register(order[0]); err != nil {

@@ -34,6 +34,6 @@ func (d *DeploymentTracker) AddInstance(deployment string, intent Intent) (share
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	hadNew, seen := d.hasNewInstance[deployment]
-	d.hasNewInstance[deployment] = hadNew || intent == Create
+	d.hasNewInstance[deployment] = hadNew || intent == IntentCreate
 	return seen && d.hasNewInstance[deployment]
 }

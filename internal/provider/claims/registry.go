@@ -15,8 +15,8 @@ type Predecessor[S any] struct {
 	// Destroyed means that this apply has begun to remove the instance from state. A create that
 	// fails must then keep AcceptedFingerprint and the key in use, or the next run would generate a
 	// new key.
-	Destroyed bool
-	State     S
+	Destroyed    bool
+	ResourceData S
 }
 
 // Registry holds the claims on one resource type for a configured provider's current run. S is the
@@ -29,12 +29,12 @@ type Registry[S any] struct {
 	// the current run.
 	possibleNextRun *runRecord[S]
 	hasApplied      bool
-	locks           map[string]*sync.Mutex
+	locksByObjectID map[string]*sync.Mutex
 }
 
 // NewRegistry returns an empty registry.
 func NewRegistry[S any]() *Registry[S] {
-	return &Registry[S]{currentRun: newRunRecord[S](), locks: map[string]*sync.Mutex{}}
+	return &Registry[S]{currentRun: newRunRecord[S](), locksByObjectID: map[string]*sync.Mutex{}}
 }
 
 // Register adds a claim and returns its most serious conflict as a *ConflictError. Every pair of
@@ -42,12 +42,12 @@ func NewRegistry[S any]() *Registry[S] {
 func (r *Registry[S]) Register(claim Claim) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.startRunIfContradicted(&claim)
+	r.startNewRunIfIntentChanged(&claim)
 	candidates := r.currentRun.plannedChanges
 	if claim.plansChange() {
 		candidates = r.currentRun.allClaims
 	}
-	r.updateOpenRuns(func(run *runRecord[S]) { run.addClaim(&claim) })
+	r.updateCurrentAndNextRun(func(run *runRecord[S]) { run.addClaim(&claim) })
 	var worst *ConflictError
 	for _, other := range candidates {
 		found := FindConflict(other, &claim)
@@ -65,7 +65,7 @@ func (r *Registry[S]) Register(claim Claim) error {
 func (r *Registry[S]) PlannedChanges(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return filterClaims(r.currentRun.plannedChanges, claim.SharesKey)
+	return filterClaims(r.currentRun.plannedChanges, claim.MustShareKey)
 }
 
 // AnyInstanceRefreshed reports whether any instance was refreshed. It is false in a plan with
@@ -89,7 +89,7 @@ func (r *Registry[S]) AppliedChanges(claim Claim) []Claim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return filterClaims(r.currentRun.appliedChanges, func(other *Claim) bool {
-		return claim.SharesKey(other) || claim.IDs.Overlap(other.IDs)
+		return claim.MustShareKey(other) || claim.ObjectIDs.Overlap(other.ObjectIDs)
 	})
 }
 
@@ -97,7 +97,7 @@ func (r *Registry[S]) AppliedChanges(claim Claim) []Claim {
 func (r *Registry[S]) RecordPredecessor(ids ObjectIDs, predecessor Predecessor[S]) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.updateOpenRuns(func(run *runRecord[S]) { run.addPredecessor(ids, predecessor) })
+	r.updateCurrentAndNextRun(func(run *runRecord[S]) { run.addPredecessor(ids, predecessor) })
 }
 
 // Predecessor returns the record under the first ID that has a record, or the zero Predecessor.
@@ -117,10 +117,10 @@ func (r *Registry[S]) Lock(ids ObjectIDs) (unlock func()) {
 	var held []*sync.Mutex
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) { // sorting avoids deadlock
 		r.mu.Lock()
-		if r.locks[id] == nil {
-			r.locks[id] = new(sync.Mutex)
+		if r.locksByObjectID[id] == nil {
+			r.locksByObjectID[id] = new(sync.Mutex)
 		}
-		lock := r.locks[id]
+		lock := r.locksByObjectID[id]
 		r.mu.Unlock()
 		lock.Lock()
 		held = append(held, lock)

@@ -9,14 +9,14 @@ import (
 type FrameworkCall int
 
 const (
-	// Reading is the refresh of an instance.
-	Reading FrameworkCall = iota + 1
-	// PlanningCreate is the plan of an instance that has no state.
-	PlanningCreate
-	// PlanningExisting is the plan of an update, a replacement or a destroy.
-	PlanningExisting
-	// Creating is the apply of an instance that has no state.
-	Creating
+	// CallRead is the refresh of an instance.
+	CallRead FrameworkCall = iota + 1
+	// CallPlanCreate is the plan of an instance that has no state.
+	CallPlanCreate
+	// CallPlanExisting is the plan of an update, a replacement or a destroy.
+	CallPlanExisting
+	// CallCreate is the apply of an instance that has no state.
+	CallCreate
 )
 
 // RunID identifies the run that last applied an instance. Private state carries the ID.
@@ -65,23 +65,23 @@ func newRunRecord[S any]() *runRecord[S] {
 func (r *Registry[S]) BeginCall(call FrameworkCall, runID RunID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.possibleNextRun != nil && r.currentRun.cannotContainCall(call, runID) {
+	if r.possibleNextRun != nil && r.currentRun.isCallFromLaterRun(call, runID) {
 		r.currentRun, r.possibleNextRun = r.possibleNextRun, nil
 	}
-	r.updateOpenRuns(func(run *runRecord[S]) { run.callCounts[call]++ })
+	r.updateCurrentAndNextRun(func(run *runRecord[S]) { run.callCounts[call]++ })
 }
 
-// cannotContainCall reports whether the call is impossible in this run, once the run has begun to
+// isCallFromLaterRun reports whether the call is impossible in this run, once the run has begun to
 // apply.
-func (r *runRecord[S]) cannotContainCall(call FrameworkCall, runID RunID) bool {
+func (r *runRecord[S]) isCallFromLaterRun(call FrameworkCall, runID RunID) bool {
 	switch call {
-	case Reading:
+	case CallRead:
 		return true
-	case PlanningCreate:
+	case CallPlanCreate:
 		// A provider that has refreshed has seen the whole plan. Terraform plans each create there and
 		// again before applying it, so the counts show whether any create is still to come.
-		return r.refreshed && r.callCounts[PlanningCreate] == 2*r.callCounts[Creating]
-	case PlanningExisting:
+		return r.refreshed && r.callCounts[CallPlanCreate] == 2*r.callCounts[CallCreate]
+	case CallPlanExisting:
 		return runID == r.id
 	default:
 		return false
@@ -96,28 +96,28 @@ func (r *Registry[S]) EndApply() RunID {
 	return r.currentRun.id
 }
 
-// startRunIfContradicted starts a new run if the claim contradicts the current plan: one plan never
-// keeps and deletes the same instance.
-func (r *Registry[S]) startRunIfContradicted(claim *Claim) {
-	earlier, found := r.currentRun.intentByInstanceID[claim.DeletingInstanceID]
+// startNewRunIfIntentChanged starts a new run if the claim contradicts the current plan: one plan
+// never keeps and deletes the same instance.
+func (r *Registry[S]) startNewRunIfIntentChanged(claim *Claim) {
+	earlier, found := r.currentRun.intentByInstanceID[claim.InstanceIDIfDestroyDeletes]
 	switch {
-	case !found || earlier == claim.Intent || claim.Intent == Refresh:
+	case !found || earlier == claim.Intent || claim.Intent == IntentRefresh:
 	case r.possibleNextRun != nil && r.currentRun.refreshed:
 		r.currentRun, r.possibleNextRun = r.possibleNextRun, nil
 	default:
 		// No apply marks the end of the earlier plan. A create may be the first half of a rename, so
 		// creates stay, except under Stacks, which applies elsewhere and only follows with a destroy.
 		creates := slices.DeleteFunc(r.currentRun.plannedChanges, func(c *Claim) bool {
-			return c.Intent != Create || !r.hasApplied
+			return c.Intent != IntentCreate || !r.hasApplied
 		})
 		r.currentRun.allClaims, r.currentRun.plannedChanges = slices.Clone(creates), creates
 		clear(r.currentRun.intentByInstanceID)
 	}
 }
 
-// updateOpenRuns changes the current run, and also the run that may have begun since the last
-// apply.
-func (r *Registry[S]) updateOpenRuns(change func(*runRecord[S])) {
+// updateCurrentAndNextRun changes the current run, and also the run that may have begun since the
+// last apply.
+func (r *Registry[S]) updateCurrentAndNextRun(change func(*runRecord[S])) {
 	change(r.currentRun)
 	if r.possibleNextRun != nil {
 		change(r.possibleNextRun)
@@ -125,9 +125,9 @@ func (r *Registry[S]) updateOpenRuns(change func(*runRecord[S])) {
 }
 
 func (r *runRecord[S]) addClaim(claim *Claim) {
-	r.refreshed = r.refreshed || claim.Intent == Refresh
-	if claim.DeletingInstanceID != "" && claim.Intent != Refresh {
-		r.intentByInstanceID[claim.DeletingInstanceID] = claim.Intent
+	r.refreshed = r.refreshed || claim.Intent == IntentRefresh
+	if claim.InstanceIDIfDestroyDeletes != "" && claim.Intent != IntentRefresh {
+		r.intentByInstanceID[claim.InstanceIDIfDestroyDeletes] = claim.Intent
 	}
 	if claim.plansChange() {
 		r.plannedChanges = append(r.plannedChanges, claim)

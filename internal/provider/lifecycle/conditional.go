@@ -7,9 +7,9 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 )
 
-// WordAsPossible rewords a warning from "will" to "may", because the outcome depends on the unknown
-// arguments. Without unknown arguments, it returns the warning unchanged.
-func WordAsPossible(warning diag.Diagnostic, unknown ...string) diag.Diagnostic {
+// RewordWillAsMay rewords a warning from "will" to "may", because the outcome depends on the
+// unknown arguments. Without unknown arguments, it returns the warning unchanged.
+func RewordWillAsMay(warning diag.Diagnostic, unknown ...string) diag.Diagnostic {
 	if warning == nil || len(unknown) == 0 {
 		return warning
 	}

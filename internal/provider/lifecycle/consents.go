@@ -36,9 +36,9 @@ func (a ConsentArgument) Allows(fingerprint string) bool {
 	return fingerprint != "" && a.Effective(fingerprint, a.spent.Of(a.attribute, fingerprint).Count)
 }
 
-// UnspentFingerprint returns the fingerprint that the argument names, or "" if the argument is
+// FingerprintIfUnspent returns the fingerprint that the argument names, or "" if the argument is
 // unset or spent.
-func (a ConsentArgument) UnspentFingerprint() string {
+func (a ConsentArgument) FingerprintIfUnspent() string {
 	if !a.Allows(a.Fingerprint) {
 		return ""
 	}

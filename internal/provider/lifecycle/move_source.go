@@ -14,14 +14,14 @@ import (
 // MoveSource names the resource types that a moved block may come from. Provider is an address
 // without the registry host, which differs between Terraform, OpenTofu and mirrors.
 type MoveSource struct {
-	Provider string
-	Types    []string
+	Provider      string
+	ResourceTypes []string
 }
 
 func (s MoveSource) matches(req resource.MoveStateRequest) bool {
 	// OpenTofu 1.11.5 sends only the provider's name, such as "aws", instead of its address.
 	nameOnly := req.SourceProviderAddress == path.Base(s.Provider)
-	return req.SourceRawState != nil && slices.Contains(s.Types, req.SourceTypeName) &&
+	return req.SourceRawState != nil && slices.Contains(s.ResourceTypes, req.SourceTypeName) &&
 		(nameOnly || strings.HasSuffix("/"+req.SourceProviderAddress, "/"+s.Provider))
 }
 

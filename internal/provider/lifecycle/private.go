@@ -28,11 +28,11 @@ type SharedPrivateState struct {
 	// JustImported means that the last refresh directly followed an import, so the next plan is the
 	// import's plan.
 	JustImported bool
-	// PlannedLocationKey holds the arguments that select the remote object, as the plan of the
+	// PlannedLocationText holds the arguments that select the remote object, as the plan of the
 	// existing instance saw them. In a replacement, the plan of the create compares its own arguments
 	// with this value, because ignore_changes can make the two differ.
-	PlannedLocationKey string
-	Replacement        PlannedReplacement
+	PlannedLocationText string
+	Replacement         PlannedReplacement
 	// LastApplyRunID identifies the run of the last create or update.
 	LastApplyRunID claims.RunID
 }
@@ -40,10 +40,12 @@ type SharedPrivateState struct {
 // Entries binds the fields to their keys. The keys are a stored format and never change.
 func (p *SharedPrivateState) Entries() PrivateEntries {
 	return PrivateEntries{
-		BindEntry("consents", &p.Consents.Ledger),
-		p.RefreshStatus.BindBoolEntry("unread", ConnectionUnknown),
-		BindEntry("planned_place", &p.PlannedLocationKey), BindEntry("replacement", &p.Replacement),
-		BindEntry("first_refresh", &p.JustImported), BindEntry("run", &p.LastApplyRunID),
+		NewPrivateEntry("consents", &p.Consents.Ledger),
+		p.RefreshStatus.AsBoolEntry("unread", ConnectionUnknown),
+		NewPrivateEntry("planned_place", &p.PlannedLocationText),
+		NewPrivateEntry("replacement", &p.Replacement),
+		NewPrivateEntry("first_refresh", &p.JustImported),
+		NewPrivateEntry("run", &p.LastApplyRunID),
 	}
 }
 
@@ -52,10 +54,10 @@ func (p *SharedPrivateState) Entries() PrivateEntries {
 // create's planned private state, and never plans the delete of a tainted instance, so the delete
 // has no other way to know that a create follows.
 type PlannedReplacement struct {
-	IDs           claims.ObjectIDs `json:"holds,omitempty"`
-	ObjectUnknown bool             `json:"unknown,omitempty"`
-	Name          string           `json:"name,omitempty"`
-	StateDir      string           `json:"state_dir,omitempty"`
+	ObjectIDs          claims.ObjectIDs `json:"holds,omitempty"`
+	ObjectUnknown      bool             `json:"unknown,omitempty"`
+	SecretOrDeployment string           `json:"name,omitempty"`
+	StateDir           string           `json:"state_dir,omitempty"`
 	// MayRetainOnDestroy means that the new instance's deletion_policy is retain or unknown.
 	MayRetainOnDestroy bool `json:"retains,omitempty"`
 	// PrimaryKeyAtPlan is the fingerprint of the primary key that the Secret held when the new
@@ -64,11 +66,11 @@ type PlannedReplacement struct {
 }
 
 // IsZero reports whether the instance is destroyed without a replacement.
-func (r PlannedReplacement) IsZero() bool { return !r.ObjectUnknown && len(r.IDs) == 0 }
+func (r PlannedReplacement) IsZero() bool { return !r.ObjectUnknown && len(r.ObjectIDs) == 0 }
 
 // MayManageObject reports whether the new instance manages the remote object, or may do so.
 func (r PlannedReplacement) MayManageObject(ids claims.ObjectIDs) bool {
-	return r.ObjectUnknown || r.IDs.Overlap(ids)
+	return r.ObjectUnknown || r.ObjectIDs.Overlap(ids)
 }
 
 // PrivateEntry binds one private-state key to one field.
@@ -78,8 +80,8 @@ type PrivateEntry struct {
 	encode func(stored []byte) ([]byte, error)
 }
 
-// BindEntry stores a field as JSON under a key. A zero field removes the key.
-func BindEntry[T any](key string, field *T) PrivateEntry {
+// NewPrivateEntry stores a field as JSON under a key. A zero field removes the key.
+func NewPrivateEntry[T any](key string, field *T) PrivateEntry {
 	decode := func(stored []byte) error { return json.Unmarshal(stored, field) }
 	return PrivateEntry{key, decode, func(stored []byte) ([]byte, error) {
 		// An unchanged value keeps its bytes, because -refresh-only reports new bytes as a change.
@@ -105,7 +107,7 @@ func (entries PrivateEntries) Load(ctx context.Context, from PrivateData) (diags
 		stored, more := from.GetKey(ctx, entry.key)
 		diags.Append(more...)
 		if len(stored) > 0 && entry.decode(stored) != nil {
-			diags.Append(corruptPrivateStateError(entry.key))
+			diags.Append(corruptPrivateStateDiagnostic(entry.key))
 		}
 	}
 	return diags
@@ -117,7 +119,7 @@ func (entries PrivateEntries) Save(ctx context.Context, to PrivateData) (diags d
 		stored, more := to.GetKey(ctx, entry.key)
 		diags.Append(more...)
 		if value, err := entry.encode(stored); err != nil {
-			diags.Append(unsavedPrivateStateError(entry.key, err))
+			diags.Append(unsavedPrivateStateDiagnostic(entry.key, err))
 		} else if !bytes.Equal(value, stored) {
 			diags.Append(to.SetKey(ctx, entry.key, value)...)
 		}
@@ -125,7 +127,7 @@ func (entries PrivateEntries) Save(ctx context.Context, to PrivateData) (diags d
 	return diags
 }
 
-func unsavedPrivateStateError(key string, err error) diag.Diagnostic {
+func unsavedPrivateStateDiagnostic(key string, err error) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Private state cannot be saved", fmt.Sprintf("Entry %q cannot be "+
 		"encoded: %s. Report this provider bug, and plan again to see what was written.", key, err))
 }

@@ -20,15 +20,15 @@ const (
 	// ConnectionUnknown means that provider settings were unknown. The second plan, during apply,
 	// must then leave the same values unknown as the first plan.
 	ConnectionUnknown
-	// NoCredentials means that the last apply used write-only credentials. Terraform passes those
-	// neither to a refresh nor to a destroy, so only a plan or an apply can read.
-	NoCredentials
+	// WriteOnlyCredentials means that the last apply used write-only credentials. Terraform passes
+	// those neither to a refresh nor to a destroy, so only a plan or an apply can read.
+	WriteOnlyCredentials
 )
 
-// BindBoolEntry maps these statuses to one stored boolean. A stored true loads as the first value.
-func (r *RefreshStatus) BindBoolEntry(key string, values ...RefreshStatus) PrivateEntry {
+// AsBoolEntry maps these statuses to one stored boolean. A stored true loads as the first value.
+func (r *RefreshStatus) AsBoolEntry(key string, values ...RefreshStatus) PrivateEntry {
 	var set bool
-	flag := BindEntry(key, &set)
+	flag := NewPrivateEntry(key, &set)
 	decode := func(stored []byte) error {
 		err := flag.decode(stored)
 		if set {

@@ -18,8 +18,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 )
 
-// PolicyRetain is the default deletion_policy: destroy only removes the instance from state.
-const PolicyRetain = "retain"
+// DeletionPolicyRetain is the default deletion_policy: destroy only removes the instance from
+// state.
+const DeletionPolicyRetain = "retain"
 
 // Request holds the parts of a framework request. A part that the call lacks stays zero.
 type Request struct {
@@ -44,7 +45,7 @@ func LoadModels[M any](ctx context.Context, req Request, config, plan, state *M)
 }
 
 // SharedSteps are the shared lifecycle steps for one framework call on one resource instance.
-// Errors are returned, for Diagnostic to explain. Warnings go to Diags.
+// Errors are returned, for ErrorDiagnostic to explain. Warnings go to Diags.
 type SharedSteps[S any] struct {
 	Claims  *claims.Registry[S]
 	Private *SharedPrivateState
@@ -53,9 +54,9 @@ type SharedSteps[S any] struct {
 
 // BeginPlan lets the registry see whether this plan belongs to a new run.
 func (s SharedSteps[S]) BeginPlan(state tfsdk.State) {
-	call := claims.PlanningExisting
+	call := claims.CallPlanExisting
 	if state.Raw.IsNull() {
-		call = claims.PlanningCreate
+		call = claims.CallPlanCreate
 	}
 	s.Claims.BeginCall(call, s.Private.LastApplyRunID)
 }
@@ -64,69 +65,76 @@ func (s SharedSteps[S]) BeginPlan(state tfsdk.State) {
 // refresh, so a destroy that is already planned is registered again if the key turns out to be
 // missing.
 func (s SharedSteps[S]) RegisterRefresh(claim claims.Claim) error {
-	if destroy, planned := s.PlannedDestroy(claim); planned && claim.AcceptedKeyMissing {
+	if destroy, planned := s.FindPlannedDestroy(claim); planned && claim.AcceptedKeyMissing {
 		destroy.AcceptedKeyMissing = true
 		return cmp.Or(s.Claims.Register(claim), s.Claims.Register(destroy))
 	}
 	return s.Claims.Register(claim)
 }
 
-// PlannedDestroy returns the destroy of the instance, if Terraform has already planned a destroy.
-func (s SharedSteps[S]) PlannedDestroy(claim claims.Claim) (destroy claims.Claim, planned bool) {
+// FindPlannedDestroy returns the destroy of the instance, if Terraform has already planned a
+// destroy.
+func (s SharedSteps[S]) FindPlannedDestroy(
+	claim claims.Claim,
+) (destroy claims.Claim, planned bool) {
 	for _, other := range s.Claims.PlannedChanges(claim) {
-		if other.LeavesState() && other.StateDir == claim.StateDir {
+		if other.IsDestroy() && other.StateDir == claim.StateDir {
 			return other, true
 		}
 	}
 	return claims.Claim{}, false
 }
 
-// PlanCreate registers a new instance and leaves a PlannedReplacement for the delete that may come
-// with the create. locationKey is the text of the arguments that select the remote object.
-func (s SharedSteps[S]) PlanCreate(
-	claim claims.Claim, locationKey string, policy types.String,
+// RegisterCreate registers a new instance and leaves a PlannedReplacement for the delete that may
+// come with the create. locationText is the text of the arguments that select the remote object.
+func (s SharedSteps[S]) RegisterCreate(
+	claim claims.Claim, locationText string, policy types.String,
 ) error {
-	first := s.Private.PlannedLocationKey
-	s.Private.PlannedLocationKey, claim.PartOfReplacement = "", first != ""
+	first := s.Private.PlannedLocationText
+	s.Private.PlannedLocationText, claim.PartOfReplacement = "", first != ""
 	s.Private.Replacement = PlannedReplacement{
-		IDs: claim.IDs, ObjectUnknown: claim.ObjectUnknown, Name: claim.Name, StateDir: claim.StateDir,
-		MayRetainOnDestroy: mayRetainOnDestroy(policy), PrimaryKeyAtPlan: claim.PlannedFingerprint,
+		ObjectIDs:          claim.ObjectIDs,
+		ObjectUnknown:      claim.ObjectUnknown,
+		SecretOrDeployment: claim.SecretOrDeployment,
+		StateDir:           claim.StateDir,
+		MayRetainOnDestroy: mayRetainOnDestroy(policy),
+		PrimaryKeyAtPlan:   claim.PlannedFingerprint,
 	}
 	switch {
-	case claim.PartOfReplacement && first != locationKey:
+	case claim.PartOfReplacement && first != locationText:
 		// ignore_changes applies to the first plan of a replacement, but not to its create.
-		return &IgnoreChangesError{
+		return &LocationIgnoredError{
 			"The replacement would manage a different object than the plan compared"}
-	case claim.PartOfReplacement && claim.Name == "" && !s.Claims.AnyInstanceRefreshed():
+	case claim.PartOfReplacement && claim.SecretOrDeployment == "" && !s.Claims.AnyInstanceRefreshed():
 		return ErrReplacementNeedsRefresh
 	}
 	return s.Claims.Register(claim)
 }
 
-// PlanReplacement checks the first half of a replacement that a changed argument causes.
-func (s SharedSteps[S]) PlanReplacement(
-	claim claims.Claim, change *ObjectChangedError, policy types.String,
+// CheckReplacementPlan checks the first half of a replacement that a changed argument causes.
+func (s SharedSteps[S]) CheckReplacementPlan(
+	claim claims.Claim, change *LocationChangedError, policy types.String,
 ) error {
 	switch {
 	case !s.Claims.AnyInstanceRefreshed(): // this may be an apply whose plan showed an update
 		return change
-	case claim.DeletingInstanceID != "" && mayRetainOnDestroy(policy):
+	case claim.InstanceIDIfDestroyDeletes != "" && mayRetainOnDestroy(policy):
 		return &RetainPolicyNotAppliedError{claim.DisplayName, change.Argument}
 	}
 	return nil
 }
 
-// PlanDestroy registers that an instance leaves the state. With create_before_destroy, Terraform
-// plans the destroy again during apply, after the create. The create's result is then checked
-// instead.
-func (s SharedSteps[S]) PlanDestroy(claim claims.Claim) error {
+// RegisterDestroy registers that an instance leaves the state. With create_before_destroy,
+// Terraform plans the destroy again during apply, after the create. The create's result is then
+// checked instead.
+func (s SharedSteps[S]) RegisterDestroy(claim claims.Claim) error {
 	s.Private.Replacement = PlannedReplacement{}
 	if applied := s.Claims.AppliedChanges(claim); len(applied) > 0 {
 		return s.checkAppliedReplacements(claim, applied)
 	}
-	claim.Intent = claims.Forget
-	if claim.DeletingInstanceID != "" {
-		claim.Intent = claims.Delete
+	claim.Intent = claims.IntentForget
+	if claim.InstanceIDIfDestroyDeletes != "" {
+		claim.Intent = claims.IntentDelete
 	}
 	return s.Claims.Register(claim)
 }
@@ -137,12 +145,17 @@ func (s SharedSteps[S]) RecordApply(claim claims.Claim) {
 	s.Private.RefreshStatus, s.Private.Replacement = Refreshed, PlannedReplacement{}
 }
 
-// CheckBeforeDelete refuses to drop the state's last record of an accepted key. A delete records
-// its Predecessor before this check, and a create registers its claim before reading that record,
-// so at least one of the two detects the other. isMissing reads the remote object, and is called
-// only if a create has begun without finishing.
+// CheckBeforeDelete refuses to drop the state's last record of an accepted key.
+//
+// A create may run at the same time as the delete, so the caller must first record the deleted
+// instance with RecordPredecessor. A create registers its claim before it looks for that record.
+// Either the create then finds the record, or this check finds the create's claim.
+//
+// isMissing reads the remote object, and is called only if a create has begun without finishing.
 func (s SharedSteps[S]) CheckBeforeDelete(claim claims.Claim, isMissing func() bool) error {
-	claim.Intent, claim.DeletingInstanceID, claim.AcceptedKeyMissing = claims.Forget, "", false
+	claim.Intent = claims.IntentForget
+	claim.InstanceIDIfDestroyDeletes = ""
+	claim.AcceptedKeyMissing = false
 	// Later creates must see this claim. A conflict is ignored, because earlier creates are checked
 	// below by their results.
 	_ = s.Claims.Register(claim)
@@ -150,12 +163,12 @@ func (s SharedSteps[S]) CheckBeforeDelete(claim claims.Claim, isMissing func() b
 		return s.checkAppliedReplacements(claim, applied)
 	}
 	creates := func(other claims.Claim) bool { // count an authority's create only if it mints
-		return other.Intent == claims.Create &&
-			(other.Kind == claims.GossipKey || other.KeySource == claims.Generate)
+		return other.Intent == claims.IntentCreate &&
+			(other.Kind == claims.KindGossipKey || other.KeySource == claims.KeyIsNew)
 	}
 	if claim.AcceptedFingerprint != "" &&
 		slices.ContainsFunc(s.Claims.PlannedChanges(claim), creates) && isMissing() {
-		return MissingKeyError(claim)
+		return WouldRegenerateKeyError(claim)
 	}
 	return nil
 }
@@ -166,22 +179,24 @@ func (s SharedSteps[S]) SkipsDeletion(claim claims.Claim) bool {
 	next := s.Private.Replacement
 	// An update that changes an authority's store keeps the old copy, so a replacement does the same.
 	continues := func(name, stateDir string) bool {
-		return claim.Kind == claims.Authority && name == claim.Name && stateDir == claim.StateDir
+		return claim.Kind == claims.KindAuthority && name == claim.SecretOrDeployment &&
+			stateDir == claim.StateDir
 	}
-	var reason skipReason
+	var reason deletionSkipReason
 	for _, applied := range s.Claims.AppliedChanges(claim) {
-		if applied.IDs.Overlap(claim.IDs) {
+		if applied.ObjectIDs.Overlap(claim.ObjectIDs) {
 			reason = usedByOtherResource
-		} else if applied.Intent == claims.Create && continues(applied.Name, applied.StateDir) {
+		} else if applied.Intent == claims.IntentCreate &&
+			continues(applied.SecretOrDeployment, applied.StateDir) {
 			reason = cmp.Or(reason, replacedByOtherObject)
 		}
 	}
 	switch {
 	case next.ObjectUnknown:
-		reason = replacementUnknown
-	case next.IDs.Overlap(claim.IDs):
+		reason = mayBeUsedByReplacement
+	case next.ObjectIDs.Overlap(claim.ObjectIDs):
 		reason = usedByReplacement
-	case next.MayRetainOnDestroy, continues(next.Name, next.StateDir):
+	case next.MayRetainOnDestroy, continues(next.SecretOrDeployment, next.StateDir):
 		reason = replacedByOtherObject
 	case reason == "":
 		return false
@@ -195,13 +210,13 @@ func (s SharedSteps[S]) SkipsDeletion(claim claims.Claim) bool {
 func (s SharedSteps[S]) checkAppliedReplacements(old claims.Claim, applied []claims.Claim) error {
 	for _, next := range applied {
 		switch {
-		case next.Intent != claims.Create, !old.SharesKey(&next), old.AcceptedFingerprint == "",
+		case next.Intent != claims.IntentCreate, !old.MustShareKey(&next), old.AcceptedFingerprint == "",
 			old.AcceptedFingerprint == next.PlannedFingerprint,
 			slices.Contains(next.ReplaceableKeys, old.AcceptedFingerprint):
-		case next.KeySource == claims.Generate,
-			old.Kind == claims.Authority && next.ReplaceableKeys != nil:
+		case next.KeySource == claims.KeyIsNew,
+			old.Kind == claims.KindAuthority && next.ReplaceableKeys != nil:
 			return &KeyReplacedError{old, next.PlannedFingerprint}
-		case old.Kind == claims.GossipKey:
+		case old.Kind == claims.KindGossipKey:
 			s.Diags.Append(otherKeyAdoptedWarning(old, next.PlannedFingerprint))
 		}
 	}
@@ -209,5 +224,5 @@ func (s SharedSteps[S]) checkAppliedReplacements(old claims.Claim, applied []cla
 }
 
 func mayRetainOnDestroy(policy types.String) bool {
-	return policy.IsUnknown() || policy.ValueString() == PolicyRetain
+	return policy.IsUnknown() || policy.ValueString() == DeletionPolicyRetain
 }

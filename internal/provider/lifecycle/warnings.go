@@ -9,18 +9,18 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/claims"
 )
 
-// skipReason completes the sentence "... was not deleted because".
-type skipReason string
+// deletionSkipReason completes the sentence "... was not deleted because".
+type deletionSkipReason string
 
 const (
-	usedByOtherResource skipReason = "another resource created, adopted or updated it " +
+	usedByOtherResource deletionSkipReason = "another resource created, adopted or updated it " +
 		"during this apply"
-	usedByReplacement     skipReason = "the replacement adopts it"
-	replacementUnknown    skipReason = "the replacement may adopt it"
-	replacedByOtherObject skipReason = "the resource continues with a different object"
+	usedByReplacement      deletionSkipReason = "the replacement adopts it"
+	mayBeUsedByReplacement deletionSkipReason = "the replacement may adopt it"
+	replacedByOtherObject  deletionSkipReason = "the resource continues with a different object"
 )
 
-func deletionSkippedWarning(displayName string, reason skipReason) diag.Diagnostic {
+func deletionSkippedWarning(displayName string, reason deletionSkipReason) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Deletion skipped", fmt.Sprintf("Terraform did not delete %s "+
 		"because %s. Only the old state entry is removed.", displayName, reason))
 }
@@ -31,8 +31,8 @@ func otherKeyAdoptedWarning(old claims.Claim, adopted string) diag.Diagnostic {
 			"keys cannot communicate.", old.DisplayName, old.AcceptedFingerprint, adopted))
 }
 
-// UnknownObjectWarning warns that the plan assumes the object in state for unknown arguments.
-func UnknownObjectWarning(displayName string, arguments ...string) diag.Diagnostic {
+// AssumedLocationWarning warns that the plan assumes the object in state for unknown arguments.
+func AssumedLocationWarning(displayName string, arguments ...string) diag.Diagnostic {
 	return diag.NewWarningDiagnostic("Managed object is unknown until apply", fmt.Sprintf(
 		"Not known before apply: %s. The plan assumes %s. If apply finds a different object, it stops "+
 			"without writing, and the next plan shows the replacement.",

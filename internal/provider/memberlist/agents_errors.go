@@ -14,20 +14,21 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
 )
 
-// unreadableHeartbeatsError explains heartbeats that could not be read. It returns nil for other
-// errors.
-func (inst instance) unreadableHeartbeatsError(err error) diag.Diagnostic {
+// unreadableHeartbeatsDiagnostic explains heartbeats that could not be read. It returns nil for
+// other errors.
+func (inst instance) unreadableHeartbeatsDiagnostic(err error) diag.Diagnostic {
 	switch written := errorAs[*unconfirmedKeyChangeError](err); {
 	case hasErrorType[*agents.SilentError](err):
 	case written != nil:
-		return errorAt(healthyAgentsAttribute, "Antrea agents were not checked after the key change",
+		return errorDiagnosticAt(healthyAgentsAttribute,
+			"Antrea agents were not checked after the key change",
 			"%s and the state have key %s in place of %s. When %s, the agents' heartbeats could not be "+
 				"read.%s\n\nCheck that every agent has reported since the change:%sTo undo the change: %s",
-			inst.messageContext().nameWithCluster(), written.change.After, written.change.Before,
-			written.whyWaitEnded,
-			explainUnreadableHeartbeats(err), paste.Block("kubectl get antreaagentinfos"), undoSection)
+			inst.messageContext().secretAndCluster(), written.change.After, written.change.Before,
+			written.whyWaitEnded, explainUnreadableHeartbeats(err),
+			paste.Block("kubectl get antreaagentinfos"), undoRotationGuideSection)
 	case hasErrorType[*agentCheckError](err):
-		return errorAt(healthyAgentsAttribute, "Antrea agents cannot be checked",
+		return errorDiagnosticAt(healthyAgentsAttribute, "Antrea agents cannot be checked",
 			"Before the primary key of %s changes, require_healthy_agents must read the agents' "+
 				"heartbeats. %s%s\n\nSteps: %s", inst.messageContext(), writeOutcomeSentence(err),
 			explainUnreadableHeartbeats(err),
@@ -57,22 +58,22 @@ func (f refusalFacts) heartbeatsCommand() string {
 	return "kubectl get nodes,antreaagentinfos " + paste.Command(nodes...)
 }
 
-func nodesSwitchedOffWarning(secret messageContext, nodes agents.Nodes) diag.Diagnostic {
+func nodesSwitchedOffWarning(msgCtx messageContext, nodes agents.Nodes) diag.Diagnostic {
 	return warningAt(healthyAgentsAttribute, "Nodes are skipped as switched off",
 		"Before the key change of %s, these Nodes were not ready and had the taint shutdown or "+
 			"out-of-service, so require_healthy_agents skips them: %s.\n\nAn agent that still runs on "+
 			"such a Node may keep the old key. If the machine is not off, remove the taint.",
-		secret.nameWithCluster(), nodes.String())
+		msgCtx.secretAndCluster(), nodes.String())
 }
 
 // missingAgentInfoWarning does not stop the change, because antrea-controller may not be installed
 // yet, or may not have seen a new Node yet.
-func missingAgentInfoWarning(secret messageContext, nodes agents.Nodes) diag.Diagnostic {
+func missingAgentInfoWarning(msgCtx messageContext, nodes agents.Nodes) diag.Diagnostic {
 	return warningAt(healthyAgentsAttribute, "Nodes have no AntreaAgentInfo",
 		"These Linux Nodes had no AntreaAgentInfo before the key change of %s: %s. Their agents cannot "+
 			"report, so require_healthy_agents does not notice if such an agent is cut off and keeps "+
 			"the old key.\n\nRestart antrea-controller, which then creates the missing objects. A "+
-			"healthy agent fills its object within a minute.", secret.nameWithCluster(), nodes.String())
+			"healthy agent fills its object within a minute.", msgCtx.secretAndCluster(), nodes.String())
 }
 
 // shortTimeoutWarning warns if timeouts.update is too short for a heartbeat. The check needs only

@@ -29,11 +29,11 @@ func (op *operation) create(ctx context.Context, timeout time.Duration) error {
 	} else if input.Reviewed.Primary == "" ||
 		input.Reviewed.Primary == predecessor.AcceptedFingerprint {
 		input.Prior = keys.Prior{
-			Accepted: predecessor.AcceptedFingerprint, AcceptedUID: predecessor.State.model.uid(),
+			Accepted: predecessor.AcceptedFingerprint, AcceptedUID: predecessor.ResourceData.model.uid(),
 		}
 		input.Reviewed.NewKey = false
 	}
-	return op.ensureSecret(ctx, timeout, claims.Create, input, predecessor)
+	return op.ensureSecret(ctx, timeout, claims.IntentCreate, input, predecessor)
 }
 
 func (op *operation) update(ctx context.Context, timeout time.Duration) error {
@@ -47,11 +47,11 @@ func (op *operation) update(ctx context.Context, timeout time.Duration) error {
 		return err
 	}
 	if op.inNewCluster() {
-		return op.applyNewCluster(ctx, timeout)
+		return op.applyInNewCluster(ctx, timeout)
 	}
 	defer op.claims.Lock(op.configuredSecretIDs())()
-	return op.ensureSecret(ctx, timeout, claims.Keep, op.decisionInputForApply(),
-		op.recordForReplacement())
+	return op.ensureSecret(ctx, timeout, claims.IntentKeep, op.decisionInputForApply(),
+		op.asPredecessor())
 }
 
 // configWithoutIgnoredChanges resets ignored arguments to their planned values. Terraform applies
@@ -104,7 +104,7 @@ func (op *operation) ensureSecret(
 
 	claim := op.claimFromResult(intent, result)
 	op.claims.RecordApplied(claim)
-	op.instance = planned.afterApply(request, result, predecessor.State.model,
+	op.instance = planned.afterApply(request, result, predecessor.ResourceData.model,
 		op.configuredSecretIDs())
 	op.diags.Append(applyWarnings(planned.messageContext(), claim, predecessor, request, result)...)
 
@@ -150,16 +150,18 @@ func metadataChanges(plan, state types.Map) (want map[string]string, remove []st
 func (op *operation) newEnsureRequest(
 	ctx context.Context, inst instance, input keys.Input,
 ) keys.Request {
-	claim := op.claimFromConfig(claims.Keep, keys.Observation{})
+	claim := op.claimFromConfig(claims.IntentKeep, keys.Observation{})
 	for _, other := range op.claims.AppliedChanges(claim) {
 		if input.Reviewed.NewKey && other.PlannedFingerprint != input.Prior.Accepted {
 			// The other resource has already written the new key, so this resource expects that key.
 			input.Reviewed.NewKey, input.Reviewed.Primary = false, other.PlannedFingerprint
 		}
 	}
-	offered, _, _ := parseKeysWO(inst.config.KeysWO) // load has reported invalid keys
+	offered, _, _ := parseKeysWO(inst.config.KeysWO) // newOperation has reported invalid keys
 	return keys.Request{
-		Input: input, Supplied: keys.NewKeyring(offered), Deleted: op.findPredecessor().State.deletedKeys,
+		Input:    input,
+		Supplied: keys.NewKeyring(offered),
+		Deleted:  op.findPredecessor().ResourceData.deletedKeys,
 		BeforeWrite: func(change keys.PrimaryChange) error {
 			return op.checkAgents(ctx, inst, op.diags, change)
 		},

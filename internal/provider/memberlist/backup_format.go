@@ -99,7 +99,7 @@ func isEncrypted(data []byte) bool {
 
 // remedy says how to get the plain keys from such a backup.
 func (f backupFormat) remedy() advice.Option {
-	const file = `file("` + backupFile + `")`
+	const file = `file("` + exampleBackupFileName + `")`
 	switch f {
 	case emptyBackup:
 		return advice.Option{Text: "The value is empty. If it comes from a variable or a CI secret, " +
@@ -107,15 +107,16 @@ func (f backupFormat) remedy() advice.Option {
 			"gpg's error, and decrypt the backup again where the private key is."}
 	case manifestBackup:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys encoded in " +
-			"data.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
+			"data.keys. If the manifest is in " + exampleBackupFileName + ", set, for this instance only:",
 			Line: "keys_wo = [base64decode(yamldecode(sensitive(" + file + ")).data.keys)]"}
 	case stringDataBackup:
 		return advice.Option{Text: "The value is a Secret's manifest, which holds the keys in " +
-			"stringData.keys. If the manifest is in " + backupFile + ", set, for this instance only:",
+			"stringData.keys. If the manifest is in " + exampleBackupFileName +
+			", set, for this instance only:",
 			Line: "keys_wo = [yamldecode(sensitive(" + file + ")).stringData.keys]"}
 	case base64Backup:
 		return advice.Option{Text: "The value is still encoded, as data.keys is in kubectl's output. " +
-			"If the value is in " + backupFile + ", set, for this instance only:",
+			"If the value is in " + exampleBackupFileName + ", set, for this instance only:",
 			Line: "keys_wo = [base64decode(" + file + ")]"}
 	case encryptedBackup:
 		return advice.Option{Text: "The value is still encrypted. Decrypt the backup to another " +

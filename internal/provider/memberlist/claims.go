@@ -10,8 +10,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// PredecessorState is what a create inherits from the instance that it replaces.
-type PredecessorState struct {
+// PredecessorData is what a create inherits from the instance that it replaces.
+type PredecessorData struct {
 	model   model
 	private privateState
 	history keys.History
@@ -25,20 +25,21 @@ type PredecessorState struct {
 	replacementTarget *replacementTarget
 }
 
-type predecessorRecord = claims.Predecessor[PredecessorState]
+type predecessorRecord = claims.Predecessor[PredecessorData]
 
 // claimFromState describes the instance in state.
 func (op *operation) claimFromState(intent claims.Intent) claims.Claim {
 	state := op.state
 	claim := op.newClaim(state.Kubernetes, state, state.uid())
-	if op.refreshStatus() == lifecycle.NoCredentials || op.connections.Target(state.Kubernetes) == "" {
-		claim.IDs = append(claim.IDs, op.private.AppliedSecretIDs...)
+	if op.refreshStatus() == lifecycle.WriteOnlyCredentials ||
+		op.connections.Target(state.Kubernetes) == "" {
+		claim.ObjectIDs = append(claim.ObjectIDs, op.private.AppliedSecretIDs...)
 	}
 	claim.Intent, claim.AcceptedFingerprint = intent, state.acceptedFingerprint()
 	claim.ClusterUID = op.private.ClusterUID
 	claim.AcceptedKeyMissing = !state.LiveKeyFingerprints.IsNull() && state.livePrimaryKey() == ""
 	if destroyDeletesSecret(state) {
-		claim.DeletingInstanceID = state.UID.ValueString()
+		claim.InstanceIDIfDestroyDeletes = state.UID.ValueString()
 	}
 	return claim
 }
@@ -56,19 +57,24 @@ func (op *operation) claimFromConfig(intent claims.Intent, live keys.Observation
 // claimForUnknownSecret describes a create whose Secret only apply can read. name is the Secret's
 // namespace/name, or "" if that is unknown too.
 func claimForUnknownSecret(name string) claims.Claim {
-	return claims.Claim{Kind: claims.GossipKey, Intent: claims.Create, ObjectUnknown: true, Name: name}
+	return claims.Claim{
+		Kind:               claims.KindGossipKey,
+		Intent:             claims.IntentCreate,
+		ObjectUnknown:      true,
+		SecretOrDeployment: name,
+	}
 }
 
 // configuredSecretIDs identify the Secret that the configuration selects, without a read.
 func (op *operation) configuredSecretIDs() claims.ObjectIDs {
-	return op.newClaim(op.config.Kubernetes, op.plan, "").IDs
+	return op.newClaim(op.config.Kubernetes, op.plan, "").ObjectIDs
 }
 
 // claimFromResult describes what an apply did.
 func (op *operation) claimFromResult(intent claims.Intent, result keys.Result) claims.Claim {
 	claim := op.claimFromConfig(intent, result.Observation)
 	if result.Action == keys.Provide {
-		claim.KeySource = claims.Generate
+		claim.KeySource = claims.KeyIsNew
 		claim.ReplaceableKeys = []string{op.allowReplacingKey().Fingerprint}
 	}
 	return claim
@@ -76,26 +82,30 @@ func (op *operation) claimFromResult(intent claims.Intent, result keys.Result) c
 
 func (r *secretResource) newClaim(kubernetes types.Object, m model, uid ktypes.UID) claims.Claim {
 	name := m.id().ValueString()
-	claim := claims.Claim{Kind: claims.GossipKey, Name: name, DisplayName: "Secret " + name}
+	claim := claims.Claim{
+		Kind:               claims.KindGossipKey,
+		SecretOrDeployment: name,
+		DisplayName:        "Secret " + name,
+	}
 	if address := r.connections.Address(kubernetes); address != "" {
 		// An apply that rewrites the kubeconfig changes the address, but not the connection.
-		claim.IDs = claims.ObjectIDs{address + " Secret " + name,
+		claim.ObjectIDs = claims.ObjectIDs{address + " Secret " + name,
 			connection.ID(kubernetes) + " Secret " + name}
 	}
 	if uid != "" {
-		claim.IDs = append(claim.IDs, objectIDFromUID(uid))
+		claim.ObjectIDs = append(claim.ObjectIDs, objectIDFromUID(uid))
 	}
 	return claim
 }
 
 func objectIDFromUID(uid ktypes.UID) string { return "uid:" + string(uid) }
 
-// recordForReplacement returns the record that a replacement of this instance inherits.
-func (inst instance) recordForReplacement() predecessorRecord {
+// asPredecessor returns the record that a replacement of this instance inherits.
+func (inst instance) asPredecessor() predecessorRecord {
 	return predecessorRecord{
 		AcceptedFingerprint: inst.state.acceptedFingerprint(),
 		SpentConsents:       inst.private.Consents.Ledger,
-		State: PredecessorState{
+		ResourceData: PredecessorData{
 			model: inst.state, private: inst.private, history: inst.keyHistory(), lastRead: inst.lastRead},
 	}
 }
@@ -109,10 +119,10 @@ func (op *operation) findPredecessor() predecessorRecord {
 // omits its accepted key, because that key belongs to the other cluster.
 func (op *operation) findPredecessorByIDs(ids claims.ObjectIDs) predecessorRecord {
 	predecessor := op.claims.Predecessor(ids...)
-	if claims.DifferentClusters(predecessor.State.private.ClusterUID, op.clusterUID) {
+	if claims.DifferentClusters(predecessor.ResourceData.private.ClusterUID, op.clusterUID) {
 		return predecessorRecord{
 			SpentConsents: predecessor.SpentConsents,
-			State:         PredecessorState{private: predecessor.State.private},
+			ResourceData:  PredecessorData{private: predecessor.ResourceData.private},
 		}
 	}
 	return predecessor
@@ -122,7 +132,7 @@ func (op *operation) findPredecessorByIDs(ids claims.ObjectIDs) predecessorRecor
 // rotate_when_changed and keep the key that the change was to replace.
 func replacementSkipsRotation(predecessor predecessorRecord, plan model, primary string) bool {
 	return predecessor.AcceptedFingerprint != "" && primary == predecessor.AcceptedFingerprint &&
-		compareTriggers(plan, predecessor.State.model) == triggerChanged
+		compareTriggers(plan, predecessor.ResourceData.model) == triggerChanged
 }
 
 // rotationTriggersDiffer compares rotate_when_changed with that of a create that only its claim
@@ -132,12 +142,12 @@ func rotationTriggersDiffer(state model, create claims.Claim) bool {
 		state.rotationTriggerText() != create.RotationTrigger
 }
 
-// checkAppliedReplacements reports what a create_before_destroy replacement did with the key. The
+// reportKeyKeptByReplacement reports what a create_before_destroy replacement did with the key. The
 // create cannot report that, because the create runs first and does not know the old instance.
-func (op *operation) checkAppliedReplacements(old claims.Claim) error {
+func (op *operation) reportKeyKeptByReplacement(old claims.Claim) error {
 	for _, next := range op.claims.AppliedChanges(old) {
 		switch {
-		case next.Intent != claims.Create, old.AcceptedFingerprint == "",
+		case next.Intent != claims.IntentCreate, old.AcceptedFingerprint == "",
 			next.PlannedFingerprint != old.AcceptedFingerprint:
 		case rotationTriggersDiffer(op.state, next):
 			return refusalError{triggerRecordedWithoutRotation}

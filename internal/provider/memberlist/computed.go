@@ -98,9 +98,9 @@ func (inst instance) unknownArgumentsMayChangeKeys(decision keyDecision) bool {
 		inst.config.PromoteKey.IsUnknown()
 }
 
-// planWithoutLiveValues keeps what the plan itself read out of the plan. Apply reads again, and
+// withLiveValuesLeftToApply keeps what the plan itself read out of the plan. Apply reads again, and
 // Terraform would reject a harmless difference such as a new UID.
-func planWithoutLiveValues(plan, state, live model) model {
+func withLiveValuesLeftToApply(plan, state, live model) model {
 	inSync := plan.LiveKeyFingerprints.Equal(live.LiveKeyFingerprints) &&
 		plan.Labels.Equal(live.Labels) && plan.Annotations.Equal(live.Annotations)
 	plan.copyLiveAttributes(state)
@@ -110,14 +110,14 @@ func planWithoutLiveValues(plan, state, live model) model {
 	return plan
 }
 
-// planWithoutReading plans an update for a Secret that only apply can read. unknown names the
+// planDeferringReadToApply plans an update for a Secret that only apply can read. unknown names the
 // settings that are the reason. Without an update, apply would never read, and a replaced cluster
 // would lack the Secret.
-func (inst instance) planWithoutReading(unknown []string) (result planResult) {
-	secret := inst.messageContext()
+func (inst instance) planDeferringReadToApply(unknown []string) (result planResult) {
+	msgCtx := inst.messageContext()
 	consented := inst.decisionInput().Settings.AllowReplacing
 	warn := result.warnings.Append
-	accepted, inUse := secret.history.Accepted, secret.history.InUse()
+	accepted, inUse := msgCtx.history.Accepted, msgCtx.history.InUse()
 	switch {
 	case len(unknown) == 0, inst.refreshStatus() == lifecycle.ConnectionUnknown: // already warned
 	case inst.config.Kubernetes.IsNull() && inst.state.Kubernetes.IsNull():
@@ -130,19 +130,19 @@ func (inst instance) planWithoutReading(unknown []string) (result planResult) {
 	}
 	mayRotate := compareTriggers(inst.plan, inst.state) != triggerUnchanged
 	mayPromote := inst.config.PromoteKey.IsUnknown() ||
-		secret.promoteKey.UnspentFingerprint() != "" && !secret.promoteKey.Allows(accepted)
+		msgCtx.promoteKey.FingerprintIfUnspent() != "" && !msgCtx.promoteKey.Allows(accepted)
 	mayReplace := inst.config.AllowReplacingKey.IsUnknown() || consented != ""
 	if mayRotate {
-		warn(possibleRotationWarning(secret, "the cluster's current key"))
+		warn(possibleRotationWarning(msgCtx, "the cluster's current key"))
 	}
 	if mayPromote {
-		warn(possiblePromotionWarning(secret))
+		warn(possiblePromotionWarning(msgCtx))
 	}
 	if mayReplace && accepted != "" {
-		warn(possibleNewKeyWarning(secret, cmp.Or(consented, inUse), suppliedKeysOf(inst.config)))
+		warn(possibleNewKeyWarning(msgCtx, cmp.Or(consented, inUse), suppliedKeysOf(inst.config)))
 	}
-	if kept := secret.history.Kept; len(kept) > 0 && !secret.keepPreviousKey.ValueBool() {
-		warn(possibleKeyRemovalWarning(secret, kept))
+	if kept := msgCtx.history.Kept; len(kept) > 0 && !msgCtx.keepPreviousKey.ValueBool() {
+		warn(possibleKeyRemovalWarning(msgCtx, kept))
 	}
 
 	// A planned primary key makes apply stop at any other key. A key is planned only under
@@ -184,7 +184,7 @@ func (m *model) setAppliedValues(result keys.Result, before model) {
 		(result.Change != keys.FilledSecret || before.Origin.ValueString() == originCreated):
 		origin = before.Origin
 	case result.Change == keys.FilledSecret:
-		origin = types.StringValue(originFilled)
+		origin = types.StringValue(originFilledEmptySecret)
 	case result.Change == keys.CreatedSecret:
 		origin = types.StringValue(originCreated)
 	}

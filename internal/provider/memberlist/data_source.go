@@ -27,7 +27,7 @@ type dataSourceModel struct {
 	ID                    types.String `tfsdk:"id"`
 	Exists                types.Bool   `tfsdk:"exists"`
 	Valid                 types.Bool   `tfsdk:"valid"`
-	Problem               types.String `tfsdk:"problem"`
+	WhyInvalid            types.String `tfsdk:"problem"`
 	UID                   types.String `tfsdk:"uid"`
 	Fingerprints          types.List   `tfsdk:"fingerprints"`
 	PrimaryKeyFingerprint types.String `tfsdk:"primary_key_fingerprint"`
@@ -94,18 +94,18 @@ func (d *dataSource) Read(
 	}
 	model.setDefaults()
 	live, _, err := readOrAwaitKeys(ctx, d.Connections, model.readArguments)
-	subject := model.messageContext(d.Connections)
+	msgCtx := model.messageContext(d.Connections)
 	if err != nil && !errors.Is(err, keys.ErrInvalidSecret) {
-		resp.Diagnostics.Append(secretErrorDiagnostics(subject, err)...)
+		resp.Diagnostics.Append(secretErrorDiagnostics(msgCtx, err)...)
 		return
 	}
 	if live.Terminating() {
-		resp.Diagnostics.Append(beingDeletedWarning(subject, live))
+		resp.Diagnostics.Append(beingDeletedWarning(msgCtx, live))
 	}
 	model.setFromObservation(live, err)
 	if live.Primary() == "" && model.waitDuration() > 0 {
 		resp.Diagnostics.Append(waitExpiredWarning(
-			model.ID.ValueString(), model.WaitFor.ValueString(), model.Problem.ValueString(), live))
+			model.ID.ValueString(), model.WaitFor.ValueString(), model.WhyInvalid.ValueString(), live))
 	}
 	resp.Diagnostics.Append(resp.State.Set(ctx, &model)...)
 }
@@ -116,7 +116,7 @@ func (m *dataSourceModel) setFromObservation(live keys.Observation, invalid erro
 	m.ID = types.StringValue(namespace + "/" + name)
 	m.Exists = types.BoolValue(live.Exists)
 	m.Valid = types.BoolValue(live.Primary() != "" && live.Deleting.IsZero())
-	m.Problem = attrs.OrNull(whySecretIsInvalid(live, invalid))
+	m.WhyInvalid = attrs.OrNull(whySecretIsInvalid(live, invalid))
 	m.UID = attrs.OrNull(string(live.UID))
 	m.PrimaryKeyFingerprint = attrs.OrNull(live.Primary())
 	m.KeyCount = types.Int64Value(int64(len(live.Fingerprints)))

@@ -11,22 +11,23 @@ import (
 )
 
 func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
-	claim, next := op.claimFromState(claims.Forget), op.private.Replacement
-	if next.MayManageObject(claim.IDs) {
-		claim.IDs = append(claim.IDs, next.IDs...) // a tainted instance has lost its recorded IDs
+	claim, next := op.claimFromState(claims.IntentForget), op.private.Replacement
+	if next.MayManageObject(claim.ObjectIDs) {
+		// A tainted instance has lost its recorded IDs.
+		claim.ObjectIDs = append(claim.ObjectIDs, next.ObjectIDs...)
 	}
-	defer op.claims.Lock(claim.IDs)()
-	predecessor := op.recordForReplacement()
+	defer op.claims.Lock(claim.ObjectIDs)()
+	predecessor := op.asPredecessor()
 	predecessor.Destroyed = predecessor.AcceptedFingerprint != ""
-	op.claims.RecordPredecessor(claim.IDs, predecessor)
-	if err := op.checkReplacement(ctx, claim); err != nil {
+	op.claims.RecordPredecessor(claim.ObjectIDs, predecessor)
+	if err := op.checkReplacementKeepsKey(ctx, claim); err != nil {
 		return err
 	}
 	isKeyMissing := func() bool { return op.isKeyMissing(ctx) }
 	switch err := op.sharedSteps().CheckBeforeDelete(claim, isKeyMissing); {
 	case err != nil, !destroyDeletesSecret(op.state), op.sharedSteps().SkipsDeletion(claim):
 		return err
-	case op.refreshStatus() == lifecycle.NoCredentials:
+	case op.refreshStatus() == lifecycle.WriteOnlyCredentials:
 		return refusalError{deleteLacksCredentials}
 	}
 
@@ -39,8 +40,8 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 	namespace, name := op.state.namespaceAndName()
 	deleted, err := keys.DeleteAccepted(ctx, cluster.Secrets(namespace), namespace, name,
 		keys.Deletion{UID: op.state.uid(), Accepted: claim.AcceptedFingerprint})
-	predecessor.State.deletedKeys = deleted.Keys
-	op.claims.RecordPredecessor(claim.IDs, predecessor)
+	predecessor.ResourceData.deletedKeys = deleted.Keys
+	op.claims.RecordPredecessor(claim.ObjectIDs, predecessor)
 	if err == nil {
 		op.diags.Append(deletionWarnings(op.messageContext(), deleted)...)
 		return nil
@@ -54,7 +55,7 @@ func (op *operation) delete(ctx context.Context, timeout time.Duration) error {
 // write-only credentials nothing is read: the environment's credentials are for a different
 // cluster.
 func (op *operation) isKeyMissing(ctx context.Context) bool {
-	if op.refreshStatus() == lifecycle.NoCredentials {
+	if op.refreshStatus() == lifecycle.WriteOnlyCredentials {
 		return false
 	}
 	live, err := op.readSecret(ctx)
@@ -62,17 +63,19 @@ func (op *operation) isKeyMissing(ctx context.Context) bool {
 		(op.readClusterUID(ctx) != nil || !op.inNewCluster())
 }
 
-// checkReplacement keeps the instance in state if the create that follows would be refused or
-// would generate a new key.
-func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) error {
+// checkReplacementKeepsKey keeps the instance in state if the create that follows would be refused
+// or would generate a new key.
+func (op *operation) checkReplacementKeepsKey(ctx context.Context, claim claims.Claim) error {
 	next := op.private.Replacement
 	switch {
-	case next.IsZero(), claim.AcceptedFingerprint == "", op.refreshStatus() == lifecycle.NoCredentials,
+	case next.IsZero(), claim.AcceptedFingerprint == "",
+		op.refreshStatus() == lifecycle.WriteOnlyCredentials,
 		op.connections.HasUnusableSettings(op.state.Kubernetes):
 		return nil
-	case !next.MayManageObject(claim.IDs): // two connections can still lead to one cluster
-		if next.Name == claim.Name && next.PrimaryKeyAtPlan == "" && op.isKeyMissing(ctx) {
-			return lifecycle.MissingKeyError(claim)
+	case !next.MayManageObject(claim.ObjectIDs): // two connections can still lead to one cluster
+		if next.SecretOrDeployment == claim.SecretOrDeployment && next.PrimaryKeyAtPlan == "" &&
+			op.isKeyMissing(ctx) {
+			return lifecycle.WouldRegenerateKeyError(claim)
 		}
 		return nil
 	}
@@ -80,7 +83,8 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	switch {
 	case err != nil && op.refreshStatus() == lifecycle.ConnectionUnusable:
 		return nil // the refresh failed too, and only the create has the corrected connection
-	case err != nil && !next.IDs.Overlap(op.newClaim(op.state.Kubernetes, op.state, "").IDs):
+	case err != nil &&
+		!next.ObjectIDs.Overlap(op.newClaim(op.state.Kubernetes, op.state, "").ObjectIDs):
 		return nil // the cluster may be replaced too, or have a new address
 	case err != nil:
 		return err
@@ -89,7 +93,7 @@ func (op *operation) checkReplacement(ctx context.Context, claim claims.Claim) e
 	case err != nil, op.inNewCluster():
 		return err
 	case live.Primary() == "":
-		return lifecycle.MissingKeyError(claim)
+		return lifecycle.WouldRegenerateKeyError(claim)
 	}
 	_, err = keys.Decide(live, nil,
 		keys.Input{Reviewed: keys.Reviewed{Primary: next.PrimaryKeyAtPlan}})

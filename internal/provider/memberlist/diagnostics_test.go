@@ -147,7 +147,7 @@ func uncheckedAgents(t *testing.T, response http.HandlerFunc) error {
 
 func TestErrors_MatchGoldenFile(t *testing.T) {
 	inst := sampleInstance()
-	secret := inst.messageContext()
+	msgCtx := inst.messageContext()
 	updateInDoubt, deletionInDoubt := writesInDoubt(t)
 	_, unread := agents.Check(t.Context(), sampleCluster(t, unauthorized))
 	var diags diag.Diagnostics
@@ -164,22 +164,22 @@ func TestErrors_MatchGoldenFile(t *testing.T) {
 	key, problems := "0123456789abcdef", []string{"must not contain dots"}
 	inst.plan.Labels, _ = types.MapValueFrom(t.Context(), types.StringType, map[string]string{"key": key})
 	golden.Check(t, "memberlist_errors", slices.Concat(diags, []diag.Diagnostic{
-		clusterUIDDeniedError(secret, namespace), noKeysError(secret, keys.Observation{}),
-		badImportIDError(problems), badImportIdentityError(problems), notMovableError("terraform_data", problems),
-		lastAppliedAnnotationError("annotations"),
+		clusterUIDDeniedDiagnostic(msgCtx, namespace), noKeysDiagnostic(msgCtx, keys.Observation{}),
+		badImportIDDiagnostic(problems), badImportIdentityDiagnostic(problems), notMovableDiagnostic("terraform_data", problems),
+		lastAppliedAnnotationDiagnostic("annotations"),
 	}, inst.plan.rejectKeysInStoredArguments([][]byte{[]byte(key)}),
-		listDiagnostics(inst.state, failedList(t, deny("list", "secrets"))),
-		listDiagnostics(inst.state, failedList(t, proxyDenial))))
+		listFailedDiagnostics(inst.state, failedList(t, deny("list", "secrets"))),
+		listFailedDiagnostics(inst.state, failedList(t, proxyDenial))))
 }
 
 func TestWarnings_MatchGoldenFile(t *testing.T) {
 	inst := sampleInstance()
-	secret, state, unknown := inst.messageContext(), inst.state, []string{"host"}
+	msgCtx, state, unknown := inst.messageContext(), inst.state, []string{"host"}
 	both := keys.Observation{UID: "UID-1", Fingerprints: []string{oldKey, newKey}}
 	rotated := keys.Observation{UID: "UID-1", Fingerprints: []string{newKey}}
 	deleting, renamed, promotes := state, state, inst
 	promotes.config.PromoteKey = types.StringValue(newKey)
-	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(policyDelete), types.StringValue("antrea")
+	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(deletionPolicyDelete), types.StringValue("antrea")
 	moves := inst
 	moves.plan = renamed
 	movesAndDeletes := moves
@@ -207,52 +207,52 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	expired, cancel := context.WithTimeout(t.Context(), 0)
 	defer cancel()
 	golden.Check(t, "memberlist_warnings", slices.Concat(diag.Diagnostics{
-		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}}),
-		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
-		externalKeyChangeWarning(secret, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
+		externalKeyChangeWarning(msgCtx, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-1"}}),
+		externalKeyChangeWarning(msgCtx, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
+		externalKeyChangeWarning(msgCtx, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Rotate: true}}),
+		externalKeyChangeWarning(msgCtx, rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey}, Settings: keys.Settings{Promote: newKey}}),
 		externalKeyChangeWarning(pinsLive.messageContext(), rotated, keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}}),
-		unspentConsentWarning(secret, oldKey), possibleNewKeyWarning(secret, oldKey, generates.supplied), newKeyWarning(secret, oldKey, generates),
-		newKeyWarning(secret, oldKey, restores(newKey)), newKeyWarning(secret, oldKey, restores(newKey, oldKey)),
-		rotationWarning(rotates.messageContext(), generates.supplied), possibleRotationWarning(secret, rotateAttribute), possibleRotationWarning(supplied.messageContext(), "keys_wo"),
+		unspentConsentWarning(msgCtx, oldKey), possibleNewKeyWarning(msgCtx, oldKey, generates.supplied), newKeyWarning(msgCtx, oldKey, generates),
+		newKeyWarning(msgCtx, oldKey, restores(newKey)), newKeyWarning(msgCtx, oldKey, restores(newKey, oldKey)),
+		rotationWarning(rotates.messageContext(), generates.supplied), possibleRotationWarning(msgCtx, rotateAttribute), possibleRotationWarning(supplied.messageContext(), "keys_wo"),
 		rotationWarning(rotates.messageContext(), suppliedKeys{fingerprints: both.Fingerprints}),
-		controllerOwnerWarning(secret, "SealedSecret/gossip"), replacementKeepsKeyWarning(secret, oldKey),
-		lifecycle.WordAsPossible(newKeyWarning(secret, oldKey, generates), allowReplacingAttribute),
-		rotationSkippedByRestoreWarning(secret, oldKey), rotationSkippedByReplacementWarning(secret, oldKey), firstTriggerValueWarning(oldKey),
-		promotionWarning(secret, keyDecision{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), possiblePromotionWarning(secret),
-		promotionWarning(secret, keyDecision{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
+		controllerOwnerWarning(msgCtx, "SealedSecret/gossip"), replacementKeepsKeyWarning(msgCtx, oldKey),
+		lifecycle.RewordWillAsMay(newKeyWarning(msgCtx, oldKey, generates), allowReplacingAttribute),
+		rotationSkippedByRestoreWarning(msgCtx, oldKey), rotationSkippedByReplacementWarning(msgCtx, oldKey), firstTriggerValueWarning(oldKey),
+		promotionWarning(msgCtx, keyDecision{live: both, input: keys.Input{Settings: keys.Settings{Promote: newKey}}}), possiblePromotionWarning(msgCtx),
+		promotionWarning(msgCtx, keyDecision{live: rotated, input: keys.Input{Settings: keys.Settings{Promote: oldKey}}}),
 		spentPromoteKeyWarning(spent.messageContext(), both), rotationNotStagedWarning(spent.messageContext(), newKey),
-		secondaryKeysWarning(secret, keyDecision{action: keys.Append, live: both}), possibleKeyRemovalWarning(secret, []string{newKey}),
-		secondaryKeysWarning(secret, keyDecision{action: keys.Drop, live: both, input: keys.Input{Prior: keys.Prior{Drop: []string{newKey}}}}),
-		unusedKeysWOWarning(secret, []string{oldKey}, suppliedKeys{fingerprints: []string{newKey}}), unusedKeysWOWarning(secret, []string{oldKey}, suppliedKeys{fingerprints: both.Fingerprints}),
+		secondaryKeysChangeWarning(msgCtx, keyDecision{action: keys.Append, live: both}), possibleKeyRemovalWarning(msgCtx, []string{newKey}),
+		secondaryKeysChangeWarning(msgCtx, keyDecision{action: keys.Drop, live: both, input: keys.Input{Prior: keys.Prior{Drop: []string{newKey}}}}),
+		unusedKeysWOWarning(msgCtx, []string{oldKey}, suppliedKeys{fingerprints: []string{newKey}}), unusedKeysWOWarning(msgCtx, []string{oldKey}, suppliedKeys{fingerprints: both.Fingerprints}),
 		clusterUnknownWarning(unknown), checksMayBeSkippedWarning(unknown), refreshDeferredWarning(unknown),
-		refreshFailedWarning(secret, failedRead(t, unauthorized)),
-		refreshSkippedWarning(errors.New("open /home/ci/kubeconfig: no such file or directory")), ignoredCredentialsWarning(),
-		inst.clusterMayBeRebuiltWarning(), newClusterWarning(secret, "UID-1", "UID-2", generates), metadataOverriddenWarning(secret),
-		importedFromOwnClusterWarning(secret, both), nothingToImportWarning(secret),
-		holdForWarning(secret, &keys.RestoredError{Namespace: secret.namespace, Name: secret.name, Fingerprint: oldKey, Deleted: true}),
-		holdForWarning(messageContext{namespace: secret.namespace, name: secret.name, requiredVerbs: []string{"get", "list", "watch"}},
+		refreshFailedWarning(msgCtx, failedRead(t, unauthorized)),
+		unusableConnectionWarning(errors.New("open /home/ci/kubeconfig: no such file or directory")), missingCredentialsWarning(),
+		inst.clusterMayBeRebuiltWarning(), newClusterWarning(msgCtx, "UID-1", "UID-2", generates), metadataOverriddenWarning(msgCtx),
+		importUsesResourceClusterWarning(msgCtx, both), nothingToImportWarning(msgCtx),
+		eventDuringHoldWarning(msgCtx, &keys.RestoredError{Namespace: msgCtx.namespace, Name: msgCtx.name, Fingerprint: oldKey, Deleted: true}),
+		eventDuringHoldWarning(messageContext{namespace: msgCtx.namespace, name: msgCtx.name, requiredVerbs: []string{"get", "list", "watch"}},
 			failedWatch(t, deny("list", "secrets"))),
-		holdForWarning(secret, failedWatch(t, proxyDenial)),
-		holdForWarning(secret, failedRead(t, unauthorized)), waitExpiredWarning(secret.namespacedName(), "2m", whySecretIsInvalid(keys.Observation{}, nil), keys.Observation{}),
-		destroyWarning(state, secret.clusterDescription), destroyWarning(deleting, secret.clusterDescription),
-		moves.replacementWarning(replacementTarget{newSecretRead: &readResult{live: rotated}}, secret.clusterDescription),
-		movesAndDeletes.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription), moves.replacementWarning(replacementTarget{}, secret.clusterDescription),
-		movesPinned.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription),
-		mayIgnorePin.replacementWarning(replacementTarget{newSecretRead: &readResult{}}, secret.clusterDescription),
+		eventDuringHoldWarning(msgCtx, failedWatch(t, proxyDenial)),
+		eventDuringHoldWarning(msgCtx, failedRead(t, unauthorized)), waitExpiredWarning(msgCtx.namespacedName(), "2m", whySecretIsInvalid(keys.Observation{}, nil), keys.Observation{}),
+		destroyWarning(state, msgCtx.clusterDescription), destroyWarning(deleting, msgCtx.clusterDescription),
+		moves.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{live: rotated}}, msgCtx.clusterDescription),
+		movesAndDeletes.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{}}, msgCtx.clusterDescription), moves.replacementWarning(replacementTarget{}, msgCtx.clusterDescription),
+		movesPinned.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{}}, msgCtx.clusterDescription),
+		mayIgnorePin.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{}}, msgCtx.clusterDescription),
 		rotationWarning(supplied.messageContext(), suppliedKeys{known: true, fingerprints: []string{newKey}}),
-		restoredAfterDeleteWarning(secret, keys.Result{Observation: both}),
-		nodesSwitchedOffWarning(secret, sampleNodes), missingAgentInfoWarning(secret, sampleNodes), shortTimeoutWarning(t.Context(), requiringAgents("30s")),
+		restoredAfterDeleteWarning(msgCtx, keys.Result{Observation: both}),
+		nodesSwitchedOffWarning(msgCtx, sampleNodes), missingAgentInfoWarning(msgCtx, sampleNodes), shortTimeoutWarning(t.Context(), requiringAgents("30s")),
 	},
-		deletionWarnings(secret, keys.Deleted{Successor: "UID-2"}), deletionWarnings(secret, keys.Deleted{Outcome: keys.WasGone}),
-		deletionWarnings(secret, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
-		diag.Diagnostics{notPromotedWarning(promotes.messageContext(), both), nothingToPromoteWarning(promotes.messageContext(), suppliedKeys{known: true})},
+		deletionWarnings(msgCtx, keys.Deleted{Successor: "UID-2"}), deletionWarnings(msgCtx, keys.Deleted{Outcome: keys.WasGone}),
+		deletionWarnings(msgCtx, keys.Deleted{Outcome: keys.Deleting, Since: sampleTime, Finalizers: finalizers}),
+		diag.Diagnostics{promotionSkippedByAdoptionWarning(promotes.messageContext(), both), nothingToPromoteWarning(promotes.messageContext(), suppliedKeys{known: true})},
 		inst.targetClusterWarnings(nil), inst.targetClusterWarnings(&keyDecision{live: both}),
 		inst.targetClusterWarnings(&keyDecision{supplied: suppliedKeys{known: true}}), inst.targetClusterWarnings(&keyDecision{action: keys.Provide,
 			live: keys.Observation{UID: "UID-1", OtherEntries: []string{"gossip.key"}}}),
 		diag.Diagnostics{
-			unplannedRestoreWarning(secret, oldKey),
-			backupMayBeNewerWarning(secret, restores(newKey, oldKey)),
+			unplannedRestoreWarning(msgCtx, oldKey),
+			backupMayBeNewerWarning(msgCtx, restores(newKey, oldKey)),
 			promotionSkippedByRestoreWarning(promotes.messageContext(), restores(oldKey, newKey)),
 			promotionSkippedByRestoreWarning(promotes.messageContext(), restores(oldKey)),
 			promotionSkippedByRestoreWarning(promotes.messageContext(), restores()),
@@ -260,7 +260,7 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}}),
 			externalKeyChangeWarning(returned.messageContext(), keys.Observation{UID: "UID-2", Fingerprints: []string{oldKey}},
 				keys.Input{Prior: keys.Prior{Accepted: newKey, AcceptedUID: "UID-1"}, Settings: keys.Settings{Rotate: true}}),
-			externalKeyChangeWarning(secret, rotated,
+			externalKeyChangeWarning(msgCtx, rotated,
 				keys.Input{Prior: keys.Prior{Accepted: oldKey, AcceptedUID: "UID-0"}, Settings: keys.Settings{Rotate: true}}),
 		},
 		report.TimedOut(expired, time.Minute),

@@ -8,13 +8,13 @@
 //
 // [lifecycle.RefreshStatus] says how the state was read:
 //
-//	RefreshStatus       Live attributes             The plan
-//	Refreshed           current                     decides from the state
-//	ConnectionChanged   may be of another cluster   reads
-//	NoCredentials       from the last apply         reads, with the write-only credentials
-//	ConnectionUnusable  null                        reads
-//	ConnectionFailed    null                        reads through a changed connection, or fails
-//	ConnectionUnknown   null                        leaves the checks to apply
+//	RefreshStatus         Live attributes            The plan
+//	Refreshed             current                    decides from the state
+//	ConnectionChanged     may be of another cluster  reads
+//	WriteOnlyCredentials  from the last apply        reads, with the write-only credentials
+//	ConnectionUnusable    null                       reads
+//	ConnectionFailed      null                       reads through a changed connection, or fails
+//	ConnectionUnknown     null                       leaves the checks to apply
 //
 // Under Refreshed, if no refresh ran, a read through the resource's own connection confirms an
 // empty or refused plan. The configuration overrides the table in two cases: the plan reads through

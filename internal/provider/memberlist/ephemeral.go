@@ -27,7 +27,7 @@ type ephemeralModel struct {
 	readArguments
 	Keys                  types.List   `tfsdk:"keys"`
 	PrimaryKey            types.String `tfsdk:"primary_key"`
-	Text                  types.String `tfsdk:"text"`
+	KeysFileText          types.String `tfsdk:"text"`
 	Fingerprints          types.List   `tfsdk:"fingerprints"`
 	PrimaryKeyFingerprint types.String `tfsdk:"primary_key_fingerprint"`
 }
@@ -87,15 +87,15 @@ func (e *ephemeralKeys) Open(
 		return
 	}
 	live, found, err := readOrAwaitKeys(ctx, e.Connections, model.readArguments)
-	subject := model.messageContext(e.Connections)
+	msgCtx := model.messageContext(e.Connections)
 	if live.Terminating() {
-		resp.Diagnostics.Append(beingDeletedWarning(subject, live))
+		resp.Diagnostics.Append(beingDeletedWarning(msgCtx, live))
 	}
 	switch {
 	case err != nil:
-		resp.Diagnostics.Append(secretErrorDiagnostics(subject, err)...)
+		resp.Diagnostics.Append(secretErrorDiagnostics(msgCtx, err)...)
 	case len(found) == 0:
-		resp.Diagnostics.Append(noKeysError(subject, live))
+		resp.Diagnostics.Append(noKeysDiagnostic(msgCtx, live))
 	default:
 		resp.Diagnostics.Append(model.setKeys(ctx, live, found)...)
 		resp.Diagnostics.Append(resp.Result.Set(ctx, &model)...)
@@ -104,7 +104,7 @@ func (e *ephemeralKeys) Open(
 
 func (m *ephemeralModel) markKeysUnknown() {
 	m.Keys, m.Fingerprints = types.ListUnknown(types.StringType), types.ListUnknown(types.StringType)
-	m.PrimaryKey, m.Text = types.StringUnknown(), types.StringUnknown()
+	m.PrimaryKey, m.KeysFileText = types.StringUnknown(), types.StringUnknown()
 	m.PrimaryKeyFingerprint = types.StringUnknown()
 }
 
@@ -116,7 +116,7 @@ func (m *ephemeralModel) setKeys(
 		encoded[i] = base64.StdEncoding.EncodeToString(key)
 	}
 	m.PrimaryKey = types.StringValue(encoded[0])
-	m.Text = types.StringValue(string(keys.FormatKeys(found)))
+	m.KeysFileText = types.StringValue(string(keys.FormatKeys(found)))
 	m.PrimaryKeyFingerprint = types.StringValue(live.Primary())
 	var diags, more diag.Diagnostics
 	m.Keys, diags = types.ListValueFrom(ctx, types.StringType, encoded)

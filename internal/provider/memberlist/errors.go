@@ -38,13 +38,14 @@ func (inst instance) errorDiagnostics(err error) diag.Diagnostics {
 	if err == nil {
 		return nil
 	}
-	if known := cmp.Or(lifecycle.Diagnostic(err), inst.unreadableHeartbeatsError(err)); known != nil {
+	known := cmp.Or(lifecycle.ErrorDiagnostic(err), inst.unreadableHeartbeatsDiagnostic(err))
+	if known != nil {
 		return report.One(known)
 	}
 	diags := secretErrorDiagnostics(inst.messageContext(), err)
 	if inst.state.acceptedFingerprint() != "" && clusterMayBeGone(err) {
 		last := len(diags) - 1
-		diags[last] = withParagraph(diags[last], teardownAdvice(inst.state))
+		diags[last] = withParagraph(diags[last], clusterGoneAdvice(inst.state))
 	}
 	return diags
 }
@@ -62,21 +63,21 @@ func clusterMayBeGone(err error) bool {
 		(connection.IsSettingsError(err) || failed && request.Verb == "get" && mayBeGone)
 }
 
-func clusterUIDDeniedError(secret messageContext, request *kube.RequestError) diag.Diagnostic {
-	return errorAt("allow_new_cluster", "Cluster identity cannot be read",
+func clusterUIDDeniedDiagnostic(msgCtx messageContext, request *kube.RequestError) diag.Diagnostic {
+	return errorDiagnosticAt("allow_new_cluster", "Cluster identity cannot be read",
 		"For %s, allow_new_cluster needs the UID of the namespace kube-system. %s\n\nRemove the "+
 			"argument, or grant this role:%s%s %s\n\nCause: %s\n\nSteps: %s",
-		secret, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
+		msgCtx, failure.NothingWritten, request.RoleManifest(), report.SameApplyGrant,
 		connection.NewClusterRemedy, request, report.GrantSection)
 }
 
 // secretErrorDiagnostics explains an error about the Secret.
-func secretErrorDiagnostics(secret messageContext, err error) diag.Diagnostics {
-	if diags := connection.Diagnostics(secret.resourceConnection, err); diags != nil {
+func secretErrorDiagnostics(msgCtx messageContext, err error) diag.Diagnostics {
+	if diags := connection.Diagnostics(msgCtx.resourceConnection, err); diags != nil {
 		return diags
 	}
-	return report.One(cmp.Or(collectRefusalFacts(secret, err).message(),
-		failureDiagnostic(secret, err)))
+	return report.One(cmp.Or(collectRefusalFacts(msgCtx, err).diagnosticForSituation(),
+		failureDiagnostic(msgCtx, err)))
 }
 
 // errorAs returns the error of type E that err holds, or the zero E.
@@ -88,35 +89,37 @@ func errorAs[E error](err error) E {
 func hasErrorType[E error](err error) bool { return errors.As(err, new(E)) }
 
 // failureDiagnostic explains an error that is not a refusal.
-func failureDiagnostic(secret messageContext, err error) diag.Diagnostic {
+func failureDiagnostic(msgCtx messageContext, err error) diag.Diagnostic {
 	switch request, requested := errors.AsType[*kube.RequestError](err); {
 	case hasErrorType[*keys.InDoubtError](err):
-		return unknownWriteOutcomeError(secret, err, errorAs[*keys.InDoubtError](err))
+		return unknownWriteOutcomeDiagnostic(msgCtx, err, errorAs[*keys.InDoubtError](err))
 	case requested && failure.CauseOf(err) == failure.Unauthorised:
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
-			return clusterUIDDeniedError(secret, request)
+			return clusterUIDDeniedDiagnostic(msgCtx, request)
 		}
-		return connection.Denied(request, writeOutcomeSentence(err), secret.roleManifest(request))
+		return connection.Denied(request, writeOutcomeSentence(err), msgCtx.roleManifest(request))
 	case requested:
-		return requestFailedError(secret, err, request)
+		return requestFailedDiagnostic(msgCtx, err, request)
 	case errors.Is(err, errWaitInterrupted):
-		return errorf("Wait for the Secret was interrupted", "%s: %s. Run Terraform again.", secret, err)
+		return errorDiagnostic("Wait for the Secret was interrupted", "%s: %s. Run Terraform again.",
+			msgCtx, err)
 	case errors.Is(err, keys.ErrRace):
-		return errorf("Secret keeps changing",
+		return errorDiagnostic("Secret keeps changing",
 			"Another writer changed %s during every attempt. %s\n\nStop that writer, then plan "+
-				"again.\n\nCause: %s\n\nSteps: %s", secret, writeOutcomeSentence(err), err, planAgainSection)
+				"again.\n\nCause: %s\n\nSteps: %s", msgCtx, writeOutcomeSentence(err), err,
+			planAgainGuideSection)
 	}
-	return errorf("Secret operation failed",
+	return errorDiagnostic("Secret operation failed",
 		"The operation on %s did not complete. %s Plan again.\n\nCause: %s\n\nSteps: %s",
-		secret, writeOutcomeSentence(err), err, planAgainSection)
+		msgCtx, writeOutcomeSentence(err), err, planAgainGuideSection)
 }
 
-func errorf(summary, format string, values ...any) diag.Diagnostic {
+func errorDiagnostic(summary, format string, values ...any) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summary, fmt.Sprintf(format, values...))
 }
 
-func errorAt(argument, summary, format string, values ...any) diag.Diagnostic {
-	return diag.WithPath(path.Root(argument), errorf(summary, format, values...))
+func errorDiagnosticAt(argument, summary, format string, values ...any) diag.Diagnostic {
+	return diag.WithPath(path.Root(argument), errorDiagnostic(summary, format, values...))
 }
 
 // writeOutcomeSentence says whether the failed call wrote anything.
@@ -124,7 +127,7 @@ func writeOutcomeSentence(err error) string {
 	return report.Sentence(failure.WritesOf(err), "The next plan shows what the Secret holds.")
 }
 
-func teardownAdvice(state model) string {
+func clusterGoneAdvice(state model) string {
 	const removal = "If the cluster is gone for good, " + removeInstanceAdvice
 	if destroyDeletesSecret(state) {
 		return removal + paste.Block(stateRmCommand)
@@ -134,7 +137,7 @@ func teardownAdvice(state model) string {
 }
 
 func withParagraph(d diag.Diagnostic, paragraph string) diag.Diagnostic {
-	longer := errorf(d.Summary(), "%s\n\n%s", d.Detail(), paragraph)
+	longer := errorDiagnostic(d.Summary(), "%s\n\n%s", d.Detail(), paragraph)
 	if at, ok := d.(diag.DiagnosticWithPath); ok {
 		return diag.WithPath(at.Path(), longer)
 	}
@@ -152,8 +155,8 @@ func requestRemedy(err error, request *kube.RequestError, grant string) string {
 
 const stateUnchangedSentence = "The state is unchanged."
 
-func requestFailedError(
-	secret messageContext, err error, request *kube.RequestError,
+func requestFailedDiagnostic(
+	msgCtx messageContext, err error, request *kube.RequestError,
 ) diag.Diagnostic {
 	next := stateUnchangedSentence
 	switch {
@@ -162,13 +165,14 @@ func requestFailedError(
 	case request.Verb != "get":
 		next = "Retrying is safe, because apply reads the Secret first."
 	}
-	return errorf("Kubernetes API request failed", "A request for %s failed.%s %s %s\n\nCause: %s%s",
-		secret, report.Cause(err, "the API server"), writeOutcomeSentence(err), next, request,
+	return errorDiagnostic("Kubernetes API request failed",
+		"A request for %s failed.%s %s %s\n\nCause: %s%s",
+		msgCtx, report.Cause(err, "the API server"), writeOutcomeSentence(err), next, request,
 		connection.IfNewCluster(err))
 }
 
-func unknownWriteOutcomeError(
-	secret messageContext, err error, doubt *keys.InDoubtError,
+func unknownWriteOutcomeDiagnostic(
+	msgCtx messageContext, err error, doubt *keys.InDoubtError,
 ) diag.Diagnostic {
 	summary := "Secret may have been written"
 	remedy := "Plan before you consent or rotate again. A new primary key is not written twice. " +
@@ -176,26 +180,26 @@ func unknownWriteOutcomeError(
 	request := errorAs[*keys.RequestError](doubt.WriteErr)
 	if request != nil && request.Verb == "delete" {
 		summary = "Secret may have been deleted"
-		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", secret)
+		remedy = fmt.Sprintf("Run the destroy again. It also succeeds if %s is already deleted.", msgCtx)
 	}
 	return report.Refusal(summary, advice.Message{
 		Finding: writeOutcomeSentence(err),
 		Facts: []advice.Fact{
 			factRow("Cause", doubt.WriteErr.Error()),
 			factRow("The follow-up read failed", doubt.ReadErr.Error())},
-		First: advice.Option{Text: remedy}, Section: planAgainSection})
+		First: advice.Option{Text: remedy}, Section: planAgainGuideSection})
 }
 
 func formatTimestamp(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 
-// planWarningRewriter limits a refusal's claims to the plan, because Terraform repeats warnings
-// after an apply that may have written.
-var planWarningRewriter = strings.NewReplacer(
+// refusalToWarningReplacer limits a refusal's claims to the plan, because Terraform repeats
+// warnings after an apply that may have written.
+var refusalToWarningReplacer = strings.NewReplacer(
 	failure.NothingWritten, "The plan wrote nothing.", " "+stateUnchangedSentence, "")
 
 func asWarnings(refusals diag.Diagnostics) (diags diag.Diagnostics) {
 	for _, one := range refusals {
-		diags.AddWarning(one.Summary(), planWarningRewriter.Replace(one.Detail()))
+		diags.AddWarning(one.Summary(), refusalToWarningReplacer.Replace(one.Detail()))
 	}
 	return diags
 }

@@ -20,12 +20,12 @@ type refusalFacts struct {
 	messageContext
 	err      error
 	observed keys.Observation
-	// livePrimaryKey is the key that was found. stateKey is the key that the state expected there.
-	livePrimaryKey, stateKey, pin string
+	// livePrimaryKey is the key that was found. keyInState is the key that the state expected there.
+	livePrimaryKey, keyInState, pinnedKey string
 }
 
-func collectRefusalFacts(secret messageContext, err error) refusalFacts {
-	f := refusalFacts{messageContext: secret, err: err}
+func collectRefusalFacts(msgCtx messageContext, err error) refusalFacts {
+	f := refusalFacts{messageContext: msgCtx, err: err}
 	if observed := errorAs[*keys.ObservedError](err); observed != nil {
 		f.observed = observed.Found
 		if observed.Input != nil {
@@ -33,30 +33,31 @@ func collectRefusalFacts(secret messageContext, err error) refusalFacts {
 		}
 	}
 	if old := f.observed; old.Name != "" && (old.Namespace != f.namespace || old.Name != f.name) {
-		f.messageContext = messageContext{
-			namespace: old.Namespace, name: old.Name,
-		} // the error is about the old Secret of a replacement
+		// The error is about the old Secret of a replacement.
+		f.messageContext = messageContext{namespace: old.Namespace, name: old.Name}
 	}
 	prior := f.decisionInput.Prior
 	f.livePrimaryKey = f.observed.Primary()
-	f.stateKey = prior.Accepted
-	f.pin = f.decisionInput.Settings.Pinned
+	f.keyInState = prior.Accepted
+	f.pinnedKey = f.decisionInput.Settings.Pinned
 	if f.livePrimaryKey == "" {
-		f.stateKey = prior.InUse()
+		f.keyInState = prior.InUse()
 	}
-	if errors.Is(err, keys.ErrInvalidSecret) && f.pin == f.history.Accepted {
-		f.pin = "" // a refresh receives the state in place of the configuration
+	if errors.Is(err, keys.ErrInvalidSecret) && f.pinnedKey == f.history.Accepted {
+		f.pinnedKey = "" // a refresh receives the state in place of the configuration
 	}
 	// The accepted key identifies a Secret that was restored under a new UID.
-	if f.observed.UID != "" && f.locationMatch != otherSecret &&
+	if f.observed.UID != "" && f.locationMatch != locationOtherSecret &&
 		(f.observed.UID == prior.AcceptedUID ||
 			f.livePrimaryKey != "" && f.livePrimaryKey == prior.Accepted) {
-		f.locationMatch = sameLocation
+		f.locationMatch = locationSame
 	}
 	return f
 }
 
-func (f refusalFacts) pinDiffersFromState() bool { return f.pin != "" && f.pin != f.stateKey }
+func (f refusalFacts) pinDiffersFromState() bool {
+	return f.pinnedKey != "" && f.pinnedKey != f.keyInState
+}
 
 // pinIsNewerThanState reports whether a pin that differs from the state is the later record. The
 // pin is the later record unless the state has seen the pinned key retired, or that key awaits its
@@ -64,7 +65,7 @@ func (f refusalFacts) pinDiffersFromState() bool { return f.pin != "" && f.pin !
 func (f refusalFacts) pinIsNewerThanState() bool {
 	known := []string{f.decisionInput.Prior.Previous, f.decisionInput.Prior.Accepted,
 		f.decisionInput.Settings.Promote}
-	return !slices.Contains(known, f.pin) || slices.Index(f.suppliedKeys, f.stateKey) > 0
+	return !slices.Contains(known, f.pinnedKey) || slices.Index(f.suppliedKeys, f.keyInState) > 0
 }
 
 // locationMatch compares the cluster and the Secret that a run names with those of the last apply.
@@ -73,9 +74,9 @@ type locationMatch int
 const (
 	// An equal address confirms nothing, because tunnels share addresses.
 	locationUnconfirmed locationMatch = iota
-	sameLocation
-	otherCluster
-	otherSecret
+	locationSame
+	locationOtherCluster
+	locationOtherSecret
 )
 
 // compareLocationWithLastApply says whether this run reaches the cluster and the Secret of the last
@@ -89,11 +90,11 @@ func (inst instance) compareLocationWithLastApply() (_ locationMatch, lastServer
 	uid, lastUID := cmp.Or(inst.clusterUID, allowed), cmp.Or(inst.private.ClusterUID, lastAllowed)
 	switch {
 	case inst.replacedSecretName != "":
-		return otherSecret, lastServer
+		return locationOtherSecret, lastServer
 	case uid != "" && uid == lastUID:
-		return sameLocation, lastServer
+		return locationSame, lastServer
 	case uid != "" && lastUID != "", lastServer != "":
-		return otherCluster, lastServer
+		return locationOtherCluster, lastServer
 	}
 	return locationUnconfirmed, ""
 }
@@ -111,9 +112,9 @@ func splitClusterAddress(id string) (server, clusterUID string) {
 	return server, clusterUID
 }
 
-// refusal adds the rows that name the cluster and the Secret to the message, and reports the
+// diagnostic adds the rows that name the cluster and the Secret to the message, and reports the
 // message at the argument, or at the whole resource if the argument is "".
-func (f refusalFacts) refusal(summary, argument string, m advice.Message) diag.Diagnostic {
+func (f refusalFacts) diagnostic(summary, argument string, m advice.Message) diag.Diagnostic {
 	m.Facts = append([]advice.Fact{
 		factRow("Cluster", f.clusterDescription), factRow("Last apply", f.lastAppliedServer),
 		factRow("State's Secret", f.replacedSecretName),
@@ -123,7 +124,7 @@ func (f refusalFacts) refusal(summary, argument string, m advice.Message) diag.D
 	if argument == "" {
 		return report.Refusal(summary, m)
 	}
-	return errorAt(argument, summary, "%s", m)
+	return errorDiagnosticAt(argument, summary, "%s", m)
 }
 
 // fingerprintRows compares the keys, and has every value that restore-key.sh needs.
@@ -134,13 +135,13 @@ func (f refusalFacts) fingerprintRows(more ...advice.Fact) []advice.Fact {
 			factRow("Problem", strings.TrimPrefix(f.err.Error(), keys.ErrInvalidSecret.Error()+": ")))
 	case hasErrorType[*keys.GoneError](f.err):
 		more = append(more,
-			factRow(allowReplacingAttribute, whyConsentHasNoEffect(f.allowReplacingKey, f.stateKey)),
+			factRow(allowReplacingAttribute, whyConsentHasNoEffect(f.allowReplacingKey, f.keyInState)),
 			factRow("allow_new_cluster", f.whyNewClusterNotAllowed))
 	}
 	return append([]advice.Fact{factRow("UID", string(f.observed.UID)),
 		factRow("Live keys", strings.Join(f.observed.Fingerprints, ", ")),
-		factRow("State's key", f.stateKey),
-		factRow("Pin", f.pin), factRow("keys_wo", strings.Join(f.suppliedKeys, ", "))}, more...)
+		factRow("State's key", f.keyInState),
+		factRow("Pin", f.pinnedKey), factRow("keys_wo", strings.Join(f.suppliedKeys, ", "))}, more...)
 }
 
 func whyConsentHasNoEffect(consent lifecycle.ConsentArgument, key string) string {
@@ -176,7 +177,7 @@ func describeOtherDataEntries(found keys.Observation) string {
 // restoreCommand has no shell syntax, so that every shell can run it. The script overwrites only
 // the Secret with the given UID.
 func (f refusalFacts) restoreCommand(fingerprint string) string {
-	words := []string{"bash", "restore-key.sh", backupFile, f.namespacedName(), fingerprint}
+	words := []string{"bash", "restore-key.sh", exampleBackupFileName, f.namespacedName(), fingerprint}
 	if f.observed.UID != "" {
 		words = append(words, string(f.observed.UID))
 	}

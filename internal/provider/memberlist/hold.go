@@ -36,7 +36,7 @@ func watchAndRestoreSecret(
 		if restored, ok := errors.AsType[*keys.RestoredError](err); ok && restored.Deleted {
 			recreated = restored.UID
 		}
-		warnings.Append(holdForWarning(inst.messageContext(), err)) // Append drops repetitions
+		warnings.Append(eventDuringHoldWarning(inst.messageContext(), err)) // Append drops repetitions
 	}
 	provisioner.Run(ctx, ensured, keys.RunOptions{Report: report, FieldManager: setting.Product})
 	mu.Lock()
@@ -44,8 +44,9 @@ func watchAndRestoreSecret(
 	return recreated, slices.Clone(warnings)
 }
 
-// holdForWarning reports an event during hold_for. Apply has succeeded by then, so it never fails.
-func holdForWarning(secret messageContext, err error) diag.Diagnostic {
+// eventDuringHoldWarning reports an event during hold_for. Apply has succeeded by then, so it never
+// fails.
+func eventDuringHoldWarning(msgCtx messageContext, err error) diag.Diagnostic {
 	if restored, ok := errors.AsType[*keys.RestoredError](err); ok {
 		writer := ""
 		if restored.By == "" {
@@ -58,11 +59,11 @@ func holdForWarning(secret messageContext, err error) diag.Diagnostic {
 	if request, ok := errors.AsType[*kube.RequestError](err); ok && apierrors.IsForbidden(err) {
 		return warningAt("hold_for", "Secret could not be watched",
 			"The keys of %s were applied, but hold_for has no effect: the %s request as %s was "+
-				"refused.%s\n\nCause: %s", secret, request.Verb, request.Identity,
-			requestRemedy(err, request, "Grant this role:"+request.RoleManifest(secret.requiredVerbs...)),
+				"refused.%s\n\nCause: %s", msgCtx, request.Verb, request.Identity,
+			requestRemedy(err, request, "Grant this role:"+request.RoleManifest(msgCtx.requiredVerbs...)),
 			request)
 	}
 	return warningAt("hold_for", "Error during hold_for",
 		"The keys of %s were applied before the error. Plan again to check them.\n\nCause: %s",
-		secret, err)
+		msgCtx, err)
 }

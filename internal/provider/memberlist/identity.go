@@ -53,7 +53,7 @@ func (r *secretResource) ImportState(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	resp.Diagnostics.Append((&privateState{Imported: true}).Save(ctx, resp.Private)...)
+	resp.Diagnostics.Append((&privateState{UnappliedImport: true}).Save(ctx, resp.Private)...)
 	resp.Diagnostics.Append(
 		lifecycle.SetIdentity(ctx, resp.Identity, secretIdentity(namespace, name))...)
 	resp.Diagnostics.Append(lifecycle.SetStateWithDefaults(ctx, &resp.State, map[string]any{
@@ -64,7 +64,7 @@ func (r *secretResource) ImportState(
 func parseImportRequest(
 	ctx context.Context, req resource.ImportStateRequest,
 ) (namespace, name string, diags diag.Diagnostics) {
-	invalid := badImportIDError
+	invalid := badImportIDDiagnostic
 	if req.ID == "" && req.Identity != nil && !req.Identity.Raw.IsFullyNull() {
 		var identity resourceIdentity
 		diags = req.Identity.Get(ctx, &identity)
@@ -72,7 +72,7 @@ func parseImportRequest(
 		if identity.Name.IsNull() {
 			name = keys.DefaultName
 		}
-		invalid = badImportIdentityError
+		invalid = badImportIdentityDiagnostic
 	} else {
 		var named bool
 		if namespace, name, named = strings.Cut(req.ID, "/"); !named {
@@ -89,26 +89,26 @@ func validateSecretName(namespace, name string) []string {
 	return slices.Concat(validation.IsDNS1123Label(namespace), validation.IsDNS1123Subdomain(name))
 }
 
-const importIDSection advice.Section = "import.md#import-by-id-or-identity"
+const importIDGuideSection advice.Section = "import.md#import-by-id-or-identity"
 
-func badImportIDError(problems []string) diag.Diagnostic {
+func badImportIDDiagnostic(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import ID", fmt.Sprintf(
 		"The ID must be namespace/name, such as kube-system/%s, or a namespace alone: %s\n\nSteps: %s",
-		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
+		keys.DefaultName, strings.Join(problems, "; "), importIDGuideSection))
 }
 
-func badImportIdentityError(problems []string) diag.Diagnostic {
+func badImportIdentityDiagnostic(problems []string) diag.Diagnostic {
 	return diag.NewErrorDiagnostic("Invalid import identity", fmt.Sprintf(
 		"The identity must be a namespace and a name, such as kube-system and %s, or a "+
 			"namespace alone: %s\n\nSteps: %s",
-		keys.DefaultName, strings.Join(problems, "; "), importIDSection))
+		keys.DefaultName, strings.Join(problems, "; "), importIDGuideSection))
 }
 
 // nothingToImportWarning names the cluster, which Terraform's own error for a missing import does
 // not.
-func nothingToImportWarning(secret messageContext) diag.Diagnostic {
+func nothingToImportWarning(msgCtx messageContext) diag.Diagnostic {
 	return warningf("Provider's cluster has no such Secret",
 		"%s does not exist. An import reads only the provider's cluster. If the resource has its "+
 			"own kubernetes argument, leave the import out: apply adopts an existing Secret.",
-		secret.nameWithCluster())
+		msgCtx.secretAndCluster())
 }

@@ -62,7 +62,7 @@ func (inst instance) decisionInput() keys.Input {
 	}
 	// A new instance adopts and never promotes. Staging keeps the primary key, so it needs no
 	// unspent consent.
-	if promote := inst.promoteKey(); promote.UnspentFingerprint() != "" && prior.Accepted != "" ||
+	if promote := inst.promoteKey(); promote.FingerprintIfUnspent() != "" && prior.Accepted != "" ||
 		settings.Rotate && inst.stagesRotation(prior.Accepted) {
 		settings.Promote = promote.Fingerprint
 	}
@@ -105,25 +105,25 @@ func (inst instance) promoteKey() lifecycle.ConsentArgument {
 }
 
 // namespaceOrNameChange returns the known change of namespace or name, or nil.
-func (inst instance) namespaceOrNameChange() *lifecycle.ObjectChangedError {
+func (inst instance) namespaceOrNameChange() *lifecycle.LocationChangedError {
 	namespace, name := inst.state.namespaceAndName()
 	switch toNamespace, toName := inst.namespaceAndName(); {
 	case toNamespace != namespace:
-		return &lifecycle.ObjectChangedError{Argument: "namespace", From: namespace, To: toNamespace}
+		return &lifecycle.LocationChangedError{Argument: "namespace", From: namespace, To: toNamespace}
 	case toName != name:
-		return &lifecycle.ObjectChangedError{Argument: "name", From: name, To: toName}
+		return &lifecycle.LocationChangedError{Argument: "name", From: name, To: toName}
 	}
 	return nil
 }
 
 // isCreateOfReplacement reports whether a create is the second half of a replacement. Unless the
 // old instance is tainted, Terraform plans that instance first, and passes on its private state.
-func (inst instance) isCreateOfReplacement() bool { return inst.private.PlannedLocationKey != "" }
+func (inst instance) isCreateOfReplacement() bool { return inst.private.PlannedLocationText != "" }
 
 // namespaceAndName returns the Secret that the call is about. An unknown name counts as the name in
 // state.
 func (inst instance) namespaceAndName() (namespace, name string) {
-	plan, _ := inst.plan.withUnknownNameFromState(inst.state)
+	plan, _ := inst.plan.withAssumedName(inst.state)
 	return plan.namespaceAndName()
 }
 
@@ -142,13 +142,13 @@ func (decision keyDecision) fingerprintsAfter() []string {
 		decision.input)
 }
 
-// unknownDecidingArguments names the arguments that can make apply do something other than the
+// unknownArgumentsAffecting names the arguments that can make apply do something other than the
 // change.
 //
 // Each argument named here leaves the planned fingerprint unknown. A known keys_wo is not among
 // them, although a write-only value may differ at apply, because Terraform holds apply to the
 // fingerprint that the plan shows.
-func (inst instance) unknownDecidingArguments(decision keyDecision) (unknown []string) {
+func (inst instance) unknownArgumentsAffecting(decision keyDecision) (unknown []string) {
 	// Accepting another writer's key never rotates.
 	if compareTriggers(inst.plan, inst.state) == triggerUnknown && decision.action != keys.Accept {
 		unknown = append(unknown, rotateAttribute)

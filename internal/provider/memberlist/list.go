@@ -71,7 +71,7 @@ func (l *secretListResource) List(
 	found, err := l.findSecrets(ctx, config, req.Limit)
 	if err != nil {
 		model := model{Namespace: config.Namespace, Name: config.Name}
-		stream.Results = list.ListResultsStreamDiagnostics(listDiagnostics(model, err))
+		stream.Results = list.ListResultsStreamDiagnostics(listFailedDiagnostics(model, err))
 		return
 	}
 	stream.Results = func(push func(list.ListResult) bool) {
@@ -122,8 +122,8 @@ func setListedResourceState(
 	return diags
 }
 
-// listDiagnostics explains why no Secrets could be listed.
-func listDiagnostics(model model, err error) diag.Diagnostics {
+// listFailedDiagnostics explains why no Secrets could be listed.
+func listFailedDiagnostics(model model, err error) diag.Diagnostics {
 	var request *kube.RequestError
 	if !errors.As(err, &request) || request.PluginFailed() {
 		return secretErrorDiagnostics(messageContext{
@@ -137,7 +137,7 @@ func listDiagnostics(model model, err error) diag.Diagnostics {
 		where, grant = "all namespaces", "To avoid a ClusterRole, set namespace. "+grant
 	}
 	remedy := requestRemedy(err, request, grant+request.RoleManifest())
-	return report.One(errorf("Secrets could not be listed",
+	return report.One(errorDiagnostic("Secrets could not be listed",
 		"Cannot list Secrets named %s in %s as %s.%s\n\nCause: %s",
 		model.Name.ValueString(), where, request.Identity, remedy, request))
 }

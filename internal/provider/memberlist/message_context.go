@@ -36,8 +36,8 @@ type messageContext struct {
 	// suppliedKeys lists the keys of keys_wo, and is empty while they are unknown.
 	suppliedKeys  []string
 	locationMatch locationMatch
-	// imported means that the state only repeats what an import found, and so confirms nothing.
-	imported bool
+	// unappliedImport means that the state only repeats what an import found, and so confirms nothing.
+	unappliedImport bool
 	// connectionWasUnknown means that no plan has read the Secret, because the connection was unknown.
 	connectionWasUnknown bool
 	// lastAppliedServer and replacedSecretName are set if the last apply used a different server or
@@ -50,7 +50,7 @@ type messageContext struct {
 
 func (inst instance) messageContext() messageContext {
 	plan, history := inst.plan, inst.keyHistory()
-	secret := messageContext{
+	msgCtx := messageContext{
 		resourceConnection: inst.config.Kubernetes,
 		clusterDescription: inst.clusterDescription,
 		requiredVerbs:      []string{"get", "create", "update"},
@@ -63,47 +63,50 @@ func (inst instance) messageContext() messageContext {
 		hasKeysWO:          !inst.config.KeysWO.IsNull(),
 		suppliedKeys:       suppliedKeysOf(inst.config).fingerprints,
 		requiresHealthyAgents: plan.RequireHealthyAgents.ValueBool() ||
-			plan.RequireHealthyAgents.IsUnknown(), whyNewClusterNotAllowed: inst.whyNewClusterNotAllowed(),
-		triggerChange:        describeTriggerChange(plan, inst.state),
-		replacedSecretName:   inst.replacedSecretName,
-		imported:             inst.private.Imported,
-		connectionWasUnknown: inst.refreshStatus() == lifecycle.ConnectionUnknown,
+			plan.RequireHealthyAgents.IsUnknown(),
+		whyNewClusterNotAllowed: inst.whyNewClusterNotAllowed(),
+		triggerChange:           describeTriggerChange(plan, inst.state),
+		replacedSecretName:      inst.replacedSecretName,
+		unappliedImport:         inst.private.UnappliedImport,
+		connectionWasUnknown:    inst.refreshStatus() == lifecycle.ConnectionUnknown,
 	}
-	secret.locationMatch, secret.lastAppliedServer = inst.compareLocationWithLastApply()
-	secret.namespace, secret.name = inst.namespaceAndName()
-	if len(secret.liveKeys) == 0 {
-		secret.liveKeys = []string{history.InUse()}
+	msgCtx.locationMatch, msgCtx.lastAppliedServer = inst.compareLocationWithLastApply()
+	msgCtx.namespace, msgCtx.name = inst.namespaceAndName()
+	if len(msgCtx.liveKeys) == 0 {
+		msgCtx.liveKeys = []string{history.InUse()}
 	}
-	if plan.DeletionPolicy.ValueString() == policyDelete {
-		secret.requiredVerbs = append(secret.requiredVerbs, "delete")
+	if plan.DeletionPolicy.ValueString() == deletionPolicyDelete {
+		msgCtx.requiredVerbs = append(msgCtx.requiredVerbs, "delete")
 	}
 	if parseHoldFor(plan.HoldFor) > 0 {
-		secret.requiredVerbs = append(secret.requiredVerbs, "list", "watch")
+		msgCtx.requiredVerbs = append(msgCtx.requiredVerbs, "list", "watch")
 	}
-	return secret
+	return msgCtx
 }
 
-func (secret messageContext) String() string { return "Secret " + secret.namespacedName() }
+// String names the Secret, so that a message can format the context with %s.
+func (msgCtx messageContext) String() string { return "Secret " + msgCtx.namespacedName() }
 
-// nameWithCluster names the Secret and the connection in effect, for messages that announce a write
-// or that a wrong cluster could cause. Terraform drops a misspelt key of the kubernetes argument.
-func (secret messageContext) nameWithCluster() string {
-	if secret.clusterDescription == "" {
-		return secret.String()
+// secretAndCluster names the Secret and the connection in effect, for messages that announce a
+// write or that a wrong cluster could cause. Terraform drops a misspelt key of the kubernetes
+// argument.
+func (msgCtx messageContext) secretAndCluster() string {
+	if msgCtx.clusterDescription == "" {
+		return msgCtx.String()
 	}
-	return fmt.Sprintf("%s (reached through %s)", secret, secret.clusterDescription)
+	return fmt.Sprintf("%s (reached through %s)", msgCtx, msgCtx.clusterDescription)
 }
 
-func (secret messageContext) namespacedName() string { return secret.namespace + "/" + secret.name }
+func (msgCtx messageContext) namespacedName() string { return msgCtx.namespace + "/" + msgCtx.name }
 
 // roleManifest returns a Role with every verb that the configuration needs. If the denied request
 // was for the cluster UID, a second manifest covers the Secret, which is requested next.
-func (secret messageContext) roleManifest(denied *kube.RequestError) string {
-	text := denied.RoleManifest(secret.requiredVerbs...)
+func (msgCtx messageContext) roleManifest(denied *kube.RequestError) string {
+	text := denied.RoleManifest(msgCtx.requiredVerbs...)
 	if denied.Namespace == "" {
-		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: secret.namespace,
-			Name: secret.name}
-		text += next.RoleManifest(secret.requiredVerbs...)
+		next := &kube.RequestError{Verb: "get", Resource: "secrets", Namespace: msgCtx.namespace,
+			Name: msgCtx.name}
+		text += next.RoleManifest(msgCtx.requiredVerbs...)
 	}
 	return text
 }

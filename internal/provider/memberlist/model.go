@@ -52,7 +52,7 @@ func (m *model) id() types.String {
 // destroyDeletesSecret reports whether destroy deletes the Secret. An adopted Secret is never
 // deleted.
 func destroyDeletesSecret(state model) bool {
-	return state.DeletionPolicy.ValueString() == policyDelete &&
+	return state.DeletionPolicy.ValueString() == deletionPolicyDelete &&
 		state.Origin.ValueString() == originCreated && state.UID.ValueString() != ""
 }
 
@@ -62,9 +62,9 @@ func (m *model) wasMissingAtLastRead() bool {
 	return !m.LiveKeyFingerprints.IsNull() && m.uid() == "" && m.livePrimaryKey() == ""
 }
 
-// withUnknownNameFromState replaces an unknown namespace or name by the value in state, and names
+// withAssumedName replaces an unknown namespace or name by the value in state, and names
 // those arguments.
-func (m model) withUnknownNameFromState(state model) (model, []string) {
+func (m model) withAssumedName(state model) (model, []string) {
 	var unknown []string
 	if m.Namespace.IsUnknown() {
 		unknown = append(unknown, "namespace")
@@ -106,12 +106,12 @@ const (
 	rotateAttribute         = "rotate_when_changed"
 	healthyAgentsAttribute  = "require_healthy_agents"
 
-	policyDelete = "delete"
+	deletionPolicyDelete = "delete"
 
-	originCreated  = "created"
-	originFilled   = "filled"
-	originAdopted  = "adopted"
-	originImported = "imported"
+	originCreated           = "created"
+	originFilledEmptySecret = "filled"
+	originAdopted           = "adopted"
+	originImported          = "imported"
 )
 
 // defaultHoldFor is the default of hold_for.
@@ -123,7 +123,7 @@ func (inst instance) observationFromState() keys.Observation {
 	o := inst.private.WriteObstacles
 	return keys.Observation{
 		Namespace: namespace, Name: name, UID: inst.state.uid(), Fingerprints: inst.state.liveKeys(),
-		Immutable: o.Immutable, Deleting: o.Deleting, Finalizers: o.Finalizers,
+		Immutable: o.Immutable, Deleting: o.DeletionTimestamp, Finalizers: o.Finalizers,
 		Controller: inst.lastRead.Controller, OtherEntries: inst.lastRead.OtherEntries,
 	}
 }
@@ -145,12 +145,12 @@ func (m *model) hasWriteOnlyCredentials() bool {
 // refreshStatusAfterApply says how the state is read after this configuration has been applied.
 func (m *model) refreshStatusAfterApply() lifecycle.RefreshStatus {
 	if m.hasWriteOnlyCredentials() {
-		return lifecycle.NoCredentials
+		return lifecycle.WriteOnlyCredentials
 	}
 	return lifecycle.Refreshed
 }
 
-// locationKey is the text of the arguments that select the Secret. A plan holds no credentials.
-func (m *model) locationKey() string {
+// locationText is the text of the arguments that select the Secret. A plan holds no credentials.
+func (m *model) locationText() string {
 	return fmt.Sprint([]attr.Value{m.Namespace, m.Name, m.Kubernetes})
 }

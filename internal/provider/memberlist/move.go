@@ -17,11 +17,12 @@ import (
 )
 
 var (
-	kubernetesSecretSource = lifecycle.MoveSource{
-		Provider: "hashicorp/kubernetes", Types: []string{"kubernetes_secret_v1", "kubernetes_secret"},
+	kubernetesSecretMoveSource = lifecycle.MoveSource{
+		Provider:      "hashicorp/kubernetes",
+		ResourceTypes: []string{"kubernetes_secret_v1", "kubernetes_secret"},
 	}
-	terraformDataSource = lifecycle.MoveSource{
-		Provider: "builtin/terraform", Types: []string{"terraform_data"},
+	terraformDataMoveSource = lifecycle.MoveSource{
+		Provider: "builtin/terraform", ResourceTypes: []string{"terraform_data"},
 	}
 )
 
@@ -33,10 +34,10 @@ type movedSecret struct{ namespace, name, uid, primaryFingerprint string }
 func (r *secretResource) MoveState(context.Context) []resource.StateMover {
 	return lifecycle.StateMovers(
 		lifecycle.MoveDecoder[movedSecret]{
-			MoveSource: kubernetesSecretSource, Decode: decodeKubernetesSecretState,
+			MoveSource: kubernetesSecretMoveSource, Decode: decodeKubernetesSecretState,
 		},
 		lifecycle.MoveDecoder[movedSecret]{
-			MoveSource: terraformDataSource, Decode: decodeTerraformDataState,
+			MoveSource: terraformDataMoveSource, Decode: decodeTerraformDataState,
 		},
 	)
 }
@@ -47,7 +48,7 @@ func (m movedSecret) WriteTargetState(
 	ctx context.Context, source string, resp *resource.MoveStateResponse,
 ) diag.Diagnostics {
 	if problems := validateSecretName(m.namespace, m.name); len(problems) > 0 {
-		return report.One(notMovableError(source, problems))
+		return report.One(notMovableDiagnostic(source, problems))
 	}
 	values := map[string]any{"namespace": m.namespace, "name": m.name, "origin": originAdopted}
 	if m.uid != "" {
@@ -60,7 +61,7 @@ func (m movedSecret) WriteTargetState(
 	}
 	diags := lifecycle.SetStateWithDefaults(ctx, &resp.TargetState, values)
 	if m.primaryFingerprint == "" { // the first key must be read through the resource's own connection
-		diags.Append((&privateState{Imported: true}).Save(ctx, resp.TargetPrivate)...)
+		diags.Append((&privateState{UnappliedImport: true}).Save(ctx, resp.TargetPrivate)...)
 	}
 	diags.Append(lifecycle.SetIdentity(ctx, resp.TargetIdentity,
 		secretIdentity(m.namespace, m.name))...)
@@ -122,8 +123,8 @@ func decodeSecretName(value json.RawMessage) movedSecret {
 	return movedSecret{namespace: namespace, name: name}
 }
 
-func notMovableError(source string, problems []string) diag.Diagnostic {
-	return errorf("Moved resource names no Secret",
+func notMovableDiagnostic(source string, problems []string) diag.Diagnostic {
+	return errorDiagnostic("Moved resource names no Secret",
 		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
 			"import the Secret. To move a terraform_data, first apply namespace/name as its input."+
 			"\n\nSteps: %s",

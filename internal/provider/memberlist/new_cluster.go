@@ -40,18 +40,19 @@ func (inst instance) inNewCluster() bool {
 	return claims.DifferentClusters(inst.private.ClusterUID, inst.clusterUID)
 }
 
-// planNewCluster plans an update even if the new cluster already holds the accepted key. Only an
+// planInNewCluster plans an update even if the new cluster already holds the accepted key. Only an
 // apply records the new UID, and with the old UID a lost key would be regenerated.
-func (op *operation) planNewCluster(ctx context.Context) (planResult, error) {
+func (op *operation) planInNewCluster(ctx context.Context) (planResult, error) {
 	live, err := op.readSecret(ctx)
 	if err != nil {
 		return planResult{}, err
 	}
-	claim := op.claimFromConfig(claims.Keep, live)
+	claim := op.claimFromConfig(claims.IntentKeep, live)
 	if err := op.claims.Register(claim); err != nil {
 		return planResult{}, err
 	}
-	result, err := op.planFirstApply(ctx, op.withoutAcceptedKey(), claim, predecessorRecord{}, live)
+	result, err := op.planAdoptionOrFirstKey(ctx, op.withoutAcceptedKey(), claim,
+		predecessorRecord{}, live)
 	if err != nil {
 		return result, err
 	}
@@ -60,12 +61,12 @@ func (op *operation) planNewCluster(ctx context.Context) (planResult, error) {
 	warning := newClusterWarning(op.messageContext(), op.private.ClusterUID, op.clusterUID,
 		result.decision)
 	if op.plan.AllowNewCluster.IsUnknown() {
-		warning = lifecycle.WordAsPossible(warning, "allow_new_cluster")
+		warning = lifecycle.RewordWillAsMay(warning, "allow_new_cluster")
 	}
 	return planResult{plan: result.plan, warnings: append(result.warnings, warning)}, nil
 }
 
-func (op *operation) applyNewCluster(ctx context.Context, timeout time.Duration) error {
+func (op *operation) applyInNewCluster(ctx context.Context, timeout time.Duration) error {
 	before := op.instance
 	op.instance = before.withoutAcceptedKey()
 	err := op.create(ctx, timeout)

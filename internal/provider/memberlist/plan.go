@@ -48,10 +48,10 @@ func (r *secretResource) logDecision(
 		})
 }
 
-// unresolvedRefreshError returns the error of this run's refresh, unless the configuration has a
-// connection to try instead. Write-only credentials count as such a connection. They must be new,
-// because no refresh runs after an apply that used write-only credentials.
-func (op *operation) unresolvedRefreshError() error {
+// refreshErrorIfSameConnection returns the error of this run's refresh, unless the configuration
+// has a connection to try instead. Write-only credentials count as such a connection. They must be
+// new, because no refresh runs after an apply that used write-only credentials.
+func (op *operation) refreshErrorIfSameConnection() error {
 	if op.refreshStatus() != lifecycle.ConnectionFailed || op.connections == nil ||
 		!op.plan.Kubernetes.Equal(op.state.Kubernetes) || op.config.hasWriteOnlyCredentials() {
 		return nil
@@ -63,16 +63,16 @@ func (op *operation) unresolvedRefreshError() error {
 // saved plan applies as it was reviewed.
 func (op *operation) planUpdate(ctx context.Context) (err error) {
 	op.instance = op.beforeUpdatePlan()
-	op.lastRead = op.claims.Predecessor(objectIDFromUID(op.state.uid())).State.lastRead
-	claim := op.claimFromState(claims.Keep)
-	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
+	op.lastRead = op.claims.Predecessor(objectIDFromUID(op.state.uid())).ResourceData.lastRead
+	claim := op.claimFromState(claims.IntentKeep)
+	op.claims.RecordPredecessor(claim.ObjectIDs, op.asPredecessor())
 	if err := op.claims.Register(claim); err != nil {
 		return err
 	}
 	// The plan assumes that an unknown name equals the name in state. Update fails if the name
 	// turns out to be different.
-	if named, unknown := op.plan.withUnknownNameFromState(op.state); len(unknown) > 0 {
-		op.diags.Append(lifecycle.UnknownObjectWarning(claim.DisplayName, unknown...))
+	if named, unknown := op.plan.withAssumedName(op.state); len(unknown) > 0 {
+		op.diags.Append(lifecycle.AssumedLocationWarning(claim.DisplayName, unknown...))
 		proposed := op.plan
 		defer func() { op.plan.Namespace, op.plan.Name = proposed.Namespace, proposed.Name }()
 		op.plan = named
@@ -89,13 +89,13 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 	unknown := op.connections.UnknownCluster(op.config.Kubernetes)
 	switch {
 	case op.inNewCluster():
-		result, err = op.planNewCluster(ctx)
+		result, err = op.planInNewCluster(ctx)
 	case op.refreshStatus() == lifecycle.ConnectionUnknown, len(unknown) > 0:
-		result = op.planWithoutReading(unknown)
+		result = op.planDeferringReadToApply(unknown)
 	case op.refreshStatus() != lifecycle.Refreshed, op.private.PlanHadCredentials:
 		result, err = op.readAndPlan(ctx)
 	case !op.config.Kubernetes.IsNull() && !op.claims.AnyInstanceRefreshed():
-		result, err = op.planWithoutRefresh(ctx)
+		result, err = op.planFromUnrefreshedState(ctx)
 	default:
 		result, err = op.planFromState(ctx, op.instance)
 	}
@@ -105,7 +105,7 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 	}
 	op.plan = result.plan
 	if result.decision.action == keys.Provide {
-		claim.KeySource = claims.Generate // the import may be a renamed resource whose key is lost
+		claim.KeySource = claims.KeyIsNew // the import may be a renamed resource whose key is lost
 		return op.claims.Register(claim)
 	}
 	return nil
@@ -115,29 +115,29 @@ func (op *operation) planUpdate(ctx context.Context) (err error) {
 func (op *operation) readAndPlan(ctx context.Context) (result planResult, err error) {
 	live, err := op.readSecret(ctx)
 	if err != nil {
-		if op.refreshStatus() == lifecycle.NoCredentials && !op.private.PlanHadCredentials {
-			result.warnings.Append(ignoredCredentialsWarning())
+		if op.refreshStatus() == lifecycle.WriteOnlyCredentials && !op.private.PlanHadCredentials {
+			result.warnings.Append(missingCredentialsWarning())
 		}
 		return result, err
 	}
 	// When count indexes shift, the new connection leads to a Secret that another instance deletes.
-	if err := op.claims.Register(op.claimFromConfig(claims.Keep, live)); err != nil {
+	if err := op.claims.Register(op.claimFromConfig(claims.IntentKeep, live)); err != nil {
 		return result, err
 	}
 	return op.planFromObservation(ctx, op.instance, live)
 }
 
-// planWithoutRefresh handles a resource's own connection during apply. The connection may have
-// been unknown in the first plan and now lead to a new cluster at the old address. Terraform skips
-// Update after an empty second plan, so an empty or refused plan is confirmed by a read.
-func (op *operation) planWithoutRefresh(ctx context.Context) (planResult, error) {
+// planFromUnrefreshedState handles a resource's own connection during apply. The connection may
+// have been unknown in the first plan and now lead to a new cluster at the old address. Terraform
+// skips Update after an empty second plan, so an empty or refused plan is confirmed by a read.
+func (op *operation) planFromUnrefreshedState(ctx context.Context) (planResult, error) {
 	result, refused := op.planFromState(ctx, op.instance)
 	if refused == nil && !reflect.DeepEqual(result.plan, op.state) {
 		return result, nil
 	}
 	switch live, err := op.readSecret(ctx); {
 	case err != nil && refused == nil:
-		result = op.planWithoutReading(nil)
+		result = op.planDeferringReadToApply(nil)
 		// Update reports the error.
 		result.warnings = append(asWarnings(op.errorDiagnostics(err)), result.warnings...)
 	case err == nil && (refused != nil || live.Primary() == "" || live.UID != op.state.uid()):
@@ -153,15 +153,15 @@ func (r *secretResource) planFromObservation(
 ) (planResult, error) {
 	var warnings diag.Diagnostics
 	refreshed, accepted := inst, inst.state.acceptedFingerprint() != ""
-	if inst.private.Imported && (!accepted || inst.state.uid() != live.UID) {
+	if inst.private.UnappliedImport && (!accepted || inst.state.uid() != live.UID) {
 		// The import read the provider's cluster, but the resource's own cluster was meant.
 		switch {
 		case live.Primary() == "" && accepted:
 			return planResult{}, refusalWithObservation(live, importedKeyLost)
 		case live.Primary() == "" && inst.state.Origin.ValueString() == originImported:
-			return planResult{}, refusalWithObservation(live, importIsEmpty)
+			return planResult{}, refusalWithObservation(live, importedSecretIsEmpty)
 		case live.Primary() != "" && !inst.state.UID.IsNull():
-			warnings.Append(importedFromOwnClusterWarning(inst.messageContext(), live))
+			warnings.Append(importUsesResourceClusterWarning(inst.messageContext(), live))
 		}
 		refreshed.state.PrimaryKeyFingerprint = types.StringNull()
 	}
@@ -170,9 +170,9 @@ func (r *secretResource) planFromObservation(
 	}
 	refreshed = refreshed.afterRead(live, r.connections.HoldsSecret)
 	result, err := r.planFromState(ctx, refreshed)
-	result.plan = planWithoutLiveValues(result.plan, inst.state, refreshed.state)
+	result.plan = withLiveValuesLeftToApply(result.plan, inst.state, refreshed.state)
 	result.warnings = append(warnings, result.warnings...)
-	if inst.private.PlanHadCredentials != (inst.refreshStatus() == lifecycle.NoCredentials) ||
+	if inst.private.PlanHadCredentials != (inst.refreshStatus() == lifecycle.WriteOnlyCredentials) ||
 		inst.private.History.Sighted != "" && live.Primary() != "" {
 		// Only private state is out of date, and Terraform saves private state only with an update.
 		result.plan.LiveKeyFingerprints = types.ListUnknown(types.StringType)
@@ -203,7 +203,7 @@ func (r *secretResource) planFromState(
 		}
 	}
 	// With unknown inputs the change may turn out to need no agents, so only apply checks them.
-	if err == nil && len(inst.unknownDecidingArguments(decision)) == 0 {
+	if err == nil && len(inst.unknownArgumentsAffecting(decision)) == 0 {
 		err = r.checkAgents(ctx, inst, &result.warnings,
 			keys.PrimaryChange{
 				Action: decision.action,
@@ -217,7 +217,7 @@ func (r *secretResource) planFromState(
 	// An update starts to manage a Secret in the plan of an import, when an import's own connection is
 	// first used, and by restoring a lost Secret.
 	startsManaging := inst.private.JustImported && r.claims.AnyInstanceRefreshed() ||
-		inst.private.Imported && !inst.plan.Kubernetes.Equal(inst.state.Kubernetes) ||
+		inst.private.UnappliedImport && !inst.plan.Kubernetes.Equal(inst.state.Kubernetes) ||
 		decision.action == keys.Provide || decision.action == keys.Restore
 	if startsManaging {
 		result.warnings.Append(inst.targetClusterWarnings(&decision)...)
@@ -238,7 +238,7 @@ func (inst instance) possibleRefusalWarnings(err error) (warnings diag.Diagnosti
 		return nil
 	}
 	for _, warning := range asWarnings(inst.errorDiagnostics(err)) {
-		warnings.Append(lifecycle.WordAsPossible(warning, rotateAttribute))
+		warnings.Append(lifecycle.RewordWillAsMay(warning, rotateAttribute))
 	}
 	return warnings
 }
@@ -253,15 +253,15 @@ func (op *operation) planDestroy() error {
 // registerDestroy registers that the instance leaves the state. It returns the warning for a plain
 // destroy, if any.
 func (op *operation) registerDestroy() (diag.Diagnostic, error) {
-	claim, state := op.claimFromState(claims.Forget), op.state
-	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
-	switch err := op.sharedSteps().PlanDestroy(claim); {
+	claim, state := op.claimFromState(claims.IntentForget), op.state
+	op.claims.RecordPredecessor(claim.ObjectIDs, op.asPredecessor())
+	switch err := op.sharedSteps().RegisterDestroy(claim); {
 	case err != nil:
 		return nil, err
 	case len(op.claims.AppliedChanges(claim)) > 0:
-		return nil, op.checkAppliedReplacements(claim)
+		return nil, op.reportKeyKeptByReplacement(claim)
 	case !destroyDeletesSecret(state):
-	case op.refreshStatus() == lifecycle.NoCredentials:
+	case op.refreshStatus() == lifecycle.WriteOnlyCredentials:
 		return nil, refusalWithObservation(op.observationFromState(), deleteLacksCredentials)
 	case op.refreshStatus() == lifecycle.ConnectionFailed,
 		op.connections.HasUnusableSettings(state.Kubernetes):

@@ -11,7 +11,7 @@ import (
 
 // planCreate plans a new instance, and names the cluster in which that instance has its Secret.
 func (op *operation) planCreate(ctx context.Context) error {
-	target := op.takeReplacementTarget()
+	target := op.popReplacementTarget()
 	op.instance = op.beforeCreatePlan(target)
 	decided, err := op.decideCreate(ctx, target)
 	if target.oldSecretName == "" { // otherwise planReplacement has named the cluster
@@ -25,7 +25,7 @@ func (op *operation) planCreate(ctx context.Context) error {
 func (op *operation) decideCreate(
 	ctx context.Context, target replacementTarget,
 ) (decided *keyDecision, err error) {
-	if _, unknown := op.plan.withUnknownNameFromState(model{}); len(unknown) > 0 {
+	if _, unknown := op.plan.withAssumedName(model{}); len(unknown) > 0 {
 		op.diags.Append(lifecycle.ChecksDeferredWarning(unknown...))
 		return nil, op.registerCreate(claimForUnknownSecret(""))
 	}
@@ -35,7 +35,7 @@ func (op *operation) decideCreate(
 		return nil, op.registerCreate(claimForUnknownSecret(op.plan.ID.ValueString()))
 	}
 
-	// This comes first, because readAndClaimSecret clears PlannedLocationKey.
+	// This comes first, because readAndClaimSecret clears PlannedLocationText.
 	replaces := op.isCreateOfReplacement()
 	found, err := op.readAndClaimSecret(ctx, target)
 	if err != nil {
@@ -44,17 +44,17 @@ func (op *operation) decideCreate(
 	op.instance = op.withInheritedPrivateState(found.predecessor)
 	switch {
 	case replaces:
-		decided, err = op.planReplacingCreate(ctx, found)
+		decided, err = op.planCreateOfReplacement(ctx, found)
 	case found.predecessor.AcceptedFingerprint != "":
-		decided, err = op.planTaintedCreate(ctx, found)
+		decided, err = op.planCreateAfterTaint(ctx, found)
 	default: // a fresh create has no predecessor to consider
 		decided, err = op.planCreateFromRead(ctx, found)
 	}
 	return decided, op.deferErrorIfPredecessorDestroyed(err)
 }
 
-// planReplacingCreate plans the create half of a replacement whose old instance is not tainted.
-func (op *operation) planReplacingCreate(
+// planCreateOfReplacement plans the create half of a replacement whose old instance is not tainted.
+func (op *operation) planCreateOfReplacement(
 	ctx context.Context, found secretReadForCreate,
 ) (*keyDecision, error) {
 	if op.allowsNewCluster() {
@@ -70,10 +70,10 @@ func (op *operation) planReplacingCreate(
 	return op.planCreateFromRead(ctx, found)
 }
 
-// planTaintedCreate plans the successor of a tainted instance. Terraform does not mark such a plan,
-// so the only sign is that an instance in state has accepted a key of this Secret. A rename, a
-// second resource and a replacement's plan during apply look the same, and also take this path.
-func (op *operation) planTaintedCreate(
+// planCreateAfterTaint plans the successor of a tainted instance. Terraform does not mark such a
+// plan, so the only sign is that an instance in state has accepted a key of this Secret. A rename,
+// a second resource and a replacement's plan during apply look the same, and also take this path.
+func (op *operation) planCreateAfterTaint(
 	ctx context.Context, found secretReadForCreate,
 ) (*keyDecision, error) {
 	op.instance = op.withRefreshStatusOf(found.predecessor)
@@ -88,7 +88,8 @@ func (op *operation) planCreateFromRead(
 	if found.readErr != nil {
 		return nil, found.readErr
 	}
-	result, err := op.planFirstApply(ctx, op.instance, found.claim, found.predecessor, found.live)
+	result, err := op.planAdoptionOrFirstKey(ctx, op.instance, found.claim, found.predecessor,
+		found.live)
 	op.diags.Append(result.warnings...)
 	if err != nil {
 		return nil, err
@@ -113,18 +114,18 @@ type secretReadForCreate struct {
 func (op *operation) readAndClaimSecret(
 	ctx context.Context, target replacementTarget,
 ) (secretReadForCreate, error) {
-	live, readErr := op.readReplacementTarget(ctx, target)
+	live, readErr := op.readSecretUnlessCached(ctx, target)
 	if readErr == nil {
 		readErr = op.readClusterUID(ctx)
 	}
-	claim := op.claimFromConfig(claims.Create, live)
+	claim := op.claimFromConfig(claims.IntentCreate, live)
 	if err := op.registerCreate(claim); err != nil {
 		return secretReadForCreate{}, err
 	}
-	predecessor := op.findPredecessorByIDs(claim.IDs)
+	predecessor := op.findPredecessorByIDs(claim.ObjectIDs)
 	if predecessor.AcceptedFingerprint != "" && op.findPredecessor().AcceptedFingerprint == "" {
 		// Only the UID matched. Create does not know the UID, so store the record by address too.
-		op.claims.RecordPredecessor(claim.IDs, predecessor)
+		op.claims.RecordPredecessor(claim.ObjectIDs, predecessor)
 	}
 	return secretReadForCreate{
 		live: live, readErr: readErr, claim: claim, predecessor: predecessor,
@@ -132,7 +133,7 @@ func (op *operation) readAndClaimSecret(
 }
 
 func (op *operation) registerCreate(claim claims.Claim) error {
-	return op.sharedSteps().PlanCreate(claim, op.plan.locationKey(), op.plan.DeletionPolicy)
+	return op.sharedSteps().RegisterCreate(claim, op.plan.locationText(), op.plan.DeletionPolicy)
 }
 
 // deferErrorIfPredecessorDestroyed returns planErr, unless this apply has already destroyed the old
@@ -144,34 +145,35 @@ func (op *operation) deferErrorIfPredecessorDestroyed(planErr error) error {
 	if !predecessor.Destroyed {
 		return planErr
 	}
-	firstFound := predecessor.State.private.Replacement.PrimaryKeyAtPlan
+	firstFound := predecessor.ResourceData.private.Replacement.PrimaryKeyAtPlan
 	if planErr != nil || firstFound != "" {
 		op.plan = op.planWithPrimaryKey(cmp.Or(firstFound, predecessor.AcceptedFingerprint))
 	}
 	return nil
 }
 
-// planFirstApply plans to adopt the live keys, or to write the first keys.
-func (r *secretResource) planFirstApply(
+// planAdoptionOrFirstKey plans to adopt the live keys, or to write the first keys.
+func (r *secretResource) planAdoptionOrFirstKey(
 	ctx context.Context, inst instance, claim claims.Claim, predecessor predecessorRecord,
 	live keys.Observation,
 ) (result planResult, err error) {
 	if result.decision, err = r.decideKeyAction(ctx, inst, live, inst.decisionInput()); err != nil {
 		return result, err
 	}
-	secret, supplied := inst.messageContext(), result.decision.supplied
-	result.warnings.Append(controllerOwnerWarning(secret, live.Controller))
+	msgCtx, supplied := inst.messageContext(), result.decision.supplied
+	result.warnings.Append(controllerOwnerWarning(msgCtx, live.Controller))
 	result.plan = inst.planWithPrimaryKey(keys.Primary(result.decision.fingerprintsAfter()))
 	if !result.decision.action.Writes() {
-		result.warnings.Append(adoptionWarnings(secret, predecessor, claim, live)...)
-		result.warnings.Append(notPromotedWarning(secret, live),
-			unusedKeysWOWarning(secret, live.Fingerprints, supplied))
+		result.warnings.Append(adoptionWarnings(msgCtx, predecessor, claim, live)...)
+		result.warnings.Append(promotionSkippedByAdoptionWarning(msgCtx, live),
+			unusedKeysWOWarning(msgCtx, live.Fingerprints, supplied))
 		return result, nil
 	}
-	result.warnings.Append(nothingToPromoteWarning(secret, supplied))
-	claim.KeySource = claims.Generate
+	result.warnings.Append(nothingToPromoteWarning(msgCtx, supplied))
+	claim.KeySource = claims.KeyIsNew
 	if key := supplied.primaryFingerprint(); key != "" {
-		claim.Contents = []claims.PlannedContent{{Location: "the key of " + claim.IDs[0], Value: key}}
+		claim.RequiredValues = []claims.RequiredValue{
+			{Location: "the key of " + claim.ObjectIDs[0], Value: key}}
 	}
 	return result, r.claims.Register(claim)
 }

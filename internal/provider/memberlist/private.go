@@ -14,7 +14,8 @@ import (
 )
 
 // privateState is what one call must pass to the next call and the state does not show.
-// An import or a move sets only Imported. transitions.go and lifecycle.SharedSteps set the rest.
+// An import or a move sets only UnappliedImport. transitions.go and lifecycle.SharedSteps set the
+// rest.
 type privateState struct {
 	lifecycle.SharedPrivateState
 	// History is stored without the fields that attributes hold. instance.keyHistory adds those
@@ -22,12 +23,12 @@ type privateState struct {
 	History keys.History
 	// RefreshFailureID identifies the error behind lifecycle.ConnectionFailed, within one run.
 	RefreshFailureID string
-	// LastRead holds the live attributes while the state hides them.
-	LastRead *liveAttributeValues
-	// Imported means that nothing was applied since an import or a move. Neither receives the
+	// StaleLiveValues holds the live attributes while the state hides them.
+	StaleLiveValues *liveAttributeValues
+	// UnappliedImport means that nothing was applied since an import or a move. Neither receives the
 	// configuration, so neither knows the resource's own connection. A refresh does not clear
-	// Imported.
-	Imported bool
+	// UnappliedImport.
+	UnappliedImport bool
 	// ClusterUID identifies the cluster of the last apply, if allow_new_cluster was set.
 	ClusterUID string
 	// AppliedSecretIDs identify the Secret as of the last apply, for calls that cannot resolve its
@@ -42,22 +43,22 @@ type privateState struct {
 
 func (p *privateState) entries() lifecycle.PrivateEntries {
 	return append(p.Entries(),
-		lifecycle.BindEntry("accepted_uid", &p.History.AcceptedUID),
-		lifecycle.BindEntry("used_key", &p.History.Sighted),
-		lifecycle.BindEntry("previous_key", &p.History.Previous),
-		lifecycle.BindEntry("kept_keys", &p.History.Kept),
-		p.RefreshStatus.BindBoolEntry("unasked", lifecycle.ConnectionUnusable,
+		lifecycle.NewPrivateEntry("accepted_uid", &p.History.AcceptedUID),
+		lifecycle.NewPrivateEntry("used_key", &p.History.Sighted),
+		lifecycle.NewPrivateEntry("previous_key", &p.History.Previous),
+		lifecycle.NewPrivateEntry("kept_keys", &p.History.Kept),
+		p.RefreshStatus.AsBoolEntry("unasked", lifecycle.ConnectionUnusable,
 			lifecycle.ConnectionFailed),
-		p.RefreshStatus.BindBoolEntry("credentials_write_only", lifecycle.NoCredentials),
-		lifecycle.BindEntry("failed_refresh", &p.RefreshFailureID),
-		lifecycle.BindEntry("last_read", &p.LastRead),
-		lifecycle.BindEntry("imported", &p.Imported),
-		lifecycle.BindEntry("cluster_uid", &p.ClusterUID),
-		lifecycle.BindEntry("place", &p.AppliedSecretIDs),
-		lifecycle.BindEntry("obstacles", &p.WriteObstacles),
-		lifecycle.BindEntry("deleted_uid", &p.PossiblyDeletedUID),
-		lifecycle.BindEntry("planned_keys", &p.PlanHadKeysWO),
-		lifecycle.BindEntry("planned_credentials", &p.PlanHadCredentials),
+		p.RefreshStatus.AsBoolEntry("credentials_write_only", lifecycle.WriteOnlyCredentials),
+		lifecycle.NewPrivateEntry("failed_refresh", &p.RefreshFailureID),
+		lifecycle.NewPrivateEntry("last_read", &p.StaleLiveValues),
+		lifecycle.NewPrivateEntry("imported", &p.UnappliedImport),
+		lifecycle.NewPrivateEntry("cluster_uid", &p.ClusterUID),
+		lifecycle.NewPrivateEntry("place", &p.AppliedSecretIDs),
+		lifecycle.NewPrivateEntry("obstacles", &p.WriteObstacles),
+		lifecycle.NewPrivateEntry("deleted_uid", &p.PossiblyDeletedUID),
+		lifecycle.NewPrivateEntry("planned_keys", &p.PlanHadKeysWO),
+		lifecycle.NewPrivateEntry("planned_credentials", &p.PlanHadCredentials),
 	)
 }
 
@@ -77,13 +78,13 @@ func (p *privateState) Save(ctx context.Context, to lifecycle.PrivateData) diag.
 
 // writeObstacles are the reasons for which the API server would refuse a write.
 type writeObstacles struct {
-	Immutable  bool      `json:"immutable,omitempty"`
-	Deleting   time.Time `json:"deleting,omitzero"`
-	Finalizers []string  `json:"finalizers,omitempty"`
+	Immutable         bool      `json:"immutable,omitempty"`
+	DeletionTimestamp time.Time `json:"deleting,omitzero"`
+	Finalizers        []string  `json:"finalizers,omitempty"`
 }
 
 func writeObstaclesOf(live keys.Observation) writeObstacles {
-	o := writeObstacles{Immutable: live.Immutable, Deleting: live.Deleting}
+	o := writeObstacles{Immutable: live.Immutable, DeletionTimestamp: live.Deleting}
 	if live.Terminating() {
 		o.Finalizers = live.Finalizers
 	}

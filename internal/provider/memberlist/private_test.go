@@ -27,11 +27,11 @@ func (s storedEntries) SetKey(_ context.Context, key string, value []byte) diag.
 
 func TestPrivateState_StoresRefreshUnderReleasedNames(t *testing.T) {
 	for want, stored := range map[lifecycle.RefreshStatus]storedEntries{
-		lifecycle.Refreshed:          {},
-		lifecycle.ConnectionUnusable: {"unasked": "true"},
-		lifecycle.ConnectionFailed:   {"unasked": "true", "failed_refresh": `"ID"`},
-		lifecycle.ConnectionUnknown:  {"unread": "true"},
-		lifecycle.NoCredentials:      {"credentials_write_only": "true"},
+		lifecycle.Refreshed:            {},
+		lifecycle.ConnectionUnusable:   {"unasked": "true"},
+		lifecycle.ConnectionFailed:     {"unasked": "true", "failed_refresh": `"ID"`},
+		lifecycle.ConnectionUnknown:    {"unread": "true"},
+		lifecycle.WriteOnlyCredentials: {"credentials_write_only": "true"},
 	} {
 		var private privateState
 		saved := storedEntries{}

@@ -19,7 +19,7 @@ func (op *operation) read(ctx context.Context) (err error) {
 	op.instance = op.beforeRefresh()
 	var live keys.Observation
 	switch unknown := op.connections.UnknownCluster(op.state.Kubernetes); {
-	case op.refreshStatus() == lifecycle.NoCredentials:
+	case op.refreshStatus() == lifecycle.WriteOnlyCredentials:
 	case len(unknown) > 0:
 		op.diags.Append(refreshDeferredWarning(unknown))
 		op.instance = op.afterFailedRefresh(lifecycle.ConnectionUnknown, "")
@@ -33,11 +33,11 @@ func (op *operation) read(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	claim := op.claimFromState(claims.Refresh)
-	op.claims.RecordPredecessor(claim.IDs, op.recordForReplacement())
+	claim := op.claimFromState(claims.IntentRefresh)
+	op.claims.RecordPredecessor(claim.ObjectIDs, op.asPredecessor())
 	for _, other := range op.claims.PlannedChanges(claim) {
-		if other.Intent == claims.Create && live.Primary() != "" {
-			op.diags.Append(adoptionWarnings(op.messageContext(), op.recordForReplacement(), other, live)...)
+		if other.Intent == claims.IntentCreate && live.Primary() != "" {
+			op.diags.Append(adoptionWarnings(op.messageContext(), op.asPredecessor(), other, live)...)
 		}
 	}
 	return op.sharedSteps().RegisterRefresh(claim)
@@ -72,8 +72,8 @@ func (op *operation) recordRefresh(live keys.Observation) error {
 		(live.Primary() != state.acceptedFingerprint() || live.UID != state.uid()):
 		// Terraform 1.9 to 1.11 plan a delete before the refresh. An error here would also stop a
 		// -refresh-only run.
-		destroy, _ := op.sharedSteps().PlannedDestroy(op.claimFromState(claims.Refresh))
-		if destroy.Intent == claims.Delete {
+		destroy, _ := op.sharedSteps().FindPlannedDestroy(op.claimFromState(claims.IntentRefresh))
+		if destroy.Intent == claims.IntentDelete {
 			op.diags.Append(asWarnings(op.errorDiagnostics(changedBeforeDestroyError(state, live)))...)
 		}
 	}
@@ -85,18 +85,18 @@ func (op *operation) recordRefresh(live keys.Observation) error {
 // connection in state, and only the plan can see whether the configuration has corrected that
 // connection. A resource that is only removed from state needs no connection.
 func (op *operation) deferReadErrorToPlan(err error) error {
-	ownConnection, imported := !op.state.Kubernetes.IsNull(), op.private.Imported
+	ownConnection, imported := !op.state.Kubernetes.IsNull(), op.private.UnappliedImport
 	unconfigured := errors.Is(err, kubeconfig.ErrNotConfigured)
 	unusable := !imported && connection.IsSettingsError(err) && (ownConnection || unconfigured)
 	correctable := !errors.Is(err, keys.ErrInvalidSecret) && failure.CauseOf(err) != failure.Cancelled
-	destroy, ends := op.sharedSteps().PlannedDestroy(op.claimFromState(claims.Refresh))
+	destroy, destroys := op.sharedSteps().FindPlannedDestroy(op.claimFromState(claims.IntentRefresh))
 	why, failureID := lifecycle.ConnectionUnusable, ""
 	switch {
 	case unconfigured &&
 		(imported || op.state.isUnrefreshedMove() && op.refreshStatus() != lifecycle.ConnectionFailed):
-	case unusable && !ends, destroy.Intent == claims.Forget:
-		op.diags.Append(refreshSkippedWarning(err))
-	case ownConnection && !ends && !imported && correctable:
+	case unusable && !destroys, destroy.Intent == claims.IntentForget:
+		op.diags.Append(unusableConnectionWarning(err))
+	case ownConnection && !destroys && !imported && correctable:
 		op.diags.Append(refreshFailedWarning(op.messageContext(), err))
 		why, failureID = lifecycle.ConnectionFailed, op.connections.FailedRefreshes.Record(err)
 	default:

@@ -127,20 +127,20 @@ const checkLocationAdvice = "Check the context, the namespace and the name."
 func waitExpiredWarning(id, waited, problem string, live keys.Observation) diag.Diagnostic {
 	return warningAt("wait_for", "Timed out waiting for memberlist keys",
 		"Secret %s, after %s: %s.%s %s Then check that antrea-controller is running, or increase "+
-			"wait_for.", id, waited, problem, otherEntriesSentence(live), checkLocationAdvice)
+			"wait_for.", id, waited, problem, otherDataEntriesSentence(live), checkLocationAdvice)
 }
 
-func noKeysError(secret messageContext, live keys.Observation) diag.Diagnostic {
-	return errorf("No memberlist keys to read",
+func noKeysDiagnostic(msgCtx messageContext, live keys.Observation) diag.Diagnostic {
+	return errorDiagnostic("No memberlist keys to read",
 		"Cannot read keys from %s: %s.%s\n\n%s Set wait_for to wait for antrea-controller. %s",
-		secret.nameWithCluster(), whySecretIsInvalid(live, nil), otherEntriesSentence(live),
+		msgCtx.secretAndCluster(), whySecretIsInvalid(live, nil), otherDataEntriesSentence(live),
 		checkLocationAdvice, report.SameRunHint("origin of the billet_memberlist_secret"))
 }
 
 // messageContext is the diagnostic context of the data source and the ephemeral resource.
 func (args readArguments) messageContext(connections *connection.Connections) messageContext {
 	namespace, name := args.namespaceAndName()
-	secret := messageContext{
+	msgCtx := messageContext{
 		namespace:          namespace,
 		name:               name,
 		resourceConnection: args.Kubernetes,
@@ -148,7 +148,7 @@ func (args readArguments) messageContext(connections *connection.Connections) me
 		requiredVerbs:      []string{"get"},
 	}
 	if args.waitDuration() > 0 {
-		secret.requiredVerbs = append(secret.requiredVerbs, "list", "watch")
+		msgCtx.requiredVerbs = append(msgCtx.requiredVerbs, "list", "watch")
 	}
-	return secret
+	return msgCtx
 }

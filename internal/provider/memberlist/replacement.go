@@ -22,23 +22,23 @@ type replacementTarget struct {
 	// oldSecretName is the namespace/name of the old Secret.
 	oldSecretName string
 	// newSecretRead is nil if the first plan could not try to read the new Secret.
-	newSecretRead *readResult
+	newSecretRead *secretReadResult
 }
 
-// readResult is what one call of readSecret returned.
-type readResult struct {
+// secretReadResult is what one call of readSecret returned.
+type secretReadResult struct {
 	// connection is the kubernetes argument that the read used, with its write-only credentials.
 	connection types.Object
 	live       keys.Observation
 	err        error
 }
 
-func replacementTargetID(locationKey string) string { return "destination:" + locationKey }
+func replacementTargetLookupKey(locationText string) string { return "destination:" + locationText }
 
 // planReplacement plans the destroy of the old instance, and warns for the whole replacement.
 func (op *operation) planReplacement(ctx context.Context) error {
 	op.instance = op.beforeReplacementPlan()
-	err := op.sharedSteps().PlanReplacement(op.claimFromState(claims.Forget),
+	err := op.sharedSteps().CheckReplacementPlan(op.claimFromState(claims.IntentForget),
 		op.namespaceOrNameChange(), op.plan.DeletionPolicy)
 	if err != nil {
 		return err
@@ -46,10 +46,10 @@ func (op *operation) planReplacement(ctx context.Context) error {
 	target := replacementTarget{oldSecretName: op.state.id().ValueString()}
 	if _, err = op.registerDestroy(); err == nil && op.canReadReplacementTarget() {
 		live, err := op.readSecret(ctx)
-		target.newSecretRead = &readResult{op.config.Kubernetes, live, err}
+		target.newSecretRead = &secretReadResult{op.config.Kubernetes, live, err}
 	}
-	op.claims.RecordPredecessor(claims.ObjectIDs{replacementTargetID(op.plan.locationKey())},
-		predecessorRecord{State: PredecessorState{replacementTarget: &target}})
+	op.claims.RecordPredecessor(claims.ObjectIDs{replacementTargetLookupKey(op.plan.locationText())},
+		predecessorRecord{ResourceData: PredecessorData{replacementTarget: &target}})
 	op.diags.Append(op.replacementWarning(target, op.connections.Target(op.state.Kubernetes)))
 	return err
 }
@@ -57,18 +57,18 @@ func (op *operation) planReplacement(ctx context.Context) error {
 // canReadReplacementTarget reports whether the plan knows the namespace, the name, the cluster and
 // the credentials. ignore_changes can hide write-only credentials from the first plan.
 func (op *operation) canReadReplacementTarget() bool {
-	if op.refreshStatus() == lifecycle.NoCredentials && !op.config.hasWriteOnlyCredentials() {
+	if op.refreshStatus() == lifecycle.WriteOnlyCredentials && !op.config.hasWriteOnlyCredentials() {
 		return false
 	}
-	_, unknown := op.plan.withUnknownNameFromState(model{})
+	_, unknown := op.plan.withAssumedName(model{})
 	return len(unknown) == 0 && len(op.connections.UnknownCluster(op.config.Kubernetes)) == 0
 }
 
-// takeReplacementTarget returns what planReplacement has left for this create, or the zero value.
+// popReplacementTarget returns what planReplacement has left for this create, or the zero value.
 // It removes the record, so that no later plan decides from an old read.
-func (op *operation) takeReplacementTarget() replacementTarget {
-	id := replacementTargetID(op.private.PlannedLocationKey)
-	left := op.claims.Predecessor(id).State.replacementTarget
+func (op *operation) popReplacementTarget() replacementTarget {
+	id := replacementTargetLookupKey(op.private.PlannedLocationText)
+	left := op.claims.Predecessor(id).ResourceData.replacementTarget
 	if left == nil {
 		return replacementTarget{}
 	}
@@ -76,8 +76,8 @@ func (op *operation) takeReplacementTarget() replacementTarget {
 	return *left
 }
 
-// readReplacementTarget reads the Secret, unless planReplacement has just read it.
-func (op *operation) readReplacementTarget(
+// readSecretUnlessCached reads the Secret, unless planReplacement has just read it.
+func (op *operation) readSecretUnlessCached(
 	ctx context.Context, target replacementTarget,
 ) (keys.Observation, error) {
 	if target.newSecretRead != nil && target.newSecretRead.connection.Equal(op.config.Kubernetes) {
@@ -94,8 +94,8 @@ func (inst instance) replacementWarning(
 ) diag.Diagnostic {
 	old := messageContext{clusterDescription: oldCluster}
 	old.namespace, old.name = inst.state.namespaceAndName()
-	next := inst.messageContext().nameWithCluster()
-	if _, unknown := inst.plan.withUnknownNameFromState(model{}); len(unknown) > 0 {
+	next := inst.messageContext().secretAndCluster()
+	if _, unknown := inst.plan.withAssumedName(model{}); len(unknown) > 0 {
 		next = "a Secret whose " + unknown[0] + " is unknown until apply"
 	}
 	oldKey := "key " + inst.state.acceptedFingerprint()
@@ -116,7 +116,7 @@ func (inst instance) replacementWarning(
 	return warningf(summary,
 		"The resource changes from %s, with %s, to %s. %s\n\n%s\n\n%s Apply does not copy the key, and "+
 			"agents with different keys cannot communicate.%s",
-		old.nameWithCluster(), oldKey, next, outcome, lifecycle.WorkspaceQuestion, fate, afterwards)
+		old.secretAndCluster(), oldKey, next, outcome, lifecycle.CheckWorkspaceAdvice, fate, afterwards)
 }
 
 // describeReplacementOutcome says which key the new Secret holds or gets. afterwards is a paragraph
@@ -124,7 +124,7 @@ func (inst instance) replacementWarning(
 func (inst instance) describeReplacementOutcome(
 	target replacementTarget,
 ) (outcome, afterwards string) {
-	read, supplied := cmp.Or(target.newSecretRead, &readResult{}), suppliedKeysOf(inst.config)
+	read, supplied := cmp.Or(target.newSecretRead, &secretReadResult{}), suppliedKeysOf(inst.config)
 	_, refused := supplied.decide(read.live, inst.withoutAcceptedKey().decisionInput())
 	var effect string
 	switch {
@@ -149,7 +149,7 @@ func (inst instance) describeReplacementOutcome(
 		outcome = "This plan could not read the new Secret. If it has no key, " + effect + "."
 	case read.live.Primary() == "":
 		outcome = "This plan found no key in the new Secret, so " + effect + "." +
-			otherEntriesSentence(read.live)
+			otherDataEntriesSentence(read.live)
 	default:
 		outcome = "The new Secret holds key " + read.live.Primary() + ", and " + effect + "."
 	}

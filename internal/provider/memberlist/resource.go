@@ -30,12 +30,12 @@ func NewResource() resource.Resource { return &secretResource{} }
 // ProviderData is what the resource needs from the configured provider.
 type ProviderData interface {
 	Connections() *connection.Connections
-	SecretClaims() *claims.Registry[PredecessorState]
+	SecretClaims() *claims.Registry[PredecessorData]
 }
 
 type secretResource struct {
 	connections *connection.Connections
-	claims      *claims.Registry[PredecessorState]
+	claims      *claims.Registry[PredecessorData]
 }
 
 // operation is one framework call on one resource instance. Its methods send the requests and
@@ -65,7 +65,7 @@ func (r *secretResource) Configure(
 	if data, ok := req.ProviderData.(ProviderData); ok {
 		r.connections, r.claims = data.Connections(), data.SecretClaims()
 	} else {
-		r.claims = claims.NewRegistry[PredecessorState]()
+		r.claims = claims.NewRegistry[PredecessorData]()
 	}
 }
 
@@ -76,7 +76,7 @@ func (r *secretResource) ValidateConfig(
 	var config model
 	resp.Diagnostics.Append(attrs.Get(ctx, req.Config, &config)...)
 	if _, _, err := parseKeysWO(config.KeysWO); err != nil {
-		resp.Diagnostics.Append(invalidKeysWOError(err))
+		resp.Diagnostics.Append(invalidKeysWODiagnostic(err))
 	}
 	resp.Diagnostics.Append(readArguments{Kubernetes: config.Kubernetes}.validate()...)
 	resp.Diagnostics.Append(shortTimeoutWarning(ctx, config))
@@ -102,7 +102,7 @@ func (r *secretResource) ModifyPlan(
 		// the result.
 		op.plan.RefreshFailedAt = types.StringNull()
 	}
-	err := op.unresolvedRefreshError()
+	err := op.refreshErrorIfSameConnection()
 	switch {
 	case err != nil:
 	case req.Plan.Raw.IsNull():
@@ -129,7 +129,7 @@ func (r *secretResource) Create(
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	op.claims.BeginCall(claims.Creating, op.private.LastApplyRunID)
+	op.claims.BeginCall(claims.CallCreate, op.private.LastApplyRunID)
 	err := op.create(ctx, timeout)
 	if predecessor := op.findPredecessor(); err == nil || predecessor.Destroyed {
 		if err != nil {
@@ -137,10 +137,10 @@ func (r *secretResource) Create(
 		}
 		// Terraform lets the state differ from the plan only after an error. The old value in state
 		// makes the next update rotate.
-		if predecessor.Destroyed && !predecessor.State.private.Replacement.IsZero() &&
+		if predecessor.Destroyed && !predecessor.ResourceData.private.Replacement.IsZero() &&
 			replacementSkipsRotation(predecessor, op.plan, op.plan.acceptedFingerprint()) {
-			op.plan.RotateWhenChanged = predecessor.State.model.RotateWhenChanged
-			err = cmp.Or[error](err, refusalError{rotationPending})
+			op.plan.RotateWhenChanged = predecessor.ResourceData.model.RotateWhenChanged
+			err = cmp.Or[error](err, refusalError{rotationPendingAfterReplacement})
 		}
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
@@ -154,9 +154,8 @@ func (r *secretResource) Create(
 func (r *secretResource) Read(
 	ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse,
 ) {
-	op := r.newOperation(ctx, lifecycle.Request{
-		State: req.State, Private: req.Private,
-	}, &resp.Diagnostics)
+	op := r.newOperation(ctx,
+		lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	if resp.Diagnostics.HasError() {
 		return
 	}
@@ -164,7 +163,7 @@ func (r *secretResource) Read(
 	defer cancel()
 	resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.state.identity())...)
 	stored := op.state.withoutStaleLiveValues()
-	op.claims.BeginCall(claims.Reading, op.private.LastApplyRunID)
+	op.claims.BeginCall(claims.CallRead, op.private.LastApplyRunID)
 	err := op.read(ctx)
 	if errors.Is(err, errNotFound) {
 		resp.State.RemoveResource(ctx)
@@ -200,9 +199,8 @@ func (r *secretResource) Update(
 func (r *secretResource) Delete(
 	ctx context.Context, req resource.DeleteRequest, resp *resource.DeleteResponse,
 ) {
-	op := r.newOperation(ctx, lifecycle.Request{
-		State: req.State, Private: req.Private,
-	}, &resp.Diagnostics)
+	op := r.newOperation(ctx,
+		lifecycle.Request{State: req.State, Private: req.Private}, &resp.Diagnostics)
 	timeout, diags := attrs.Timeout(ctx, op.state.Timeouts.Delete)
 	resp.Diagnostics.Append(diags...)
 	if resp.Diagnostics.HasError() {
@@ -220,10 +218,10 @@ func (r *secretResource) newOperation(
 	op := &operation{secretResource: r, diags: diags}
 	diags.Append(lifecycle.LoadModels(ctx, req, &op.config, &op.plan, &op.state)...)
 	diags.Append(op.private.Load(ctx, req.Private)...)
-	op.state = op.state.withStaleLiveValues(op.private.LastRead)
+	op.state = op.state.withStaleLiveValues(op.private.StaleLiveValues)
 	offered, _, err := parseKeysWO(op.config.KeysWO)
 	if err != nil {
-		diags.Append(invalidKeysWOError(err))
+		diags.Append(invalidKeysWODiagnostic(err))
 	}
 	r.connections.RegisterKeys(offered) // before any request whose response could quote the keys
 	diags.Append(op.plan.rejectKeysInStoredArguments(offered)...)
@@ -244,7 +242,7 @@ func (op *operation) reportAndSavePrivate(
 	op.diags.Append(op.private.Save(ctx, private)...)
 }
 
-func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorState] {
-	return lifecycle.SharedSteps[PredecessorState]{
+func (op *operation) sharedSteps() lifecycle.SharedSteps[PredecessorData] {
+	return lifecycle.SharedSteps[PredecessorData]{
 		Claims: op.claims, Private: &op.private.SharedPrivateState, Diags: op.diags}
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
 )
 
-// liveAttributeNote ends the description of each attribute that reports the last refresh.
-const liveAttributeNote = " One of the " + attrs.LiveAttributes + "."
+// liveAttributeDoc ends the description of each attribute that reports the last refresh.
+const liveAttributeDoc = " One of the " + attrs.LiveAttributes + "."
 
 func resourceSchema(ctx context.Context) schema.Schema {
 	replace := []planmodifier.String{requiresReplaceIfKnown()}
@@ -84,8 +84,10 @@ func resourceSchema(ctx context.Context) schema.Schema {
 					"as `30s`. Default `0s`. Needs `list` and `watch` on the Secret.",
 			},
 			"deletion_policy": schema.StringAttribute{
-				Optional: true, Computed: true, Default: stringdefault.StaticString(lifecycle.PolicyRetain),
-				Validators: []validator.String{attrs.OneOf(lifecycle.PolicyRetain, policyDelete)},
+				Optional: true, Computed: true,
+				Default: stringdefault.StaticString(lifecycle.DeletionPolicyRetain),
+				Validators: []validator.String{
+					attrs.OneOf(lifecycle.DeletionPolicyRetain, deletionPolicyDelete)},
 				MarkdownDescription: "`retain` (default) leaves the Secret on destroy. `delete` deletes " +
 					"it if `origin` is `created` and it was not recreated since. A running " +
 					"antrea-controller restores a deleted Secret; a restarted controller generates a new " +
@@ -136,18 +138,18 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"timeouts": attrs.TimeoutsOrNone(ctx),
 			"id":       attrs.ComputedText("`namespace/name`."),
 			"uid": attrs.ComputedText("UID of the Secret. Null if it is missing or could not be read." +
-				liveAttributeNote),
+				liveAttributeDoc),
 			"origin": attrs.ComputedText("How the Secret got its keys: `created` or `filled` by this " +
 				"resource; `adopted` or `imported` if they were there before."),
 			"live_key_fingerprints": schema.ListAttribute{
 				Computed: true, ElementType: types.StringType,
 				MarkdownDescription: "Fingerprints of the keys, primary first. Empty if there is no key, " +
-					"and null if the Secret could not be read." + liveAttributeNote,
+					"and null if the Secret could not be read." + liveAttributeDoc,
 			},
 			"primary_key_bits": schema.Int64Attribute{
 				Computed: true,
 				MarkdownDescription: "Length of the primary key in bits: 128, 192 or 256. Null if there " +
-					"is no key or the Secret could not be read." + liveAttributeNote,
+					"is no key or the Secret could not be read." + liveAttributeDoc,
 			},
 			"refresh_failed_at": attrs.ComputedText("Time of the last refresh (RFC 3339) if that " +
 				"refresh could not read the Secret, otherwise null. The " + attrs.LiveAttributes +
@@ -194,7 +196,7 @@ func (v metadataValidator) ValidateMap(
 ) {
 	for name, value := range req.ConfigValue.Elements() {
 		if name == corev1.LastAppliedConfigAnnotation {
-			resp.Diagnostics.Append(lastAppliedAnnotationError(req.Path.String()))
+			resp.Diagnostics.Append(lastAppliedAnnotationDiagnostic(req.Path.String()))
 			continue
 		}
 		// The API server lowercases annotation names before it checks them, but not label names.
@@ -218,10 +220,10 @@ func (v metadataValidator) ValidateMap(
 	}
 }
 
-// lastAppliedAnnotationError is for the annotation in which kubectl keeps a copy of the whole
+// lastAppliedAnnotationDiagnostic is for the annotation in which kubectl keeps a copy of the whole
 // Secret.
-func lastAppliedAnnotationError(attribute string) diag.Diagnostic {
-	return errorf("Annotation last-applied-configuration cannot be managed",
+func lastAppliedAnnotationDiagnostic(attribute string) diag.Diagnostic {
+	return errorDiagnostic("Annotation last-applied-configuration cannot be managed",
 		"kubectl copies the whole Secret into kubectl.kubernetes.io/last-applied-configuration, so "+
 			"managing that annotation would put the keys in state. Remove it from %s.", attribute)
 }

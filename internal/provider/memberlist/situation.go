@@ -22,64 +22,64 @@ const (
 
 	// The Secret holds no key.
 	secretMissing
-	otherClusterIsEmpty
+	otherClusterHasNoKey
 	secretEmptied
 	backupLacksLostKey
 	backupLacksPinnedKey
 	pinRefusesNewKey
 	pinNewerThanState
 	pinOlderThanState
-	newClusterOrLostKey
-	otherSecretIsEmpty
-	importIsEmpty
+	pinnedKeyMissingWithoutState
+	otherSecretHasNoKey
+	importedSecretIsEmpty
 	importedKeyLost
-	unknownKeyLost
+	keyLostWithoutFingerprint
 
 	// The primary key is not the pinned key.
-	keyChanged
+	keyChangedSinceApply
 	previousKeyIsBack
 	pinnedKeyIsSecondary
 	pinNamesPreviousKey
 	pinNamesUnknownKey
-	pinWithoutState
+	pinMismatchWithoutState
 
 	// The requested key change cannot happen.
 	pinRefusesRotation
 	pinRefusesSuppliedKey
 	pinRefusesPromotion
-	rotationReverted
+	triggerRevertDropsPinnedKey
 	rotationNotToPinnedKey
 	rotationHasNoNewKey
 	promotedKeyAbsent
 	rotationWithPromotion
 	rotationInReplacement
-	rotationPending
+	rotationPendingAfterReplacement
 	triggerRecordedWithoutRotation
-	agentsSilent
-	agentsStaleWithUndo
-	agentsStaleWithoutUndo
+	agentsSilentBeforeChange
+	agentsStaleOldKeyKept
+	agentsStaleOldKeyDiscarded
 
 	// The Secret cannot be used or written.
-	invalidKeysWithState
+	invalidKeysWithAcceptedKey
 	invalidKeysWithPin
 	invalidKeysWithoutFingerprint
 	invalidKeysAndPinDiffers
 	secretImmutable
-	terminatingWithKey
-	terminatingWithoutKey
+	secretTerminatingWithKey
+	secretTerminatingWithoutKey
 	namespaceMissing
 	namespaceTerminating
 
 	// Apply found something that the plan did not show.
 	changedSincePlan
-	otherKeySincePlan
+	keyChangedSincePlan
 	keyLostBeforeAdoption
 	otherResourceWroteKey
 
 	// A destroy cannot delete the Secret.
 	deleteFindsOtherKey
 	deleteFindsNoKey
-	deleteFindsOtherSecret
+	deleteFindsRecreatedSecret
 	deleteLacksConnection
 	deleteLacksCredentials
 
@@ -104,25 +104,25 @@ func situationOf(f refusalFacts) refusalSituation {
 	case hasErrorType[*agents.SilentError](err):
 		return silentAgentsSituation(f)
 	case hasErrorType[*keys.NeverReadError](err):
-		return chooseSituation(f.pin != "", importedKeyLost, unknownKeyLost)
+		return ifElse(f.pinnedKey != "", importedKeyLost, keyLostWithoutFingerprint)
 	case hasErrorType[*keys.PinnedError](err), hasErrorType[*keys.GoneError](err),
 		hasErrorType[*keys.SameKeysError](err):
-		return chooseSituation(f.livePrimaryKey == "", lostKeySituation(f), pinMismatchSituation(f))
+		return ifElse(f.livePrimaryKey == "", lostKeySituation(f), pinMismatchSituation(f))
 	case hasErrorType[*keys.ChangedError](err):
 		return changedSincePlanSituation(f)
 	case hasErrorType[*keys.PromoteError](err):
-		return chooseSituation(errorAs[*keys.PromoteError](err).Rotation, rotationWithPromotion,
+		return ifElse(errorAs[*keys.PromoteError](err).Rotation, rotationWithPromotion,
 			promotedKeyAbsent)
 	case hasErrorType[*keys.NotAcceptedError](err) && errorAs[*keys.NotAcceptedError](err).Recreated:
-		return deleteFindsOtherSecret
+		return deleteFindsRecreatedSecret
 	case hasErrorType[*keys.NotAcceptedError](err):
-		return chooseSituation(f.livePrimaryKey == "", deleteFindsNoKey, deleteFindsOtherKey)
+		return ifElse(f.livePrimaryKey == "", deleteFindsNoKey, deleteFindsOtherKey)
 	case hasErrorType[*keys.InDoubtError](err):
 		return notARefusal // the write matters more than what the read-back found
 	case hasErrorType[*keys.DeletingError](err):
-		return chooseSituation(f.livePrimaryKey == "", terminatingWithoutKey, terminatingWithKey)
+		return ifElse(f.livePrimaryKey == "", secretTerminatingWithoutKey, secretTerminatingWithKey)
 	case errors.Is(err, keys.ErrInvalidSecret):
-		return chooseSituation(f.livePrimaryKey == "", invalidKeysSituation(f), secretImmutable)
+		return ifElse(f.livePrimaryKey == "", invalidKeysSituation(f), secretImmutable)
 	case errors.Is(err, keys.ErrNamespaceMissing):
 		return namespaceMissing
 	case errors.Is(err, keys.ErrNamespaceTerminating):
@@ -134,85 +134,85 @@ func situationOf(f refusalFacts) refusalSituation {
 func lostKeySituation(f refusalFacts) refusalSituation {
 	hasBackup, onlyPinRefuses := len(f.suppliedKeys) > 0, hasErrorType[*keys.PinnedError](f.err)
 	switch {
-	case f.locationMatch == otherSecret:
-		return otherSecretIsEmpty
-	case f.stateKey == "":
-		return chooseSituation(hasBackup, backupLacksPinnedKey, newClusterOrLostKey)
+	case f.locationMatch == locationOtherSecret:
+		return otherSecretHasNoKey
+	case f.keyInState == "":
+		return ifElse(hasBackup, backupLacksPinnedKey, pinnedKeyMissingWithoutState)
 	case f.pinDiffersFromState() && !f.pinIsNewerThanState():
 		return pinOlderThanState
-	case f.pinDiffersFromState() && !f.allowReplacingKey.Allows(f.stateKey):
+	case f.pinDiffersFromState() && !f.allowReplacingKey.Allows(f.keyInState):
 		return pinNewerThanState
 	case onlyPinRefuses:
-		return chooseSituation(hasBackup, backupLacksPinnedKey, pinRefusesNewKey)
+		return ifElse(hasBackup, backupLacksPinnedKey, pinRefusesNewKey)
 	case hasBackup:
 		return backupLacksLostKey
-	case f.locationMatch == otherCluster:
-		return otherClusterIsEmpty
+	case f.locationMatch == locationOtherCluster:
+		return otherClusterHasNoKey
 	}
-	return chooseSituation(f.observed.UID == "", secretMissing, secretEmptied)
+	return ifElse(f.observed.UID == "", secretMissing, secretEmptied)
 }
 
 func pinMismatchSituation(f refusalFacts) refusalSituation {
 	prior, settings := f.decisionInput.Prior, f.decisionInput.Settings
 	pinned := errorAs[*keys.PinnedError](f.err)
-	isSecondary := slices.Index(f.observed.Fingerprints, f.pin) > 0
+	isSecondary := slices.Index(f.observed.Fingerprints, f.pinnedKey) > 0
 	rotates := pinned == nil || pinned.Rotation
 	switch {
-	case f.locationMatch == otherSecret:
+	case f.locationMatch == locationOtherSecret:
 		return otherSecretHasData
-	case f.locationMatch == otherCluster:
+	case f.locationMatch == locationOtherCluster:
 		return otherClusterHasData
-	case prior.Accepted == "", f.imported && !rotates && f.pinDiffersFromState():
-		return pinWithoutState
+	case prior.Accepted == "", f.unappliedImport && !rotates && f.pinDiffersFromState():
+		return pinMismatchWithoutState
 	case pinned == nil && !f.pinDiffersFromState():
 		return rotationHasNoNewKey
 	case pinned != nil && (pinned.Promote != "" || rotates && settings.Promote == f.livePrimaryKey):
 		return pinRefusesPromotion
-	case rotates && f.pin == f.livePrimaryKey:
-		return chooseSituation(len(f.suppliedKeys) > 0, pinRefusesSuppliedKey, pinRefusesRotation)
+	case rotates && f.pinnedKey == f.livePrimaryKey:
+		return ifElse(len(f.suppliedKeys) > 0, pinRefusesSuppliedKey, pinRefusesRotation)
 	case rotates:
-		return chooseSituation(isSecondary, rotationReverted, rotationNotToPinnedKey)
-	case isSecondary && !settings.Rotate && settings.Promote != f.pin:
+		return ifElse(isSecondary, triggerRevertDropsPinnedKey, rotationNotToPinnedKey)
+	case isSecondary && !settings.Rotate && settings.Promote != f.pinnedKey:
 		return pinnedKeyIsSecondary
 	case f.livePrimaryKey == prior.Accepted:
-		return chooseSituation(f.pin == prior.Previous, pinNamesPreviousKey, pinNamesUnknownKey)
+		return ifElse(f.pinnedKey == prior.Previous, pinNamesPreviousKey, pinNamesUnknownKey)
 	}
-	return chooseSituation(f.livePrimaryKey == prior.Previous, previousKeyIsBack, keyChanged)
+	return ifElse(f.livePrimaryKey == prior.Previous, previousKeyIsBack, keyChangedSinceApply)
 }
 
 func invalidKeysSituation(f refusalFacts) refusalSituation {
 	switch {
-	case f.locationMatch == otherSecret:
+	case f.locationMatch == locationOtherSecret:
 		return otherSecretHasData
-	case f.locationMatch == otherCluster:
+	case f.locationMatch == locationOtherCluster:
 		return otherClusterHasData
-	case f.stateKey == "":
-		return chooseSituation(f.pin != "", invalidKeysWithPin, invalidKeysWithoutFingerprint)
+	case f.keyInState == "":
+		return ifElse(f.pinnedKey != "", invalidKeysWithPin, invalidKeysWithoutFingerprint)
 	}
-	return chooseSituation(f.pinDiffersFromState(), invalidKeysAndPinDiffers, invalidKeysWithState)
+	return ifElse(f.pinDiffersFromState(), invalidKeysAndPinDiffers, invalidKeysWithAcceptedKey)
 }
 
 func changedSincePlanSituation(f refusalFacts) refusalSituation {
 	switch {
 	case hasErrorType[otherResourceWroteKeyError](f.err):
 		return otherResourceWroteKey
-	case f.livePrimaryKey == "" && f.stateKey == "":
+	case f.livePrimaryKey == "" && f.keyInState == "":
 		return keyLostBeforeAdoption
 	case f.livePrimaryKey == "", len(errorAs[*keys.ChangedError](f.err).Added) > 0,
-		f.locationMatch == otherCluster:
+		f.locationMatch == locationOtherCluster:
 		return changedSincePlan
 	}
-	return otherKeySincePlan
+	return keyChangedSincePlan
 }
 
 func silentAgentsSituation(f refusalFacts) refusalSituation {
 	if written := errorAs[*unconfirmedKeyChangeError](f.err); written != nil {
-		return chooseSituation(written.keptOldKey, agentsStaleWithUndo, agentsStaleWithoutUndo)
+		return ifElse(written.keptOldKey, agentsStaleOldKeyKept, agentsStaleOldKeyDiscarded)
 	}
-	return agentsSilent
+	return agentsSilentBeforeChange
 }
 
-func chooseSituation(condition bool, ifTrue, ifFalse refusalSituation) refusalSituation {
+func ifElse(condition bool, ifTrue, ifFalse refusalSituation) refusalSituation {
 	if condition {
 		return ifTrue
 	}

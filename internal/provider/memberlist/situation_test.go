@@ -167,9 +167,9 @@ func (f *follower) follow(err error) {
 		config.KeysWO = backupOf("abc"[at : at+1])
 	}
 	switch situationOf(collectRefusalFacts(f.messageContext(), err)) {
-	case secretMissing, otherClusterIsEmpty, secretEmptied, backupLacksLostKey:
+	case secretMissing, otherClusterHasNoKey, secretEmptied, backupLacksLostKey:
 		decrypt("State's key")
-	case backupLacksPinnedKey, pinRefusesNewKey, newClusterOrLostKey, otherSecretIsEmpty:
+	case backupLacksPinnedKey, pinRefusesNewKey, pinnedKeyMissingWithoutState, otherSecretHasNoKey:
 		decrypt("Pin")
 	case pinNewerThanState:
 		decrypt("Pin")
@@ -184,7 +184,7 @@ func (f *follower) follow(err error) {
 		config.KeepPreviousKey, config.PrimaryKeyFingerprint = types.BoolValue(true), types.StringNull()
 	case rotationHasNoNewKey:
 		config.KeepPreviousKey, config.KeysWO = types.BoolValue(true), backupOf("n")
-	case rotationReverted, rotationNotToPinnedKey:
+	case triggerRevertDropsPinnedKey, rotationNotToPinnedKey:
 		config.RotateWhenChanged, config.PrimaryKeyFingerprint = f.state.RotateWhenChanged, f.pasted(message, pinAttribute)
 	case rotationWithPromotion:
 		config.RotateWhenChanged = f.state.RotateWhenChanged
@@ -337,11 +337,11 @@ func TestPlace_IsConfirmedOnlyByUID(t *testing.T) {
 		{"https://a ", "https://a ", "", "", locationUnconfirmed},
 		{"https://a ", "https://a name through proxy to U", "", "", locationUnconfirmed},
 		{"https://a  to U V", "https://a  to U V", "", "", locationUnconfirmed},
-		{"https://a ", "https://b ", "", "", otherCluster},
-		{"https://a  to U", "https://a  to V", "", "", otherCluster},
-		{"https://a ", "https://a ", "U", "V", otherCluster},
-		{"https://a  to U", "https://b  to U", "", "", sameLocation},
-		{"https://a ", "https://b ", "U", "U", sameLocation},
+		{"https://a ", "https://b ", "", "", locationOtherCluster},
+		{"https://a  to U", "https://a  to V", "", "", locationOtherCluster},
+		{"https://a ", "https://a ", "U", "V", locationOtherCluster},
+		{"https://a  to U", "https://b  to U", "", "", locationSame},
+		{"https://a ", "https://b ", "U", "U", locationSame},
 	} {
 		inst := instance{clusterAddress: test.now, clusterUID: test.uid,
 			private: privateState{ClusterUID: test.lastUID, AppliedSecretIDs: claims.ObjectIDs{test.last + " Secret a/b"}}}
@@ -377,45 +377,45 @@ func sampleRefusals(t *testing.T) map[refusalSituation]refusalFacts {
 		pinRefusesNewKey:              plan(planCase{pin: "a", accepted: "a", consent: true}),
 		pinNewerThanState:             plan(planCase{pin: "b", accepted: "a", missing: true}),
 		pinOlderThanState:             plan(planCase{pin: "a", accepted: "a", sighted: "b", missing: true}),
-		newClusterOrLostKey:           plan(planCase{pin: "a", missing: true}),
-		otherSecretIsEmpty:            plan(planCase{pin: "a", renamed: true, missing: true}),
-		unknownKeyLost:                collectRefusalFacts(stateless, &keys.NeverReadError{}),
-		keyChanged:                    plan(planCase{pin: "a", accepted: "a", live: "b", owned: true}),
+		pinnedKeyMissingWithoutState:  plan(planCase{pin: "a", missing: true}),
+		otherSecretHasNoKey:           plan(planCase{pin: "a", renamed: true, missing: true}),
+		keyLostWithoutFingerprint:     collectRefusalFacts(stateless, &keys.NeverReadError{}),
+		keyChangedSinceApply:          plan(planCase{pin: "a", accepted: "a", live: "b", owned: true}),
 		previousKeyIsBack:             plan(planCase{pin: "b", accepted: "b", previous: "a", live: "a", recreated: true}),
 		pinnedKeyIsSecondary:          plan(planCase{pin: "a", accepted: "b", live: "ba", promote: "a", promoteAge: alreadySpent}),
-		otherClusterIsEmpty:           plan(planCase{pin: "a", accepted: "a", moved: true}),
+		otherClusterHasNoKey:          plan(planCase{pin: "a", accepted: "a", moved: true}),
 		pinNamesPreviousKey:           plan(planCase{pin: "a", accepted: "b", previous: "a", live: "b"}),
 		pinNamesUnknownKey:            plan(planCase{pin: "c", accepted: "a", live: "a"}),
-		pinWithoutState:               plan(planCase{pin: "a", live: "b"}),
+		pinMismatchWithoutState:       plan(planCase{pin: "a", live: "b"}),
 		pinRefusesRotation:            plan(planCase{pin: "a", accepted: "a", live: "a", rotate: true}),
 		pinRefusesSuppliedKey:         plan(planCase{pin: "a", accepted: "a", live: "a", backup: "c", rotate: true}),
 		pinRefusesPromotion:           plan(planCase{pin: "a", accepted: "a", live: "ab", promote: "b"}),
-		rotationReverted:              plan(planCase{pin: "a", accepted: "b", live: "ba", rotate: true}),
+		triggerRevertDropsPinnedKey:   plan(planCase{pin: "a", accepted: "b", live: "ba", rotate: true}),
 		rotationNotToPinnedKey:        plan(planCase{pin: "a", accepted: "b", live: "b", backup: "c", rotate: true}),
 		rotationHasNoNewKey:           plan(planCase{accepted: "a", live: "a", backup: "a", rotate: true}),
 		promotedKeyAbsent:             plan(planCase{accepted: "a", live: "a", promote: "b"}),
 		rotationWithPromotion:         plan(planCase{accepted: "a", live: "ab", promote: "b", rotate: true}),
-		agentsSilent:                  fails(&agentCheckError{silent}),
-		agentsStaleWithUndo:           fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, keptOldKey: true, whyWaitEnded: "timeouts.update ran out"}),
-		agentsStaleWithoutUndo:        fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, whyWaitEnded: "the apply was interrupted"}),
-		invalidKeysWithState:          plan(planCase{accepted: "a", garbled: true}),
+		agentsSilentBeforeChange:      fails(&agentCheckError{silent}),
+		agentsStaleOldKeyKept:         fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, keptOldKey: true, whyWaitEnded: "timeouts.update ran out"}),
+		agentsStaleOldKeyDiscarded:    fails(&unconfirmedKeyChangeError{error: silent, change: sampleRotation, whyWaitEnded: "the apply was interrupted"}),
+		invalidKeysWithAcceptedKey:    plan(planCase{accepted: "a", garbled: true}),
 		invalidKeysWithPin:            plan(planCase{pin: "a", garbled: true}),
 		invalidKeysWithoutFingerprint: plan(planCase{garbled: true}),
 		invalidKeysAndPinDiffers:      plan(planCase{pin: "b", accepted: "a", garbled: true}),
 		secretImmutable:               finds(&keys.ImmutableError{Live: oldKey}, oldKey),
-		terminatingWithKey:            finds(&keys.DeletingError{}, oldKey),
-		terminatingWithoutKey:         finds(&keys.DeletingError{}),
+		secretTerminatingWithKey:      finds(&keys.DeletingError{}, oldKey),
+		secretTerminatingWithoutKey:   finds(&keys.DeletingError{}),
 		namespaceMissing:              fails(keys.ErrNamespaceMissing),
 		namespaceTerminating:          fails(keys.ErrNamespaceTerminating),
 		changedSincePlan:              finds(&keys.ChangedError{Live: oldKey, Added: []string{newKey}}, oldKey, newKey),
-		otherKeySincePlan:             finds(&keys.ChangedError{Planned: oldKey, Live: newKey}, newKey),
+		keyChangedSincePlan:           finds(&keys.ChangedError{Planned: oldKey, Live: newKey}, newKey),
 		keyLostBeforeAdoption:         collectRefusalFacts(stateless, &keys.ChangedError{Planned: oldKey}),
 		otherResourceWroteKey:         fails(otherResourceWroteKeyError{&keys.ChangedError{Planned: newKey}}),
 		deleteFindsOtherKey:           finds(&keys.NotAcceptedError{Accepted: oldKey, Live: newKey, By: "kubectl-edit", At: sampleTime}, newKey),
 		deleteFindsNoKey:              fails(changedBeforeDestroyError(inst.state, keys.Observation{UID: "UID-1"})),
-		deleteFindsOtherSecret:        fails(changedBeforeDestroyError(inst.state, keys.Observation{UID: "UID-2", Fingerprints: []string{newKey}})),
+		deleteFindsRecreatedSecret:    fails(changedBeforeDestroyError(inst.state, keys.Observation{UID: "UID-2", Fingerprints: []string{newKey}})),
 	}
-	for _, own := range []refusalSituation{importIsEmpty, importedKeyLost, rotationInReplacement, rotationPending, triggerRecordedWithoutRotation,
+	for _, own := range []refusalSituation{importedSecretIsEmpty, importedKeyLost, rotationInReplacement, rotationPendingAfterReplacement, triggerRecordedWithoutRotation,
 		deleteLacksConnection, deleteLacksCredentials} {
 		samples[own] = fails(refusalError{own})
 	}
@@ -432,11 +432,11 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 		if got := situationOf(f); got != want {
 			t.Fatalf("the sample for situation %d has situation %d: %v", want, got, f.err)
 		}
-		message := f.message()
+		message := f.diagnosticForSituation()
 		diags = append(diags, diag.NewErrorDiagnostic(message.Summary(), short.Replace(message.Detail())))
 		words = append(words, printed.Parse(message.Detail()).Words)
 		f.err, f.locationMatch = afterUnknownWrite(f.err), locationUnconfirmed
-		golden.CheckShape(t, f.message().Detail())
+		golden.CheckShape(t, f.diagnosticForSituation().Detail())
 	}
 	slices.Sort(words)
 	median := words[len(words)/2]
@@ -444,9 +444,9 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 	if median > 55 {
 		t.Error("the median is over 55 words")
 	}
-	golden.CheckRefusals(t, "memberlist_refusals", append(diags, invalidKeysWOError(&keys.KeyError{Length: -2}),
-		invalidKeysWOError(backupFormatError{&keys.KeyError{}, emptyBackup}), invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, manifestBackup}),
-		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, stringDataBackup}),
-		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: 45}, base64Backup}),
-		invalidKeysWOError(backupFormatError{&keys.KeyError{Length: -1}, encryptedBackup})))
+	golden.CheckRefusals(t, "memberlist_refusals", append(diags, invalidKeysWODiagnostic(&keys.KeyError{Length: -2}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{}, emptyBackup}), invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, manifestBackup}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, stringDataBackup}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: 45}, base64Backup}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, encryptedBackup})))
 }

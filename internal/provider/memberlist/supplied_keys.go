@@ -49,7 +49,7 @@ func (m *model) rejectKeysInStoredArguments(offered [][]byte) (diags diag.Diagno
 						"Remove the key from that argument. To rotate, put a version number in "+
 						"rotate_when_changed and increase the number with each new key."+
 						"\n\nIf the key was exposed: %s",
-					name, failure.NothingWritten, rotateSection))
+					name, failure.NothingWritten, rotateGuideSection))
 				break
 			}
 		}
@@ -87,16 +87,16 @@ func (s suppliedKeys) decide(live keys.Observation, input keys.Input) (keys.Acti
 	return keys.Decide(live, s.fingerprints, input)
 }
 
-// invalidKeysWOError explains why keys_wo cannot be parsed. The error has no attribute path,
+// invalidKeysWODiagnostic explains why keys_wo cannot be parsed. The error has no attribute path,
 // because Terraform would print the source line and its key.
-func invalidKeysWOError(err error) diag.Diagnostic {
+func invalidKeysWODiagnostic(err error) diag.Diagnostic {
 	message := advice.Message{
 		Finding: "keys_wo takes one key per line, in base64 with padding, of 16, 24 or 32 bytes.",
 		Facts:   []advice.Fact{factRow("Problem", err.Error())},
 		First:   errorAs[backupFormatError](err).format.remedy(),
 		Section: "key-repair.md#if-the-keys-are-invalid"}
 	if message.First.Line != "" {
-		message.More = forEachLinkLabel
+		message.More = forEachStepsLinkText
 	}
 	return report.Refusal("Invalid keys_wo", message)
 }

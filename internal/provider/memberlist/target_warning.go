@@ -21,7 +21,7 @@ func (inst instance) targetClusterWarnings(decided *keyDecision) diag.Diagnostic
 		return nil // another diagnostic says why the cluster is not known
 	}
 	secret, verb, key := inst.messageContext().String(), "creates or adopts", ""
-	if _, unknown := inst.config.withUnknownNameFromState(model{}); len(unknown) > 0 {
+	if _, unknown := inst.config.withAssumedName(model{}); len(unknown) > 0 {
 		secret = "a Secret"
 	}
 	switch {
@@ -48,11 +48,11 @@ func (inst instance) targetClusterWarnings(decided *keyDecision) diag.Diagnostic
 	return warnings
 }
 
-func keyWriteWarning(secret messageContext, decision keyDecision) diag.Diagnostic {
+func keyWriteWarning(msgCtx messageContext, decision keyDecision) diag.Diagnostic {
 	found := fmt.Sprintf("This plan found no key in %s, so apply %s.%s",
-		secret.nameWithCluster(),
+		msgCtx.secretAndCluster(),
 		decision.supplied.describeWrite(keys.Primary(decision.fingerprintsAfter())),
-		otherEntriesSentence(decision.live))
+		otherDataEntriesSentence(decision.live))
 	if decision.supplied.primaryFingerprint() == generatedKeyPlaceholder {
 		return warningf("A key will be generated",
 			"%s\n\nA new key is wrong if agents already had a key. In that case, check the context, the "+
@@ -61,8 +61,8 @@ func keyWriteWarning(secret messageContext, decision keyDecision) diag.Diagnosti
 	return warningf("A key will be written from keys_wo", "%s\n\n%s", found, removeBackupAdvice)
 }
 
-// otherEntriesSentence returns a sentence if a Secret without keys has other entries.
-func otherEntriesSentence(live keys.Observation) string {
+// otherDataEntriesSentence returns a sentence if a Secret without keys has other entries.
+func otherDataEntriesSentence(live keys.Observation) string {
 	if entries := describeOtherDataEntries(live); entries != "" {
 		return " The Secret has other entries: " + entries + "."
 	}

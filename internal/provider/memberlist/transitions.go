@@ -66,7 +66,9 @@ func (inst instance) afterRefresh(live keys.Observation, holdsSecret func(string
 	private := &inst.private
 	// A moved state has a uid, but no private state.
 	private.History.AcceptedUID = cmp.Or(private.History.AcceptedUID, inst.state.uid())
-	private.RefreshStatus, private.RefreshFailureID, private.LastRead = lifecycle.Refreshed, "", nil
+	private.RefreshStatus = lifecycle.Refreshed
+	private.RefreshFailureID = ""
+	private.StaleLiveValues = nil
 	if live.Exists && !live.Terminating() {
 		private.PossiblyDeletedUID = ""
 	}
@@ -88,7 +90,7 @@ func (inst instance) afterFailedRefresh(why lifecycle.RefreshStatus, failureID s
 	}
 	inst.private.RefreshStatus = why
 	inst.private.RefreshFailureID = failureID
-	inst.private.LastRead = &last
+	inst.private.StaleLiveValues = &last
 	state.RefreshFailedAt = types.StringValue(time.Now().UTC().Format(time.RFC3339Nano))
 	if why != lifecycle.ConnectionUnknown { // an import's first refresh is still to come
 		state.ID = state.id()
@@ -99,7 +101,7 @@ func (inst instance) afterFailedRefresh(why lifecycle.RefreshStatus, failureID s
 // beforeUpdatePlan records what the later calls of this run cannot learn from Terraform.
 func (inst instance) beforeUpdatePlan() instance {
 	private := &inst.private
-	private.PlannedLocationKey = inst.plan.locationKey()
+	private.PlannedLocationText = inst.plan.locationText()
 	private.PlanHadKeysWO = !inst.config.KeysWO.IsNull()
 	private.PlanHadCredentials = inst.config.hasWriteOnlyCredentials()
 	private.RefreshFailureID = ""
@@ -110,7 +112,7 @@ func (inst instance) beforeUpdatePlan() instance {
 }
 
 func (inst instance) beforeReplacementPlan() instance {
-	inst.private.PlannedLocationKey = inst.plan.locationKey()
+	inst.private.PlannedLocationText = inst.plan.locationText()
 	return inst
 }
 
@@ -136,7 +138,7 @@ func (inst instance) beforeCreatePlan(target replacementTarget) instance {
 // has credentials. Terraform gives that delete the create's planned private state in place of its
 // own.
 func (inst instance) withRefreshStatusOf(predecessor predecessorRecord) instance {
-	inst.private.RefreshStatus = predecessor.State.private.RefreshStatus
+	inst.private.RefreshStatus = predecessor.ResourceData.private.RefreshStatus
 	return inst
 }
 
@@ -145,8 +147,8 @@ func (inst instance) withRefreshStatusOf(predecessor predecessorRecord) instance
 func (inst instance) withInheritedPrivateState(predecessor predecessorRecord) instance {
 	private := &inst.private
 	private.Consents.Ledger = private.Consents.With(predecessor.SpentConsents)
-	private.ClusterUID = cmp.Or(private.ClusterUID, predecessor.State.private.ClusterUID)
-	private.History = private.History.Inherit(predecessor.State.private.History)
+	private.ClusterUID = cmp.Or(private.ClusterUID, predecessor.ResourceData.private.ClusterUID)
+	private.History = private.History.Inherit(predecessor.ResourceData.private.History)
 	return inst
 }
 
@@ -156,16 +158,17 @@ func (inst instance) afterApply(
 	request keys.Request, result keys.Result, before model, ids claims.ObjectIDs,
 ) instance {
 	primary := result.Observation.Primary()
-	if allow := inst.allowReplacingKey(); allow.UnspentFingerprint() != "" && !allow.Allows(primary) {
+	allow := inst.allowReplacingKey()
+	if allow.FingerprintIfUnspent() != "" && !allow.Allows(primary) {
 		inst.private.Consents = allow.Spend()
 	}
 	promote, accepted := inst.promoteKey(), request.Prior.Accepted
-	if promote.UnspentFingerprint() != primary {
+	if promote.FingerprintIfUnspent() != primary {
 		// After a loss, Prior.Accepted is the key in use. promote_key is no consent to demote that key
 		// unless an apply has accepted that key.
 		accepted = inst.state.acceptedFingerprint()
 	}
-	if named := promote.UnspentFingerprint(); named != "" &&
+	if named := promote.FingerprintIfUnspent(); named != "" &&
 		!promotionStaysPending(named, accepted, result.Action, result.Observation.Fingerprints) {
 		inst.private.Consents = promote.Spend()
 	}
@@ -219,7 +222,7 @@ func (inst instance) afterSecretRecreated(uid ktypes.UID) instance {
 func (inst instance) afterFailedCreate(
 	predecessor predecessorRecord, ids claims.ObjectIDs,
 ) instance {
-	history := predecessor.State.history
+	history := predecessor.ResourceData.history
 	// The create may have stopped at a key that the destroyed instance never saw.
 	history.Sighted = cmp.Or(inst.private.History.Sighted, history.Sighted)
 	inst = inst.withInheritedPrivateState(predecessor)

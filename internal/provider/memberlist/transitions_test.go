@@ -32,7 +32,7 @@ func TestAfterApply_SpendsPromoteKeyUnlessPending(t *testing.T) {
 					inst.state.PrimaryKeyFingerprint = types.StringValue(key(recorded))
 					request := keys.Request{Input: keys.Input{Prior: keys.Prior{Accepted: key(prior)}}}
 					result := keys.Result{Action: action, Observation: keys.Observation{Fingerprints: []string{"a", "b"}}}
-					got := inst.afterApply(request, result, inst.state, nil).promoteKey().UnspentFingerprint() != ""
+					got := inst.afterApply(request, result, inst.state, nil).promoteKey().FingerprintIfUnspent() != ""
 					if want := slices.Contains(pending[row], action); got != want {
 						t.Errorf("%s, %s: pending is %t, want %t", row, action, got, want)
 					}

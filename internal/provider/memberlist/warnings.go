@@ -20,50 +20,50 @@ import (
 // updateWarnings say what an update does to the keys, what unknown arguments may add to that, and
 // which arguments have no effect. ifRotated is the change if an unknown trigger has changed.
 func (inst instance) updateWarnings(decision, ifRotated keyDecision) (warnings diag.Diagnostics) {
-	secret := inst.messageContext()
+	msgCtx := inst.messageContext()
 	accepted := decision.input.Prior.Accepted
-	unknown := inst.unknownDecidingArguments(decision)
+	unknown := inst.unknownArgumentsAffecting(decision)
 	warn := warnings.Append
-	predict := func(outcome diag.Diagnostic) { warn(lifecycle.WordAsPossible(outcome, unknown...)) }
+	predict := func(outcome diag.Diagnostic) { warn(lifecycle.RewordWillAsMay(outcome, unknown...)) }
 	switch decision.action {
 	case keys.Replace:
-		predict(newKeyWarning(secret, accepted, decision))
+		predict(newKeyWarning(msgCtx, accepted, decision))
 	case keys.Rotate:
 		if decision.input.Settings.KeepPrevious && decision.supplied.primaryFingerprint() != accepted {
-			predict(rotationNotStagedWarning(secret, accepted))
+			predict(rotationNotStagedWarning(msgCtx, accepted))
 		}
 		if len(unknown) > 0 {
-			warn(possibleRotationWarning(secret, unknown...))
+			warn(possibleRotationWarning(msgCtx, unknown...))
 		} else {
-			warn(rotationWarning(secret, decision.supplied))
+			warn(rotationWarning(msgCtx, decision.supplied))
 		}
 	case keys.Promote:
-		predict(promotionWarning(secret, decision))
+		predict(promotionWarning(msgCtx, decision))
 	case keys.Append, keys.Drop:
 		if decision.action == keys.Drop && len(unknown) > 0 { // the primary key may change as well
-			warn(possibleKeyRemovalWarning(secret,
+			warn(possibleKeyRemovalWarning(msgCtx,
 				keys.Without(decision.live.Fingerprints, decision.fingerprintsAfter())))
 		} else {
-			warn(secondaryKeysWarning(secret, decision))
+			warn(secondaryKeysChangeWarning(msgCtx, decision))
 		}
 	case keys.Provide, keys.Restore:
 		if decision.input.Settings.Rotate {
-			predict(rotationSkippedByRestoreWarning(secret, accepted))
+			predict(rotationSkippedByRestoreWarning(msgCtx, accepted))
 		}
 		if decision.action == keys.Restore {
-			warn(backupMayBeNewerWarning(secret, decision),
-				promotionSkippedByRestoreWarning(secret, decision))
+			warn(backupMayBeNewerWarning(msgCtx, decision),
+				promotionSkippedByRestoreWarning(msgCtx, decision))
 		}
 	case keys.Accept:
-		predict(externalKeyChangeWarning(secret, decision.live, decision.input))
-		warn(notPromotedWarning(secret, decision.live))
+		predict(externalKeyChangeWarning(msgCtx, decision.live, decision.input))
+		warn(promotionSkippedByAdoptionWarning(msgCtx, decision.live))
 	case keys.Keep:
-		if secret.allowReplacingKey.Allows(accepted) {
-			warn(unspentConsentWarning(secret, accepted))
+		if msgCtx.allowReplacingKey.Allows(accepted) {
+			warn(unspentConsentWarning(msgCtx, accepted))
 		}
-		warn(spentPromoteKeyWarning(secret, decision.live))
-		if kept := secret.history.Kept; secret.keepPreviousKey.IsUnknown() && len(kept) > 0 {
-			warn(possibleKeyRemovalWarning(secret, kept))
+		warn(spentPromoteKeyWarning(msgCtx, decision.live))
+		if kept := msgCtx.history.Kept; msgCtx.keepPreviousKey.IsUnknown() && len(kept) > 0 {
+			warn(possibleKeyRemovalWarning(msgCtx, kept))
 		}
 	}
 	if !decision.action.Writes() && inst.state.rotationTriggerText() == "" &&
@@ -73,44 +73,44 @@ func (inst instance) updateWarnings(decision, ifRotated keyDecision) (warnings d
 	// Terraform shows no change of keys_wo, so a new version or a new live key prompts the comparison.
 	newVersion := !inst.plan.KeysWOVersion.Equal(inst.state.KeysWOVersion)
 	if decision.action == keys.Accept || !decision.action.Writes() && newVersion {
-		warn(unusedKeysWOWarning(secret, decision.live.Fingerprints, decision.supplied))
+		warn(unusedKeysWOWarning(msgCtx, decision.live.Fingerprints, decision.supplied))
 	}
 	if inst.config.PromoteKey.IsUnknown() {
-		warn(possiblePromotionWarning(secret))
+		warn(possiblePromotionWarning(msgCtx))
 	}
 	switch {
 	case !inst.unknownArgumentsMayChangeKeys(decision),
 		compareTriggers(inst.plan, inst.state) != triggerUnknown:
 	case ifRotated.action == keys.Append:
-		warn(lifecycle.WordAsPossible(secondaryKeysWarning(secret, ifRotated), rotateAttribute))
+		warn(lifecycle.RewordWillAsMay(secondaryKeysChangeWarning(msgCtx, ifRotated), rotateAttribute))
 	default:
-		warn(possibleRotationWarning(secret, rotateAttribute))
+		warn(possibleRotationWarning(msgCtx, rotateAttribute))
 	}
 	return warnings
 }
 
 // applyWarnings report what an apply did that the plan may not have shown.
 func applyWarnings(
-	secret messageContext, claim claims.Claim, predecessor predecessorRecord, request keys.Request,
+	msgCtx messageContext, claim claims.Claim, predecessor predecessorRecord, request keys.Request,
 	result keys.Result,
 ) (warnings diag.Diagnostics) {
 	switch {
 	case !request.Deleted.Empty() && result.Change == keys.CreatedSecret:
-		warnings.Append(restoredAfterDeleteWarning(secret, result))
-	case result.Action == keys.Restore && secret.connectionWasUnknown:
-		warnings.Append(unplannedRestoreWarning(secret, result.Observation.Primary()))
-	case claim.Intent == claims.Create && !result.Action.Writes():
-		warnings = adoptionWarnings(secret, predecessor, claim, result.Observation)
+		warnings.Append(restoredAfterDeleteWarning(msgCtx, result))
+	case result.Action == keys.Restore && msgCtx.connectionWasUnknown:
+		warnings.Append(unplannedRestoreWarning(msgCtx, result.Observation.Primary()))
+	case claim.Intent == claims.IntentCreate && !result.Action.Writes():
+		warnings = adoptionWarnings(msgCtx, predecessor, claim, result.Observation)
 	case result.Action == keys.Accept && request.Reviewed.Primary == "":
 		supplied := suppliedKeys{known: true, fingerprints: request.Supplied.Fingerprints()}
-		warnings.Append(externalKeyChangeWarning(secret, result.Observation, request.Input),
-			unusedKeysWOWarning(secret, result.Observation.Fingerprints, supplied))
+		warnings.Append(externalKeyChangeWarning(msgCtx, result.Observation, request.Input),
+			unusedKeysWOWarning(msgCtx, result.Observation.Fingerprints, supplied))
 	}
 	if result.Action.Writes() { // a plan without a refresh has not seen the owner
-		warnings.Append(controllerOwnerWarning(secret, result.Observation.Controller))
+		warnings.Append(controllerOwnerWarning(msgCtx, result.Observation.Controller))
 	}
 	if result.MetadataAltered {
-		warnings.Append(metadataOverriddenWarning(secret))
+		warnings.Append(metadataOverriddenWarning(msgCtx))
 	}
 	return warnings
 }
@@ -120,18 +120,18 @@ func applyWarnings(
 // Under -replace and replace_triggered_by only apply shows them, because Terraform drops the
 // warnings of the create's plan.
 func adoptionWarnings(
-	secret messageContext, predecessor predecessorRecord, create claims.Claim, live keys.Observation,
+	msgCtx messageContext, predecessor predecessorRecord, create claims.Claim, live keys.Observation,
 ) (warnings diag.Diagnostics) {
 	if predecessor.AcceptedFingerprint != "" && live.Primary() != predecessor.AcceptedFingerprint {
-		warnings.Append(externalKeyChangeWarning(secret, live, keys.Input{Prior: keys.Prior{
+		warnings.Append(externalKeyChangeWarning(msgCtx, live, keys.Input{Prior: keys.Prior{
 			Accepted:    predecessor.AcceptedFingerprint,
-			AcceptedUID: predecessor.State.private.History.AcceptedUID,
+			AcceptedUID: predecessor.ResourceData.private.History.AcceptedUID,
 		}}))
 	}
-	if rotationTriggersDiffer(predecessor.State.model, create) {
-		warnings.Append(rotationSkippedByReplacementWarning(secret, live.Primary()))
+	if rotationTriggersDiffer(predecessor.ResourceData.model, create) {
+		warnings.Append(rotationSkippedByReplacementWarning(msgCtx, live.Primary()))
 	} else if live.Primary() == predecessor.AcceptedFingerprint {
-		warnings.Append(replacementKeepsKeyWarning(secret, predecessor.AcceptedFingerprint))
+		warnings.Append(replacementKeepsKeyWarning(msgCtx, predecessor.AcceptedFingerprint))
 	}
 	return warnings
 }
@@ -144,23 +144,25 @@ func warningAt(argument, summary, format string, values ...any) diag.Diagnostic 
 	return diag.WithPath(path.Root(argument), warningf(summary, format, values...))
 }
 
-func importedFromOwnClusterWarning(secret messageContext, live keys.Observation) diag.Diagnostic {
+func importUsesResourceClusterWarning(
+	msgCtx messageContext, live keys.Observation,
+) diag.Diagnostic {
 	return warningf("Secret is imported from the resource's cluster",
 		"An import or move reads the provider's cluster, but this resource has its own connection. "+
-			"Apply adopts %s, with primary key %s.", secret.nameWithCluster(), live.Primary())
+			"Apply adopts %s, with primary key %s.", msgCtx.secretAndCluster(), live.Primary())
 }
 
 // externalKeyChangeWarning reports a primary key that the state has not accepted. The warning
 // offers no restore command, because the change may be a rotation away from a leaked key, or an
 // undo.
 func externalKeyChangeWarning(
-	secret messageContext, live keys.Observation, input keys.Input,
+	msgCtx messageContext, live keys.Observation, input keys.Input,
 ) diag.Diagnostic {
 	recreated := live.UID != "" && input.Prior.AcceptedUID != "" && live.UID != input.Prior.AcceptedUID
 	found := fmt.Sprintf(
 		"%s has primary key %s in place of %s. Apply accepts the live key and writes no key. "+
 			"Once that key is accepted, back it up.",
-		secret.nameWithCluster(), live.Primary(), input.Prior.Accepted)
+		msgCtx.secretAndCluster(), live.Primary(), input.Prior.Accepted)
 	const (
 		writer      = "An interrupted apply or another writer changed the key"
 		howToRefuse = "To refuse such changes, set primary_key_fingerprint. The refusal says how to " +
@@ -173,18 +175,18 @@ func externalKeyChangeWarning(
 			"(UID %s, not %s). First check the context, the workspace and the variables.",
 			live.UID, input.Prior.AcceptedUID)
 	}
-	if secret.lastAppliedServer != "" {
-		found += " The last apply reached " + secret.lastAppliedServer + " instead."
+	if msgCtx.lastAppliedServer != "" {
+		found += " The last apply reached " + msgCtx.lastAppliedServer + " instead."
 	}
 	next := howToRefuse
 	switch {
 	case input.Settings.Rotate:
-		next = "The requested rotation does not happen: " + noRotationSection.String()
-	case secret.decisionInput.Settings.Pinned != "":
+		next = "The requested rotation does not happen: " + keyUnchangedGuideSection.String()
+	case msgCtx.decisionInput.Settings.Pinned != "":
 		next = ""
 	}
 	switch {
-	case live.Primary() == secret.history.Previous && !promoted:
+	case live.Primary() == msgCtx.history.Previous && !promoted:
 		// The UID does not tell the causes apart: etcd restores the UID, and Velero does not.
 		return warningAt("primary_key_fingerprint", "Previous key is back",
 			"%s\n\nThis resource used the live key before its last key change. Someone undid that "+
@@ -209,36 +211,36 @@ func externalKeyChangeWarning(
 
 // controllerOwnerWarning names the owner whose controller also writes the Secret. It returns nil
 // for "".
-func controllerOwnerWarning(secret messageContext, owner string) diag.Diagnostic {
+func controllerOwnerWarning(msgCtx messageContext, owner string) diag.Diagnostic {
 	if owner == "" {
 		return nil
 	}
 	return warningf("Secret is controlled by another object",
 		"%s has the controller owner %q. That owner may overwrite the key, which undoes a rotation, "+
 			"and deleting the owner deletes the Secret.\n\nChange the key through the owner. Terraform can "+
-			"change the key only once that control has ended: %s", secret, owner,
+			"change the key only once that control has ended: %s", msgCtx, owner,
 		advice.Section("key-repair.md#if-a-controller-owns-the-secret"))
 }
 
-func unspentConsentWarning(secret messageContext, accepted string) diag.Diagnostic {
+func unspentConsentWarning(msgCtx messageContext, accepted string) diag.Diagnostic {
 	return warningAt(allowReplacingAttribute, "allow_replacing_key names the key in use",
 		"%s is the accepted key of %s. Remove allow_replacing_key, or apply will write a "+
-			"new key the next time the Secret is lost.", accepted, secret)
+			"new key the next time the Secret is lost.", accepted, msgCtx)
 }
 
 const removeConsentAdvice = "Finally, remove allow_replacing_key, and apply again."
 
 func possibleNewKeyWarning(
-	secret messageContext, key string, supplied suppliedKeys,
+	msgCtx messageContext, key string, supplied suppliedKeys,
 ) diag.Diagnostic {
 	return warningAt(allowReplacingAttribute, "A new key may be written",
 		"This plan cannot read %s. If apply finds key %s missing, allow_replacing_key permits a new "+
-			"key, and apply %s.\n\n%s\n\n%s %s", secret.nameWithCluster(), key,
+			"key, and apply %s.\n\n%s\n\n%s %s", msgCtx.secretAndCluster(), key,
 		supplied.describeWrite(supplied.primaryFingerprint()), partitionRiskText,
 		supplied.adviceAfterNewKey(), removeConsentAdvice)
 }
 
-func newKeyWarning(secret messageContext, lost string, decision keyDecision) diag.Diagnostic {
+func newKeyWarning(msgCtx messageContext, lost string, decision keyDecision) diag.Diagnostic {
 	effect := "The old key is not kept."
 	if slices.Contains(decision.supplied.fingerprints, lost) {
 		effect = "In keys_wo, the old key is a secondary key."
@@ -246,16 +248,16 @@ func newKeyWarning(secret messageContext, lost string, decision keyDecision) dia
 	return warningAt(allowReplacingAttribute, "A new key will be written",
 		"%s has lost key %s, and allow_replacing_key permits a new key. Apply %s. %s "+
 			"This apply spends the consent.%s\n\n%s\n\n%s %s",
-		secret.nameWithCluster(), lost,
+		msgCtx.secretAndCluster(), lost,
 		decision.supplied.describeWrite(decision.supplied.primaryFingerprint()), effect,
-		otherEntriesSentence(decision.live),
+		otherDataEntriesSentence(decision.live),
 		partitionRiskText, decision.supplied.adviceAfterNewKey(), removeConsentAdvice)
 }
 
 // unplannedRestoreWarning reports a restore that the plan could not announce.
-func unplannedRestoreWarning(secret messageContext, primary string) diag.Diagnostic {
+func unplannedRestoreWarning(msgCtx messageContext, primary string) diag.Diagnostic {
 	return warningf("Key was restored from keys_wo",
-		"Apply found no key in %s, and restored key %s.\n\n%s", secret.nameWithCluster(), primary,
+		"Apply found no key in %s, and restored key %s.\n\n%s", msgCtx.secretAndCluster(), primary,
 		removeBackupAdvice)
 }
 
@@ -263,25 +265,25 @@ func unplannedRestoreWarning(secret messageContext, primary string) diag.Diagnos
 // cluster.
 func destroyWarning(state model, clusterDescription string) diag.Diagnostic {
 	namespace, name := state.namespaceAndName()
-	secret := messageContext{namespace: namespace, name: name, clusterDescription: clusterDescription}
+	msgCtx := messageContext{namespace: namespace, name: name, clusterDescription: clusterDescription}
 	if destroyDeletesSecret(state) {
 		return warningf("Secret will be deleted",
 			"The last applied deletion_policy deletes %s. A running antrea-controller restores "+
 				"the Secret, but a restarted controller generates a new key, which cuts off any agent "+
 				"that misses the change.\n\nA destroy keeps the Secret only after an apply of "+
 				"deletion_policy = \"retain\", or after terraform state rm. If this is a rename, add a "+
-				"moved block.", secret.nameWithCluster())
+				"moved block.", msgCtx.secretAndCluster())
 	}
 	if state.wasMissingAtLastRead() {
-		return alreadyDeletedWarning(secret.String())
+		return alreadyDeletedWarning(msgCtx.String())
 	}
 	why := ""
-	if state.DeletionPolicy.ValueString() == policyDelete {
+	if state.DeletionPolicy.ValueString() == deletionPolicyDelete {
 		why = fmt.Sprintf(" deletion_policy = %q does not apply: its origin is %s.",
-			policyDelete, state.Origin.ValueString())
+			deletionPolicyDelete, state.Origin.ValueString())
 	}
 	return warningf("Secret is retained",
-		"Terraform removes %s from state and deletes nothing.%s", secret, why)
+		"Terraform removes %s from state and deletes nothing.%s", msgCtx, why)
 }
 
 func clusterUnknownWarning(unknown []string) diag.Diagnostic {
@@ -304,7 +306,7 @@ func (inst instance) clusterMayBeRebuiltWarning() diag.Diagnostic {
 }
 
 func newClusterWarning(
-	secret messageContext, oldUID, newUID string, decision keyDecision,
+	msgCtx messageContext, oldUID, newUID string, decision keyDecision,
 ) diag.Diagnostic {
 	effect := decision.supplied.describeWrite(decision.supplied.primaryFingerprint())
 	if primary := decision.live.Primary(); primary != "" {
@@ -312,7 +314,7 @@ func newClusterWarning(
 	}
 	return warningAt("allow_new_cluster", "New cluster detected",
 		"The cluster of %s has UID %s in place of %s. Apply %s.\n\nIf no cluster was rebuilt, check "+
-			"the context, the workspace and the variables.", secret.nameWithCluster(), newUID,
+			"the context, the workspace and the variables.", msgCtx.secretAndCluster(), newUID,
 		oldUID, effect)
 }
 
@@ -332,34 +334,34 @@ func refreshDeferredWarning(unknown []string) diag.Diagnostic {
 		connection.SettingNames("kubernetes", unknown))
 }
 
-func refreshFailedWarning(secret messageContext, err error) diag.Diagnostic {
+func refreshFailedWarning(msgCtx messageContext, err error) diag.Diagnostic {
 	return warningf("Secret was not refreshed: last applied connection failed",
 		"%s could not be read, so the refresh did not check it for drift. If the kubernetes argument "+
 			"has changed, the plan reads through the new connection. Otherwise the plan fails. "+
-			"With -refresh-only, neither happens.\n\nCause: %s", secret, err)
+			"With -refresh-only, neither happens.\n\nCause: %s", msgCtx, err)
 }
 
-func refreshSkippedWarning(err error) diag.Diagnostic {
+func unusableConnectionWarning(err error) diag.Diagnostic {
 	return warningf("Secret was not refreshed: unusable connection",
 		"The refresh could not use the connection that it found in state. The live attributes are "+
 			"null until the next read. If the resource is still configured, the plan uses its "+
 			"configured connection.\n\nCause: %s", err)
 }
 
-func metadataOverriddenWarning(secret messageContext) diag.Diagnostic {
+func metadataOverriddenWarning(msgCtx messageContext) diag.Diagnostic {
 	return warningAt("labels", "Labels or annotations were overridden",
 		"An admission policy or webhook changed the configured labels or annotations of %s, so "+
 			"every plan will show a difference. Configure the stored values, or remove those entries.",
-		secret)
+		msgCtx)
 }
 
-func beingDeletedWarning(secret messageContext, live keys.Observation) diag.Diagnostic {
-	return asWarnings(secretErrorDiagnostics(secret, &keys.ObservedError{
+func beingDeletedWarning(msgCtx messageContext, live keys.Observation) diag.Diagnostic {
+	return asWarnings(secretErrorDiagnostics(msgCtx, &keys.ObservedError{
 		Err: &keys.DeletingError{}, Found: live,
 	}))[0]
 }
 
-func ignoredCredentialsWarning() diag.Diagnostic {
+func missingCredentialsWarning() diag.Diagnostic {
 	return warningAt("kubernetes", "Write-only credentials are missing",
 		"The last apply used write-only credentials, and this plan received none. If "+
 			"ignore_changes covers kubernetes, Terraform omits them: remove kubernetes from "+
@@ -367,19 +369,19 @@ func ignoredCredentialsWarning() diag.Diagnostic {
 }
 
 // deletionWarnings reports every outcome of a delete other than a plain deletion.
-func deletionWarnings(secret messageContext, deleted keys.Deleted) diag.Diagnostics {
+func deletionWarnings(msgCtx messageContext, deleted keys.Deleted) diag.Diagnostics {
 	switch {
 	case deleted.Successor != "":
 		return report.One(warningf("Secret was recreated after deletion",
 			"%s was deleted, and another writer, such as antrea-controller, recreated it with UID %s. "+
-				"Terraform does not manage the new Secret.", secret, deleted.Successor))
+				"Terraform does not manage the new Secret.", msgCtx, deleted.Successor))
 	case deleted.Outcome == keys.WasGone:
-		return report.One(alreadyDeletedWarning(secret.nameWithCluster()))
+		return report.One(alreadyDeletedWarning(msgCtx.secretAndCluster()))
 	case deleted.Outcome == keys.Deleting:
 		return report.One(warningf("Secret deletion is waiting for finalizers",
 			"%s was marked for deletion at %s (finalizers: %s). Agents can still read its key. Terraform "+
 				"removes it from state.",
-			secret, formatTimestamp(deleted.Since), cmp.Or(strings.Join(deleted.Finalizers, ", "), "none")))
+			msgCtx, formatTimestamp(deleted.Since), cmp.Or(strings.Join(deleted.Finalizers, ", "), "none")))
 	}
 	return nil
 }
@@ -389,10 +391,10 @@ func alreadyDeletedWarning(label string) diag.Diagnostic {
 		"%s did not exist when last read. Terraform removes it from state.", label)
 }
 
-func restoredAfterDeleteWarning(secret messageContext, result keys.Result) diag.Diagnostic {
+func restoredAfterDeleteWarning(msgCtx messageContext, result keys.Result) diag.Diagnostic {
 	return warningf("Secret was deleted and restored in one apply",
 		"Another resource deleted %s, and this resource restored it with the same primary key %s "+
 			"and the new UID %s. Use a moved block for a renamed resource, and terraform untaint for "+
 			"a tainted resource.",
-		secret.nameWithCluster(), result.Observation.Primary(), result.Observation.UID)
+		msgCtx.secretAndCluster(), result.Observation.Primary(), result.Observation.UID)
 }
