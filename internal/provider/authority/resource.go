@@ -147,7 +147,7 @@ func (r *authorityResource) Create(
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
-	op.private.LastApplyRunID = op.claims.EndApply()
+	op.private.LastApplyRunID = op.claims.RecordInstanceApplied()
 	op.reportAndSavePrivate(ctx, err, resp.Private)
 }
 
@@ -190,7 +190,7 @@ func (r *authorityResource) Update(
 	}
 	op.copyLastKnownSettingsTo(ctx, &op.state) // -refresh=false has skipped Read
 	err := op.update(ctx, timeout)
-	op.private.LastApplyRunID = op.claims.EndApply()
+	op.private.LastApplyRunID = op.claims.RecordInstanceApplied()
 	op.reportAndSavePrivate(ctx, err, resp.Private)
 	if _, onlySettings := errors.AsType[*storeSettingsError](err); onlySettings ||
 		!resp.Diagnostics.HasError() {
@@ -216,7 +216,7 @@ func (r *authorityResource) Delete(
 		return
 	}
 	op.reportAndSavePrivate(ctx, op.delete(ctx, timeout), resp.Private)
-	op.claims.EndApply()
+	op.claims.RecordInstanceApplied()
 }
 
 func (r *authorityResource) newOperation(

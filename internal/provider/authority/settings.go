@@ -41,9 +41,9 @@ type kmsKeyChangeError struct {
 
 var errSettingsPostponed = errors.New("a different resource has just published to the store")
 
-// settingsRecordBeforeApply returns the record from which an apply starts. The KMS key of a store
+// startingSettingsRecord returns the record from which an apply starts. The KMS key of a store
 // that is new to this resource counts as unchanged, because no plan has shown a change of that key.
-func (resolved resolvedConfig) settingsRecordBeforeApply(done awssettings.Intent) settingsRecord {
+func (resolved resolvedConfig) startingSettingsRecord(done awssettings.Intent) settingsRecord {
 	switch {
 	case resolved.sameStoreAsPrior:
 		return resolved.priorSettings
@@ -86,7 +86,7 @@ func (resolved resolvedConfig) settingsDiffBaseFrom(start settingsRecord) awsset
 
 // settingsDiffBase is settingsDiffBaseFrom for an apply that writes the store's settings.
 func (resolved resolvedConfig) settingsDiffBase() awssettings.Settings {
-	return resolved.settingsDiffBaseFrom(resolved.settingsRecordBeforeApply(awssettings.Keep))
+	return resolved.settingsDiffBaseFrom(resolved.startingSettingsRecord(awssettings.Keep))
 }
 
 // openPlannedStore opens the planned store, and lets a publish apply a changed kms_key_id first.
@@ -153,7 +153,7 @@ func (op *operation) applyStoreSettings(
 		op.private.Settings, op.private.LegacySettings = nil, nil
 		return nil
 	}
-	start := resolved.settingsRecordBeforeApply(done)
+	start := resolved.startingSettingsRecord(done)
 	result := store.ApplySettings(ctx, awssettings.Change{
 		Before:      resolved.settingsDiffBaseFrom(start),
 		Done:        done,

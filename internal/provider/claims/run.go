@@ -88,8 +88,8 @@ func (r *runRecord[S]) isCallFromLaterRun(call FrameworkCall, runID RunID) bool 
 	}
 }
 
-// EndApply marks the end of a create, update or delete, and returns the run's ID.
-func (r *Registry[S]) EndApply() RunID {
+// RecordInstanceApplied marks the end of a create, update or delete, and returns the run's ID.
+func (r *Registry[S]) RecordInstanceApplied() RunID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.possibleNextRun, r.hasApplied = newRunRecord[S](), true

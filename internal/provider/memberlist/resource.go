@@ -145,7 +145,7 @@ func (r *secretResource) Create(
 		resp.Diagnostics.Append(resp.State.Set(ctx, attrs.Whole(ctx, op.plan))...)
 		resp.Diagnostics.Append(lifecycle.SetIdentity(ctx, resp.Identity, op.plan.identity())...)
 	}
-	op.private.LastApplyRunID = op.claims.EndApply()
+	op.private.LastApplyRunID = op.claims.RecordInstanceApplied()
 	op.reportAndSavePrivate(ctx, err, resp.Private)
 }
 
@@ -185,7 +185,7 @@ func (r *secretResource) Update(
 		return
 	}
 	err := op.update(ctx, timeout)
-	op.private.LastApplyRunID = op.claims.EndApply()
+	op.private.LastApplyRunID = op.claims.RecordInstanceApplied()
 	op.reportAndSavePrivate(ctx, err, resp.Private)
 	_, written := errors.AsType[*unconfirmedKeyChangeError](err)
 	if written || !resp.Diagnostics.HasError() {
@@ -208,7 +208,7 @@ func (r *secretResource) Delete(
 	}
 	stored := op.state.withoutStaleLiveValues()
 	op.reportAndSavePrivate(ctx, op.delete(ctx, timeout), resp.Private)
-	op.claims.EndApply()
+	op.claims.RecordInstanceApplied()
 	resp.Diagnostics.Append(attrs.Set(ctx, &resp.State, stored, op.state.withoutStaleLiveValues())...)
 }
 
