@@ -27,7 +27,7 @@ import (
 // and what applying does, and never what is true now.
 
 const (
-	storeUnknownSummary = "The store is unknown until apply"
+	storeUnknownTitle = "The store is unknown until apply"
 	// Provider processes cannot see each other's claims, so a rename across provider instances
 	// is not refused.
 	movedBlockAdvice = "A rename needs a moved block, which prevents this deletion."
@@ -88,7 +88,7 @@ func (op *operation) warnOfUnknownArguments(resolved resolvedConfig, unknown []s
 	case op.plan.managesStoreOnly():
 		op.diags.Append(onlyCopyAtRiskWarning(op.state))
 	case !resolved.storeChanged:
-		op.diags.AddWarning(storeUnknownSummary, fmt.Sprintf("The plan assumes %s. If "+
+		op.diags.AddWarning(storeUnknownTitle, fmt.Sprintf("The plan assumes %s. If "+
 			"apply finds a different store, it publishes this host's authority there. If the plan is "+
 			"refused because the old store is gone, first create the new store with -target.",
 			op.state.store()))
@@ -341,7 +341,7 @@ func consentNeedsStateDirWarning() diag.Diagnostic {
 // onlyCopyAtRiskWarning warns that a store may be replaced while no host can publish to the new
 // store. A module's depends_on also makes a store unknown, so the plan may replace nothing.
 func onlyCopyAtRiskWarning(state model) diag.Diagnostic {
-	return diag.NewWarningDiagnostic(storeUnknownSummary, fmt.Sprintf(
+	return diag.NewWarningDiagnostic(storeUnknownTitle, fmt.Sprintf(
 		"The plan assumes %s. If the plan neither replaces nor destroys that store, no action is "+
 			"needed.\n\nA plan that does replace the store may delete the only copy of authority %s. "+
 			"Without state_dir, Terraform cannot copy the authority and refuses an empty store. To "+
