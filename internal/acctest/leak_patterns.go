@@ -4,8 +4,12 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
+	"strconv"
+	"unicode/utf8"
 )
 
 // pieceLength is how many consecutive bytes of a key count as a leak.
@@ -21,10 +25,15 @@ func leakPatterns(secrets [][]byte) (*patternSet, error) {
 			return nil, errShortSecret
 		}
 		patterns.add(encodings(secret))
+		// JSON replaces the bytes that are not UTF-8, so only a whole secret stays recognizable in it.
+		patterns.add(withBase64Layers(append(formatted(secret), inJSON(secret)...)))
 		for _, key := range keysIn(secret) {
 			for _, piece := range pieces(key) {
 				// A test's key may repeat one byte, and public text has such runs too.
 				patterns.add(slices.DeleteFunc(encodings(piece), repeatsOneByte))
+				if len(bytes.Trim(piece, "\x00")) > 0 { // any empty buffer is printed as zeros
+					patterns.add(withBase64Layers(formatted(piece)))
+				}
 			}
 		}
 	}
@@ -64,18 +73,53 @@ func repeatsOneByte(value []byte) bool { return bytes.Count(value, value[:1]) ==
 func pieces(key []byte) (all [][]byte) {
 	for at := 0; at+pieceLength <= len(key); at++ {
 		all = append(all, key[at:at+pieceLength])
+		// %q prints a whole character differently from its first bytes, so a piece that ends inside a
+		// character is also searched with the rest of that character.
+		end := at
+		for end < at+pieceLength {
+			_, size := utf8.DecodeRune(key[end:])
+			end += size
+		}
+		all = append(all, key[at:end])
 	}
 	all = slices.CompactFunc(all, bytes.Equal)
 	return append(all, inBase64(all...)...)
 }
 
-// encodings returns the forms in which a value could appear in a file: raw, hexadecimal and base64,
-// and each of these with one or two more layers of base64. Two layers are needed because private
-// state holds base64 values in a document that is itself base64.
+// encodings returns the value raw, in hexadecimal and in base64, each also under layers of base64.
 func encodings(value []byte) [][]byte {
-	plain := append(inBase64(value), value, hex.AppendEncode(nil, value))
-	wrapped := inBase64(plain...)
-	return slices.Concat(plain, wrapped, inBase64(wrapped...))
+	return withBase64Layers(append(inBase64(value), value, hex.AppendEncode(nil, value)))
+}
+
+// formatted returns the value as %v, %X and %q print it, without the brackets and quotes. Only the
+// output of %q changes inside JSON.
+func formatted(value []byte) [][]byte {
+	forms := [][]byte{trimDelimiters(fmt.Appendf(nil, "%v", value)), fmt.Appendf(nil, "%X", value)}
+	quoted := trimDelimiters(strconv.AppendQuote(nil, string(value)))
+	forms = append(append(forms, quoted), inJSON(quoted)...)
+	// Quoting changes nothing in most text, and encodings covers the value itself.
+	return slices.DeleteFunc(forms, func(form []byte) bool { return bytes.Equal(form, value) })
+}
+
+// inJSON returns the text as a JSON string holds it. Some encoders escape <, > and &, and others do not.
+func inJSON(text []byte) (forms [][]byte) {
+	for _, escapeHTML := range []bool{true, false} {
+		var encoded bytes.Buffer
+		encoder := json.NewEncoder(&encoded)
+		encoder.SetEscapeHTML(escapeHTML)
+		_ = encoder.Encode(string(text)) // writing a string to a buffer cannot fail
+		forms = append(forms, trimDelimiters(bytes.TrimSpace(encoded.Bytes())))
+	}
+	return slices.CompactFunc(forms, bytes.Equal)
+}
+
+func trimDelimiters(text []byte) []byte { return text[1 : len(text)-1] }
+
+// withBase64Layers returns the forms under no, one and two layers of base64. Two layers are needed
+// because private state holds base64 values in a document that is itself base64.
+func withBase64Layers(forms [][]byte) [][]byte {
+	wrapped := inBase64(forms...)
+	return slices.Concat(forms, wrapped, inBase64(wrapped...))
 }
 
 // inBase64 returns the characters that each value contributes to a longer base64 text, at each of

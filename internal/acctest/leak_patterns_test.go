@@ -3,7 +3,10 @@ package acctest
 import (
 	"encoding/base64"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -58,6 +61,59 @@ func TestLeakPatterns_MatchEveryPieceOfKeyInEveryEncoding(t *testing.T) {
 	}
 }
 
+// logged returns the message as a text log, a JSON log and private state would hold it.
+func logged(t *testing.T, message string) []string {
+	t.Helper()
+	all := []string{message, strconv.Quote(message)}
+	for _, escapeHTML := range []bool{true, false} {
+		var document strings.Builder
+		encoder := json.NewEncoder(&document)
+		encoder.SetEscapeHTML(escapeHTML)
+		if err := encoder.Encode(map[string]string{"@message": message}); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, document.String(), b64(document.String()), b64(b64(document.String())))
+	}
+	return all
+}
+
+// escapedKey has, in each of its pieces, characters of several bytes and characters that Go or JSON escapes.
+const escapedKey = "é<\"\xff€\\k&ü\n\x00ß>\xfe€q\x7fñ<\t\x80z7W"
+
+func TestLeakPatterns_MatchEveryPieceOfKeyAsFmtPrintsIt(t *testing.T) {
+	for _, verb := range []string{"%v", "%q", "%X"} {
+		t.Run(verb, func(t *testing.T) {
+			for _, key := range []string{binaryKey, escapedKey} {
+				patterns := patternsOf(t, key)
+				for _, length := range []int{8, 12, 13, 14, len(key)} {
+					for at := 0; at+length <= len(key); at++ {
+						for _, text := range logged(t, fmt.Sprintf("key "+verb+".", []byte(key[at:at+length]))) {
+							if found := patterns.foundIn([]byte(text)); found != (length >= 12) {
+								t.Fatalf("%d bytes at offset %d: found is %v in %s", length, at, found, text)
+							}
+						}
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestLeakPatterns_MatchWholeSecretAsFmtPrintsIt(t *testing.T) {
+	for _, secret := range []string{escapedKey, b64(binaryKey) + "\n", "two <lines>\nof a \"document\"\n"} {
+		patterns := patternsOf(t, secret)
+		for _, verb := range []string{"%v", "%q", "%X"} {
+			for _, value := range []any{secret, []byte(secret)} {
+				for _, text := range logged(t, fmt.Sprintf(verb, value)) {
+					if !patterns.foundIn([]byte(text)) {
+						t.Errorf("%s of a %T: missed %q", verb, value, text)
+					}
+				}
+			}
+		}
+	}
+}
+
 func TestLeakPatterns_TellLeaksFromPublicText(t *testing.T) {
 	pair, err := wirecerttest.NewPair(wirecerttest.Options{})
 	if err != nil {
@@ -76,6 +132,7 @@ func TestLeakPatterns_TellLeaksFromPublicText(t *testing.T) {
 		"one letter, whole":    {letters, letters, letters[:31]},
 		"one letter, in part":  {letters, b64(letters)[:16], letters[:31]},
 		"line without newline": {b64(binaryKey), b64(binaryKey)[:16], certificate},
+		"printed zeros":        {zeros, fmt.Sprint([]byte(zeros)), fmt.Sprintf("%v %[1]q", []byte(zeros[:31]))},
 		"zeros":                {zeros, zeros, zeros[:31] + strings.Repeat("0", 32) + strings.Repeat("A", 32)},
 	} {
 		patterns := patternsOf(t, test.secret)

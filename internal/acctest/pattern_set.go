@@ -3,6 +3,7 @@ package acctest
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 )
 
 // prefixLength is the length of the shortest pattern.
@@ -22,7 +23,11 @@ func hashPrefix(text []byte) uint16 {
 func (s *patternSet) add(patterns [][]byte) {
 	for _, pattern := range patterns {
 		hash := hashPrefix(pattern)
-		s.byPrefix[hash] = append(s.byPrefix[hash], pattern)
+		// The encodings of overlapping pieces often coincide, and each copy would slow the search.
+		covers := func(known []byte) bool { return bytes.HasPrefix(pattern, known) }
+		if !slices.ContainsFunc(s.byPrefix[hash], covers) {
+			s.byPrefix[hash] = append(s.byPrefix[hash], pattern)
+		}
 	}
 }
 
