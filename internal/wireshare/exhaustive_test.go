@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -56,7 +57,7 @@ func variants() [][]func(*wirecert.Info) {
 }
 
 // allSettings combines every consent, including consents to absent authorities, with every other
-// setting.
+// setting of the configuration.
 func allSettings() []settings {
 	var list []settings
 	for bits := range 4 {
@@ -72,11 +73,24 @@ func allSettings() []settings {
 	return list
 }
 
-// Every combination of sides, prior state and settings gives exactly one action or one refusal, and
-// no action replaces an authority without consent.
-func TestDecide_NeverReplacesWithoutConsentForAnyInput(t *testing.T) {
+// withSampledHistory draws the settings that come from the prior state, because testing every
+// combination would take too long. Counters would fall into step with the list of settings.
+func withSampledHistory(s settings, random *rand.Rand, fingerprints []string) settings {
+	s.NewStore = random.IntN(2) == 0
+	s.Remembers = random.IntN(2) == 0
+	s.Moved = random.IntN(2) == 0
+	s.PriorLocalPrevious = fingerprints[random.IntN(len(fingerprints))]
+	s.PriorReplaced = fingerprints[random.IntN(len(fingerprints))]
+	return s
+}
+
+// Every combination of sides and configured settings, each with one sample of the prior state, gives
+// exactly one action or one refusal, and no action replaces an authority without consent.
+func TestDecide_NeverReplacesWithoutConsentWithSampledHistory(t *testing.T) {
 	t.Parallel()
 	all, count := allSettings(), 0
+	fingerprints := []string{"", fp("A"), fp("C"), fp("B")}
+	random := rand.New(rand.NewPCG(1, 2)) // a fixed seed, so that a failure repeats
 	for local := range sides("A") {
 		for published := range sides("A", "B") {
 			if published.Marker || published.Interrupted {
@@ -84,11 +98,9 @@ func TestDecide_NeverReplacesWithoutConsentForAnyInput(t *testing.T) {
 			}
 			o := wireshare.Observation{Deployment: deployment, Local: local, Published: published}
 			for i, s := range all {
-				// The test cycles through the values of these inputs, because testing every combination
-				// would take too long.
-				prior := []string{"", fp("A"), fp("C"), fp("B")}[(i+count/len(all))%4]
-				s.NewStore = count%2 == 0
-				s.PriorLocalPrevious = []string{"", fp("A"), fp("C")}[count/2%3]
+				// The accepted fingerprint shifts with each observation, so every setting meets every value.
+				prior := fingerprints[(i+count/len(all))%len(fingerprints)]
+				s = withSampledHistory(s, random, fingerprints)
 				count++
 				if problem := judge(o, prior, s); problem != "" {
 					text, _ := json.Marshal([]any{o, prior, s})
@@ -231,8 +243,8 @@ func judgeRefusal(
 		return "a refusal that does not carry both fingerprints"
 	}
 	for _, c := range refusal.Consents {
-		with := settings{MintIfAbsent: s.MintIfAbsent, PriorLocalPrevious: s.PriorLocalPrevious,
-			NewStore: s.NewStore}
+		with := s
+		with.AllowReplacingPublished, with.AllowReplacingLocal, with.PublishRotations = "", "", false
 		switch c.Attribute {
 		case wireshare.AllowReplacingPublished:
 			with.AllowReplacingPublished = c.Value
