@@ -14,6 +14,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -134,6 +136,8 @@ func TestCheckFiles_RefusesNonSEC1KeyAndNamesItsFormat(t *testing.T) {
 	enc := func(kind string, der []byte) string {
 		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 	}
+	// The command names only an absolute path, which on Windows needs a drive.
+	place := func(name string) string { return filepath.VolumeName(os.TempDir()) + "/D/" + name }
 	for name, c := range map[string]struct{ text, says string }{
 		"PKCS#8":         {enc("PRIVATE KEY", pkcs8), "PKCS#8 EC"},
 		"parameters":     {enc("EC PARAMETERS", []byte{6, 0}) + string(p.KeyPEM), "EC PARAMETERS"},
@@ -152,13 +156,13 @@ func TestCheckFiles_RefusesNonSEC1KeyAndNamesItsFormat(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			files := wirecerttest.Files(deployment, p, nil)
 			files[wirecert.KeyName] = []byte(c.text)
-			_, err := check(files)
+			_, err := wirecert.CheckFiles(files, deployment, place)
 			refusedAs(t, err, wirecert.ErrKeyFormat, files)
 			if !strings.Contains(err.Error(), c.says) {
 				t.Errorf("%v does not say %q", err, c.says)
 			}
 			if strings.Contains(c.says, "EC ") && !strings.Contains(err.Error(),
-				"openssl ec -in /D/ca.key -out") {
+				"openssl ec -in "+place("ca.key")+" -out") {
 				t.Errorf("%v does not name the command", err)
 			}
 		})

@@ -67,7 +67,9 @@ func TestInstall_KeepsExistingDeploymentID(t *testing.T) {
 // through a link.
 func TestInstall_RefusesParentOrChildOfRealStateDir(t *testing.T) {
 	_, a := rotating(t)
-	root := t.TempDir()
+	// A directory that is found through a link has a resolved path, and macOS has a link in TMPDIR.
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	must(t, err)
 	inUse := filepath.Join(root, "billet", "server")
 	must(t, os.MkdirAll(filepath.Join(inUse, "sub"), 0o700))
 	must(t, os.WriteFile(filepath.Join(inUse, "deployment-id"), []byte(deployment+"\n"), 0o600))
@@ -94,7 +96,7 @@ func TestInstall_RefusesParentOrChildOfRealStateDir(t *testing.T) {
 			t.Errorf("%s: something was installed: %v", dir, err)
 		}
 	}
-	_, err := wirecert.Lock(t.Context(), filepath.Join(inUse, "other"), 0)
+	_, err = wirecert.Lock(t.Context(), filepath.Join(inUse, "other"), 0)
 	if !errors.Is(err, wirecert.ErrWrongDirectory) {
 		t.Errorf("making a directory below the living one: %v", err)
 	}
