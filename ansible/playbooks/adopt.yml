@@ -1,6 +1,6 @@
 ---
 - name: Check the inventory
-  hosts: "{{ _controller_groups + ['localhost', 'all'] }}"
+  hosts: "{{ _authority_controller_groups + ['localhost', 'all'] }}"
   strategy: linear
   gather_facts: false
   run_once: true # noqa: run-once[play]
@@ -12,17 +12,17 @@
       ansible.builtin.import_tasks: tasks/check_inventory.yml
 
 - name: Adopt the published authority
-  hosts: "{{ _controller_groups }}"
+  hosts: "{{ _authority_controller_groups }}"
   gather_facts: false
   become: true
   tags: [adopt]
   vars_files: [vars/settings.yml]
-  environment: "{{ _environment }}"
+  environment: "{{ _authority_environment }}"
   vars:
     # Without realpath, Ansible would look for a relative path inside the collection.
-    _binary_source: >-
-      {{ authority_binary_dir | default('') | expanduser | realpath }}/terraform-provider-billet_linux_{{ _host.architecture }}
-    _mismatch_remedy: >-
+    _authority_binary_source: >-
+      {{ authority_binary_dir | default('', true) | expanduser | realpath }}/terraform-provider-billet_linux_{{ _authority_host.architecture }}
+    _authority_mismatch_remedy: >-
       Check authority_store and authority_region, and that authority_fingerprint is not from another
       deployment. After a rotation or its undo, move the pin in Terraform (the module's fingerprint), run
       "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run this playbook again.
@@ -30,14 +30,14 @@
     - name: Check the variables
       billetdev.authority.check_variables:
         playbook: adopt
-      register: _variables
+      register: _authority_variables
 
     - name: Check the host
       ansible.builtin.import_tasks: tasks/check_host.yml
 
     - name: Change the host
       # If the checks did not run, the condition is an error and not a skip.
-      when: _adoption_checked | mandatory('The checks did not run. Run the whole playbook.')
+      when: _authority_adoption_checked | mandatory('The checks did not run. Run the whole playbook.')
       block:
         - name: Prepare the host
           ansible.builtin.import_tasks: tasks/prepare_host.yml
@@ -45,16 +45,16 @@
         - name: Adopt the authority
           billetdev.authority.host_command:
             command: adopt
-            target: "{{ _target }}"
-            flags: { fingerprint: "{{ _fingerprint }}" }
-            mismatch_remedy: "{{ _mismatch_remedy }}"
-          register: _adoption
+            target: "{{ _authority_target }}"
+            flags: { fingerprint: "{{ _authority_fingerprint }}" }
+            mismatch_remedy: "{{ _authority_mismatch_remedy }}"
+          register: _authority_adoption
           when: not ansible_check_mode
 
     - name: Show the command's advice
       ansible.builtin.debug:
-        msg: "{{ _adoption.advice }}"
-      when: not ansible_check_mode and _adoption.advice | length > 0
+        msg: "{{ _authority_adoption.advice }}"
+      when: not ansible_check_mode and _authority_adoption.advice | length > 0
 
     - name: Predict the adoption
       ansible.builtin.import_tasks: tasks/predict_adoption.yml
@@ -69,8 +69,8 @@
             host. A standby and billet v0.3.24 do not need that start.
           - >-
             If the role has not installed billet here yet:
-            {{ _guides }}ca-repair.md#retirement-holds-this-host
+            {{ _authority_guides }}ca-repair.md#retirement-holds-this-host
           - >-
-            Otherwise start billet: {{ _guides }}{{ 'controllers.md#with-a-ledger-volume'
+            Otherwise start billet: {{ _authority_guides }}{{ 'controllers.md#with-a-ledger-volume'
             if billet_ledger_volume_id | default('', true) else 'controllers.md#4-start-billet' }}
-      when: not ansible_check_mode and not _host.found.identity
+      when: not ansible_check_mode and not _authority_host.found.identity

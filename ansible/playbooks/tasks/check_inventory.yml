@@ -6,7 +6,7 @@
 # group's vault. Only the play's first host runs these tasks, so the controllers come first.
 - name: Check that a controller matches
   ansible.builtin.assert:
-    that: _controllers | intersect(ansible_play_hosts_all) | length > 0
+    that: _authority_controllers | intersect(ansible_play_hosts_all) | length > 0
     fail_msg: >-
       No controller matches. Put the controllers in the inventory group control_plane, and check -i
       and --limit. Nothing was changed.

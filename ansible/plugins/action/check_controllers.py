@@ -20,7 +20,9 @@ class ActionModule(Check):
                 f"--limit excludes {', '.join(excluded)}. A controller that misses this step would disconnect nodes "
                 "when it takes over. Remove --limit."
             )
-        controllers = [Controller.from_result(host, self.host_variable(host, "_controller")) for host in hosts]
+        controllers = [
+            Controller.from_result(host, self.host_variable(host, "_authority_controller")) for host in hosts
+        ]
         require_distinct(controllers)
         require_a_server(controllers)
         plan = PLANNERS[playbook](controllers, fingerprint, self.named_active(hosts))

@@ -29,7 +29,7 @@ class FleetCheck(Check):
     """Reads what earlier tasks have recorded about the controllers and the nodes."""
 
     def installation(self, controller: str) -> admissions.Installation:
-        settings = self.host_variable(controller, "_installation")
+        settings = self.host_variable(controller, "_authority_installation")
         return admissions.Installation(controller, **{name: str(value) for name, value in settings.items()})
 
     def may_have_node(self, unloadable_host: str) -> bool:
@@ -85,7 +85,7 @@ class ActionModule(FleetCheck):
                 f"authority_abandoned_nodes names {', '.join(unknown)}, which is not a node. Use the nodes' "
                 "inventory names."
             )
-        results = {host: self.host_variable(host, "_node") for host in hosts}
+        results = {host: self.host_variable(host, "_authority_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
         # A doubtful host that did not answer counts as no node, unless billet's list makes the host a suspect.
         unasked = [host for host in doubtful if progress[host].state in NOT_INSPECTED and host not in abandoned]
@@ -137,7 +137,7 @@ class ActionModule(FleetCheck):
 
     def compare_admissions(self, plan: CheckedPlan, progress: dict[str, Progress]) -> admissions.Comparison:
         controllers = [plan["active"], *plan["steps"]]
-        results = {self.installation(host): self.host_variable(host, "_admissions") for host in controllers}
+        results = {self.installation(host): self.host_variable(host, "_authority_admissions") for host in controllers}
         return admissions.compare(results, {name for verdict in progress.values() for name in verdict.names})
 
     def is_true(self, plan: CheckedPlan, name: str) -> bool:

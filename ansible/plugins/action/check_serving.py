@@ -12,7 +12,8 @@ class ActionModule(Check):
     def perform(self, plan: CheckedPlan, restart: Restart) -> Result:
         self.refusal_advice = restart["failure_advice"]
         controllers = {
-            host: Controller.from_result(host, self.host_variable(host, "_controller")) for host in plan["steps"]
+            host: Controller.from_result(host, self.host_variable(host, "_authority_controller"))
+            for host in plan["steps"]
         }
         restarted = controllers[restart["host"]]
         answers = {host: presented for host, c in controllers.items() if (presented := self.presented(c))}
@@ -38,10 +39,12 @@ class ActionModule(Check):
             unit.STOPPED: f"{restarted.unit_name} was stopped and stays stopped",
             unit.ABSENT: f"there is no {restarted.unit_name} to watch",
         }
-        finding = findings[self.host_variable(restarted.name, "_restarted")["unit_state"]]
+        finding = findings[self.host_variable(restarted.name, "_authority_restarted")["unit_state"]]
         serving = f"Answering on the node port: {', '.join(answers)}." if answers else "No node port was checked."
         return {"summary": f"On the {restart['role']} {restarted.name}, {finding}. {serving}"}
 
     def presented(self, controller: Controller) -> str | None:
-        first, late = (self.host_variable(controller.name, name) for name in ("_probe", "_late_probe"))
+        first, late = (
+            self.host_variable(controller.name, name) for name in ("_authority_probe", "_authority_late_probe")
+        )
         return presented_certificate(first if late.get("skipped") else late, controller.name, controller.unit_name)

@@ -35,6 +35,7 @@ OPTIONAL = {
     "retire": (*ALWAYS_READ, *READ_FOR_RESTARTS, "authority_abandoned_nodes"),
 }
 DEPLOYMENT_LENGTH = 32
+STATE_DIR_VARIABLES = ("authority_dir", "billet_config.server.identity_dir", "billet_config.server.state_dir")
 DEFAULT_STATE_DIR = "/var/lib/billet/server"
 
 
@@ -55,16 +56,21 @@ class ActionModule(Check):
                 f"authority_deployment must be {DEPLOYMENT_LENGTH} hexadecimal characters, and YAML has read it as "
                 "a number. Quote the deployment ID."
             )
-        return {"state_dir": self.state_dir()}
+        name, state_dir = self.find_state_dir()
+        # Ansible's file module expands such a path, and the other steps would create it as it is written.
+        if playbook == "adopt" and state_dir.startswith(("~", "$")):
+            raise Refusal(f'{name} begins with "{state_dir[0]}", which is not expanded. Give an absolute path.')
+        return {"state_dir": state_dir}
 
-    def state_dir(self) -> str:
-        """If the authority went to the wrong directory, billet would mint its own in the real directory."""
+    def find_state_dir(self) -> tuple[str, str]:
+        """Returns the variable that names the state directory, and the directory.
+
+        If the authority went to the wrong directory, billet would mint its own in the real directory.
+        """
         try:
-            return (
-                self.host.text("authority_dir")
-                or self.host.text("billet_config", "server", "identity_dir")
-                or self.host.text("billet_config", "server", "state_dir")
-                or DEFAULT_STATE_DIR
-            )
+            for name in STATE_DIR_VARIABLES:
+                if state_dir := self.host.text(*name.split(".")):
+                    return name, state_dir
         except Unresolved as error:
             raise Refusal(f"{error} Define that variable, or set authority_dir to the state directory.") from error
+        return "", DEFAULT_STATE_DIR

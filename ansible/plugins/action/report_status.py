@@ -20,17 +20,17 @@ class ActionModule(check_nodes.FleetCheck):
         self, controllers: list[str], hosts: list[str], doubtful: list[str], unloadable: list[str], abandoned: list[str]
     ) -> Result:
         """hosts, doubtful and unloadable are the result of find_nodes."""
-        answers = {host: self.host_variable(host, "_status") for host in controllers}
+        answers = {host: self.host_variable(host, "_authority_status") for host in controllers}
         silent = {
             host: self.read_progress(answer) for host, answer in answers.items() if "output" not in (answer or {})
         }
-        results = {host: self.host_variable(host, "_node") for host in hosts}
+        results = {host: self.host_variable(host, "_authority_node") for host in hosts}
         progress = {host: self.read_progress(result) for host, result in results.items()}
         progress.update({host: Progress(State.GIVEN_UP) for host in abandoned if host in hosts + unloadable})
 
-        asked = [host for host in controllers if self.host_variable(host, "_installation")]
+        asked = [host for host in controllers if self.host_variable(host, "_authority_installation")]
         comparison = admissions.compare(
-            {self.installation(host): self.host_variable(host, "_admissions") for host in asked},
+            {self.installation(host): self.host_variable(host, "_authority_admissions") for host in asked},
             {name for verdict in progress.values() for name in verdict.names},
             without_list="no controller that answered has both a running billet unit and its deployment-id",
         )

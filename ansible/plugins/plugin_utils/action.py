@@ -65,7 +65,10 @@ class Action(ActionBase):
         with suppress(AnsibleError):
             if is_set(self.other_host(controller), "server", "pool"):
                 return True
-        return any((self.host_variable(controller, name) or {}).get("has_pool") for name in ("_controller", "_node"))
+        return any(
+            (self.host_variable(controller, name) or {}).get("has_pool")
+            for name in ("_authority_controller", "_authority_node")
+        )
 
     def readable_configs(self, sources: Sources, chosen: Iterable[Source]) -> list[Variables]:
         """Returns one set of variables for each billet_config that the chosen sources define.

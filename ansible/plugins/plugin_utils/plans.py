@@ -42,7 +42,7 @@ class Restart(TypedDict):
 
 
 class CheckedPlan(TypedDict):
-    """The result of check_controllers, which later tasks receive as _plan. It begins with the fields of Plan."""
+    """The result of check_controllers, registered as _authority_plan. It begins with the fields of Plan."""
 
     active: str
     old: str | None

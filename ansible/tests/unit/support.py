@@ -19,7 +19,9 @@ from plugins.plugin_utils.controllers import Controller, Copy
 NOW = datetime.now(timezone.utc)
 DAY = timedelta(days=1)
 NODE_KEY = ec.generate_private_key(ec.SECP256R1())
-INSTALLED = {"_installation": {"user": "billet", "binary": "/usr/bin/billet", "config": "/etc/billet/billet.yaml"}}
+INSTALLED = {
+    "_authority_installation": {"user": "billet", "binary": "/usr/bin/billet", "config": "/etc/billet/billet.yaml"}
+}
 
 
 class Authority:

@@ -53,9 +53,9 @@ GONE, EMPTY, FAILED, STOPPED = {"admitted": ["gone"]}, {"admitted": []}, {"msg":
 def test_a_command_has_the_settings_of_the_controller_that_holds_the_list(standby, active, named):
     hostvars = {
         host: {
-            "_node": Progress(State.READY).as_result(),
-            "_admissions": result,
-            "_installation": {"user": host, "binary": f"/{host}/billet", "config": f"/{host}.yaml"},
+            "_authority_node": Progress(State.READY).as_result(),
+            "_authority_admissions": result,
+            "_authority_installation": {"user": host, "binary": f"/{host}/billet", "config": f"/{host}.yaml"},
         }
         for host, result in {"standby": standby, "active": active}.items()
     }

@@ -101,10 +101,10 @@ def test_a_controller_must_present_a_new_certificate_after_a_restart(a, b, expec
     def host(before, after):
         held = {"fingerprint": "old"}
         return {
-            "_controller": vars(controller("", presented=before)) | {"local": held, "published": held},
-            "_probe": {"presented": after},
-            "_late_probe": {"skipped": True},
-            "_restarted": {"unit_state": RUNNING},
+            "_authority_controller": vars(controller("", presented=before)) | {"local": held, "published": held},
+            "_authority_probe": {"presented": after},
+            "_authority_late_probe": {"skipped": True},
+            "_authority_restarted": {"unit_state": RUNNING},
         }
 
     result = run_action(
@@ -125,8 +125,8 @@ def check_rotation(a, b, **inventory):
     """a and b change what controller_info has found on two controllers, of which a serves."""
     found = {"local": HELD, "published": HELD, "certificates": {"old": OLD.pem}}
     hostvars = {
-        "a": {"_controller": vars(controller("a", presented=BEFORE)) | found | a, **inventory},
-        "b": {"_controller": vars(controller("b")) | found | b},
+        "a": {"_authority_controller": vars(controller("a", presented=BEFORE)) | found | a, **inventory},
+        "b": {"_authority_controller": vars(controller("b")) | found | b},
     }
     variables = {"hostvars": hostvars, "ansible_play_hosts_all": ["a", "b"]}
     return run_action("check_controllers", variables, playbook="rotate", hosts=["a", "b"], fingerprint="old")

@@ -74,7 +74,10 @@ def check_nodes(a, n1, abandoned=(), admissions=None, doubtful=(), **variables):
         "check_nodes",
         {
             "groups": {"all": ["a", "n1"]},
-            "hostvars": {"a": {"_node": a, "_admissions": admissions, **INSTALLED}, "n1": {"_node": n1}},
+            "hostvars": {
+                "a": {"_authority_node": a, "_authority_admissions": admissions, **INSTALLED},
+                "n1": {"_authority_node": n1},
+            },
             **variables,
         },
         plan={"active": "a", "restarts": ["a"], "steps": {"a": {}}},

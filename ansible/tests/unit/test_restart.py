@@ -19,7 +19,9 @@ WAITING, STARTING = "activating auto-restart 0 0", "activating start 2 0"
 
 
 def default_seconds():
-    settings = yaml.safe_load((Path(__file__).parents[2] / "playbooks/vars/settings.yml").read_text())["_unit"]
+    settings = yaml.safe_load((Path(__file__).parents[2] / "playbooks/vars/settings.yml").read_text())[
+        "_authority_unit"
+    ]
     names = ("settle_seconds", "start_seconds")
     return {name: float(Templar().template(trust_as_template(settings[name]))) for name in names}
 

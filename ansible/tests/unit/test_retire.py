@@ -19,6 +19,11 @@ PLAYBOOK = Path(__file__).parents[2] / "playbooks" / "retire.yml"
 def test_retire_names_only_a_copy_that_the_binary_has_reported(publication, claim):
     loader = DataLoader()
     last_task = loader.load_from_file(str(PLAYBOOK), trusted_as_template=True)[-1]["tasks"][-1]
-    facts = {"_publication": publication, "_plan": {"new": "NEW"}, "_guides": "", "authority_store": "file=/ca.json"}
-    next_steps = Templar(loader, last_task["vars"] | facts).template(last_task["vars"]["_next_steps"])
+    facts = {
+        "_authority_publication": publication,
+        "_authority_plan": {"new": "NEW"},
+        "_authority_guides": "",
+        "authority_store": "file=/ca.json",
+    }
+    next_steps = Templar(loader, last_task["vars"] | facts).template(last_task["vars"]["_authority_next_steps"])
     assert f"The store {claim}" in "\n".join(next_steps)

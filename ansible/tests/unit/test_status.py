@@ -25,12 +25,20 @@ COMPUTED = {"billet_config": "{{ role_config }}"}
 
 def controller(admitted=("n1",), authorities=(OLD.pem,), **variables):
     answer = {"exit_status": 0, "output": "Outcome: agree", "authorities": authorities}
-    return {"_status": answer, "_node": SERVER, "_admissions": {"admitted": admitted}, **INSTALLED, **variables}
+    return {
+        "_authority_status": answer,
+        "_authority_node": SERVER,
+        "_authority_admissions": {"admitted": admitted},
+        **INSTALLED,
+        **variables,
+    }
 
 
 def node(name, *signers, state=State.READY, bundle=NEW.pem + OLD.pem):
     files = [{"path": f"{s}.crt", "cert": {"OLD": OLD, "NEW": NEW}[s].issue(), "ca": bundle} for s in signers]
-    return {name: {"_node": Progress(state, names=(name,)).as_result() | {"signers": signers, "files": files}}}
+    return {
+        name: {"_authority_node": Progress(state, names=(name,)).as_result() | {"signers": signers, "files": files}}
+    }
 
 
 def status(hosts, abandoned=(), **variables):
@@ -61,7 +69,7 @@ def test_the_report_has_each_controllers_output_and_each_signers_nodes():
     for number in range(10, 17):
         nodes |= node(f"n{number}", "OLD")
     damaged = controller(
-        _status={"exit_status": 1, "output": "Error: damaged\n\n  Published: NEW", "unchecked": "REASON"}
+        _authority_status={"exit_status": 1, "output": "Error: damaged\n\n  Published: NEW", "unchecked": "REASON"}
     )
     result = status(nodes | {"a": controller(list(nodes)), "b": damaged}, authority_fingerprint="OLD\n")
     assert result["report"] == [
@@ -83,7 +91,7 @@ def test_the_report_has_each_controllers_output_and_each_signers_nodes():
 
 
 def test_a_deployment_may_have_no_node():
-    result = status({"a": controller([]), "n1": {"_node": SERVER}})
+    result = status({"a": controller([]), "n1": {"_authority_node": SERVER}})
     assert (result["report"][2:], result["unknown"]) == (
         ["No node was found.", checked("0 nodes against a"), *CLOSING],
         [],
@@ -113,9 +121,17 @@ def test_a_certificate_that_cannot_be_parsed_leaves_the_nodes_unchecked():
 
 
 SILENT = {
-    "unreachable": (controller(_status=UNREACHABLE, _node=UNREACHABLE), {}, "is unreachable (no route)"),
-    "without the binary": (controller(_status={"failed": True, "msg": "no binary"}), {}, "failed (no binary)"),
-    "given up": (controller(_status=UNREACHABLE), {"abandoned": ["a"]}, "is unreachable (no route)"),
+    "unreachable": (
+        controller(_authority_status=UNREACHABLE, _authority_node=UNREACHABLE),
+        {},
+        "is unreachable (no route)",
+    ),
+    "without the binary": (
+        controller(_authority_status={"failed": True, "msg": "no binary"}),
+        {},
+        "failed (no binary)",
+    ),
+    "given up": (controller(_authority_status=UNREACHABLE), {"abandoned": ["a"]}, "is unreachable (no route)"),
     "excluded": ({}, {"ansible_limit": "!a"}, "was not checked"),
     "refused variables": ({}, {}, "failed or was unreachable in an earlier play"),
 }
@@ -154,8 +170,13 @@ UNINSPECTED = {
     "readable variables suggest a node": ({"vault": NODE_CONFIG}, [], [], ["vault"]),
     "an admitted node is missing": ({"vault": {}}, ["gone"], [], ["vault"]),
     "the missing node is given up": ({"vault": {}, "n2": {}}, ["n2"], ["n2"], []),
-    "doubtful": ({"db": COMPUTED | {"_node": UNREACHABLE}}, [], [], []),
-    "doubtful, and an admitted node is missing": ({"db": COMPUTED | {"_node": UNREACHABLE}}, ["gone"], [], ["db"]),
+    "doubtful": ({"db": COMPUTED | {"_authority_node": UNREACHABLE}}, [], [], []),
+    "doubtful, and an admitted node is missing": (
+        {"db": COMPUTED | {"_authority_node": UNREACHABLE}},
+        ["gone"],
+        [],
+        ["db"],
+    ),
 }
 
 
@@ -174,11 +195,11 @@ def test_a_host_that_cannot_be_loaded_can_be_given_up():
 
 
 WARNINGS = {
-    "pool in billet.yaml": (controller(_node=SERVER | {"has_pool": True}), "server.pool is set on a,"),
+    "pool in billet.yaml": (controller(_authority_node=SERVER | {"has_pool": True}), "server.pool is set on a,"),
     "pool in the inventory": (controller(billet_config={"server": {"pool": {}}}), "server.pool is set on a,"),
     "unlisted node": (controller(["n1", "by-hand"]), "showed a certificate (1): by-hand. Their signers are unknown."),
-    "unreadable list": (controller(_admissions={"msg": "no DSN"}), "could not be read (a: no DSN)"),
-    "no list": (controller(_admissions=SKIPPED), "could not be read (no controller that answered has"),
+    "unreadable list": (controller(_authority_admissions={"msg": "no DSN"}), "could not be read (a: no DSN)"),
+    "no list": (controller(_authority_admissions=SKIPPED), "could not be read (no controller that answered has"),
 }
 
 

@@ -15,10 +15,14 @@ pytestmark = pytest.mark.usefixtures("vaults")
 
 def retire(others, admissions, abandoned=(), n1=READY, standby=None):
     """Runs both actions on the controller a, the node n1 and the other hosts, which are in no group."""
-    hostvars = {"a": {"_node": SERVER, "_admissions": admissions, **INSTALLED}, "n1": {"_node": n1}, **others}
+    hostvars = {
+        "a": {"_authority_node": SERVER, "_authority_admissions": admissions, **INSTALLED},
+        "n1": {"_authority_node": n1},
+        **others,
+    }
     controllers = ["a", "b"] if standby else ["a"]
     if standby:
-        hostvars["b"] = {"_node": SERVER, "_admissions": standby, **INSTALLED}
+        hostvars["b"] = {"_authority_node": SERVER, "_authority_admissions": standby, **INSTALLED}
     variables = {"hostvars": hostvars, "groups": {"all": list(hostvars), "ours": [*controllers, "n1"]}}
     found = run_action("find_nodes", variables, groups=["ours"])
     candidates = {key: found[key] for key in ("hosts", "doubtful", "unloadable")}
@@ -43,7 +47,9 @@ def test_hosts_whose_variables_cannot_be_loaded_share_one_short_warning():
 
 
 def test_an_unreachable_node_is_refused_beside_a_host_that_cannot_be_loaded():
-    result = retire({"vault": {}, "gpu": NODE | {"_node": {"unreachable": True, "msg": "no route"}}}, admitted())
+    result = retire(
+        {"vault": {}, "gpu": NODE | {"_authority_node": {"unreachable": True, "msg": "no route"}}}, admitted()
+    )
     assert not result["passed"]
     assert "is unreachable (1): gpu (no route). Restore access." in result["report"]
 
@@ -107,7 +113,7 @@ def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node
 def test_a_host_that_could_not_be_asked_is_skipped_only_if_every_admitted_node_was_seen(
     answer, admissions, list_suggests, abandoned
 ):
-    result = retire({"r1": COMPUTED | {"_node": answer}}, admissions, abandoned)
+    result = retire({"r1": COMPUTED | {"_authority_node": answer}}, admissions, abandoned)
     assert result["passed"] is (bool(abandoned) or answer is SERVER or not list_suggests)
     if not result["passed"]:
         assert "could not be inspected (1): r1." in result["msg"]
@@ -143,7 +149,7 @@ def test_a_list_that_lacks_an_inspected_node_vouches_for_no_host(
     active, standby, has_row, shown, shows_n2, hidden, given_up
 ):
     abandoned = {"nothing": [], "x": ["x"], "hidden": list(hidden)}[given_up]
-    x = {"billet_config": {"node": {"name": "n2"}}, "_node": shown.as_result()}
+    x = {"billet_config": {"node": {"name": "n2"}}, "_authority_node": shown.as_result()}
     result = retire({"x": x, **hidden}, active, abandoned, standby=standby)
 
     skips_a_host = bool(hidden) and given_up != "hidden"

@@ -1,5 +1,9 @@
+from pathlib import Path
+
 import pytest
-from support import run_action
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
+from support import as_from_inventory, run_action
 
 REQUIRED = {"authority_deployment": "0a" * 16, "authority_store": "file=/store", "authority_fingerprint": "SHA256:x"}
 UNDEFINED = "{{ outputs.value }}"
@@ -81,3 +85,40 @@ def test_the_state_directory_needs_only_its_own_keys(variables, state_dir):
 )
 def test_a_state_directory_that_cannot_be_computed_is_not_the_default(variables):
     assert "cannot be computed: 'outputs' is undefined" in check(**variables)["msg"]
+
+
+@pytest.mark.parametrize(
+    ("variables", "name"),
+    [
+        ({"authority_dir": "~/billet/server"}, "authority_dir"),
+        ({"authority_dir": "$HOME/server"}, "authority_dir"),
+        ({"billet_config": {"server": {"state_dir": "~billet/server"}}}, "billet_config.server.state_dir"),
+        ({"billet_config": {"server": {"identity_dir": "{{ '~' }}"}}}, "billet_config.server.identity_dir"),
+    ],
+)
+def test_adopt_refuses_a_state_directory_that_only_a_shell_would_expand(variables, name):
+    assert check("adopt", **variables)["msg"].startswith(f"{name} begins with")
+    assert check("adopt", **variables | {"authority_dir": "/srv/~billet$"})["passed"]
+    assert check("status", **variables)["passed"]
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "setting", "computed"),
+    [
+        ("authority_deployment", " 0a\r\n", "_authority_target.deployment", "0a"),
+        ("authority_deployment", int("1" * 32), "_authority_target.deployment", "1" * 32),
+        ("authority_settle_seconds", None, "_authority_unit.settle_seconds", 60),
+        ("authority_settle_seconds", 0, "_authority_unit.settle_seconds", 0),
+        ("authority_start_seconds", None, "_authority_unit.start_seconds", 60),
+        ("authority_start_seconds", 0, "_authority_unit.start_seconds", 0),
+        ("authority_binary_dir", None, "_authority_installs_binary", False),
+        ("authority_binary_dir", "", "_authority_installs_binary", True),
+        # These defaults could aim at the wrong billet.
+        ("authority_service_unit", None, "_authority_unit.name", None),
+        ("billet_service_user", None, "_authority_user", None),
+    ],
+)
+def test_the_deployment_is_trimmed_and_null_is_unset_only_where_the_default_is_safe(name, value, setting, computed):
+    loader, path = DataLoader(), Path(__file__).parents[2] / "playbooks/vars/settings.yml"
+    settings = loader.load_from_file(str(path), trusted_as_template=True)
+    assert Templar(loader, settings | {name: value}).evaluate_expression(as_from_inventory(setting)) == computed

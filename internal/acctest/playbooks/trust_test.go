@@ -172,11 +172,11 @@ func everyPeer(t *testing.T) (controllers, nodes map[string]peer) {
 
 func reportOn(t *testing.T, runner *ansible.Runner, controllers, nodes map[string]peer) string {
 	t.Helper()
-	answers := []byte("controllers:\n  vars: {_installation: {user: billet, binary: billet, config: billet.yaml}}\n  hosts:\n")
+	answers := []byte("controllers:\n  vars: {_authority_installation: {user: billet, binary: billet, config: billet.yaml}}\n  hosts:\n")
 	for name, c := range controllers {
 		authorities, err := json.Marshal(c.bundle)
 		must(t, err)
-		answers = fmt.Appendf(answers, "    %s: {_status: {exit_status: 0, output: '', authorities: %s}}\n", name, authorities)
+		answers = fmt.Appendf(answers, "    %s: {_authority_status: {exit_status: 0, output: '', authorities: %s}}\n", name, authorities)
 	}
 	answers = append(answers, "nodes:\n  hosts:\n"...)
 	for name, n := range nodes {
@@ -185,7 +185,7 @@ func reportOn(t *testing.T, runner *ansible.Runner, controllers, nodes map[strin
 			must(t, os.WriteFile(filepath.Join(runner.Home, name+".crt"), []byte(bundle), 0o644))
 			bundle = "{{ found.loadable_ca }}"
 		}
-		answers = fmt.Appendf(answers, "    %s: {_node: {state: ready, detail: '', read: [], names: [], running: true, "+
+		answers = fmt.Appendf(answers, "    %s: {_authority_node: {state: ready, detail: '', read: [], names: [], running: true, "+
 			"signers: [], files: [{path: node.crt, cert: %q, ca: %q}]}}\n", name, n.leaf.CertificatePEM, bundle)
 	}
 	must(t, os.WriteFile(filepath.Join(runner.Home, "answers.yml"), answers, 0o644))
