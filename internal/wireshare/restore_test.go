@@ -2,6 +2,7 @@ package wireshare_test
 
 import (
 	"cmp"
+	"crypto/x509"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -208,6 +209,45 @@ func TestRestore_KeepsADamagedHostsValidCertificate(t *testing.T) {
 				t.Errorf("the warnings are %v", result.Decision.Warnings)
 			}
 		})
+	}
+}
+
+// billet's trust bundle is ca.crt and ca-previous.crt, joined byte for byte.
+func TestRestore_WritesAnOverlapThatBilletCanJoin(t *testing.T) {
+	keys, want := newKeyring(t), x509.NewCertPool()
+	want.AddCert(keys["OLD"].Certificate)
+	want.AddCert(keys["NEW"].Certificate)
+	for _, ending := range []string{"", " ", "\n\t", "\r\n"} {
+		edited := keys["NEW"]
+		edited.CertificatePEM = []byte(strings.TrimSpace(string(edited.CertificatePEM)) + ending)
+		keys["EDITED"] = edited
+		for _, test := range []struct{ host, lost, store string }{
+			{"EDITED+OLD", "ca.key", overlap},
+			{"EDITED+OLD", "ca-previous.key", "OLD"},
+			{"EDITED", "", "OLD"},
+			{"EDITED", "", overlap},
+			{"OLD", "", "EDITED"},
+		} {
+			t.Run(fmt.Sprintf("%q %+v", ending, test), func(t *testing.T) {
+				o := newOutage(t, keys, test.host, test.store, overlap)
+				if test.lost != "" {
+					o.remove("state/ca/" + test.lost)
+				}
+				o.consent()
+				o.succeeds()
+				stored, err := wireshare.DecodeDocument([]byte(o.contents()[o.path("ca.json")]), deployment)
+				must(t, err)
+				for side, files := range map[string]wirecert.Files{"host": local(t, o.dir()).Files(), "store": stored.Authority.Files()} {
+					got := x509.NewCertPool()
+					got.AppendCertsFromPEM(slices.Concat(files[wirecert.CertificateName], files[wirecert.PreviousCertificateName]))
+					if !got.Equal(want) {
+						t.Errorf("Go does not load both certificates of the %s", side)
+					}
+				}
+				o.checkWrites(overlap, overlap, overlap)
+			})
+		}
+		newOutage(t, keys, "EDITED", "EDITED", "NEW").checkWrites("NEW", "NEW", "NEW")
 	}
 }
 
