@@ -66,6 +66,16 @@ func (c Contents) caFiles() Files {
 	return files
 }
 
+// ShowsOverlap reports whether ca/ has the two fingerprints in these roles, even if one pair is damaged.
+// Files that may have been mixed up prove no order, so the other pair must be whole, and ca.key must not
+// contradict ca.crt.
+func (c Contents) ShowsOverlap(current, previous string) bool {
+	files := c.found.files
+	return PairsIn(files, c.deployment) != Pairs{} &&
+		slices.Equal(fingerprintsOf(files, KeyName, CertificateName), []string{current}) &&
+		slices.Contains(fingerprintsOf(files, PreviousKeyName, PreviousCertificateName), previous)
+}
+
 // WithOwnCertificate returns the pair's key with this host's certificate of that key, or else the pair
 // itself. A certificate that is damaged, or is not valid now, serves no node and does not count.
 func (c Contents) WithOwnCertificate(pair *Authority, now time.Time) *Authority {

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -122,6 +123,40 @@ func TestRestore_AcceptsANewerPreviousAuthorityOnlyInAnOverlapThatItFinds(t *tes
 		})
 	}
 	newOutage(t, keys, "OLD+NEW", emptySide, overlap).refuses(wireshare.ErrSwapped)
+}
+
+// LATE is a certificate of OLD's key that is newer than NEW, so the dates suggest the wrong order.
+func TestRestore_TakesTheOrderFromADamagedHostUnlessItsFilesAreMixedUp(t *testing.T) {
+	keys := newKeyring(t)
+	keys["LATE"] = newPair(t, wirecerttest.Options{Key: keys["OLD"].Key})
+	for _, test := range []struct{ host, lost, overwritten, store string }{
+		{overlap, "ca-previous.key", "", "LATE"},
+		{"NEW+LATE", "ca-previous.key", "", "OLD"},
+		{"NEW+LATE", "ca-previous.key", "", "LATE"},
+		{overlap, "", "ca-previous.key", "LATE"},
+		{overlap, "ca-previous.crt", "", "LATE"},
+		{overlap, "ca.key", "", "LATE"},
+		{"NEW+LATE", "ca.crt", "", "NEW"},
+		// These hosts prove no order, so the dates decide.
+		{"OLD+NEW", "ca.key ca-previous.key", "", "OLD"},
+		{"OLD+NEW", "", "ca.key", "OLD"},
+	} {
+		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
+			o := newOutage(t, keys, test.host, test.store, "OLD+NEW")
+			o.request.Backup = keys.authority(t, "NEW")
+			for _, name := range strings.Fields(test.lost) {
+				o.remove("state/ca/" + name)
+			}
+			if test.overwritten != "" {
+				o.write("state/ca/"+test.overwritten, keys["OTHER"].KeyPEM)
+			}
+			o.refuses(wireshare.ErrSwapped)
+			o.request.Target = keys.target(overlap)
+			o.consent()
+			_, err := o.restore(t.Context())
+			must(t, err)
+		})
+	}
 }
 
 func TestRestore_DropsAnAuthorityThatHasTwoCertificates(t *testing.T) {

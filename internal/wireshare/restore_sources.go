@@ -157,7 +157,7 @@ func (p *restorePlan) choosePairs(sources []source, now time.Time) (err error) {
 		refusal.Missing, refusal.Found = missing, found
 		return refusal
 	}
-	if p.target.isSwapped(byRole(chosen), sources) {
+	if p.target.isSwapped(byRole(chosen), p.host, sources) {
 		return p.refusal(ErrSwapped)
 	}
 	p.origins, p.otherCertificates = origins, otherCertificates
@@ -173,10 +173,11 @@ func byRole(pairs [2]*wirecert.Authority) wirecert.Pairs {
 }
 
 // isSwapped reports whether the previous authority came after the current authority. An overlap that
-// billet has made is right, even if a clock was wrong.
-func (t Target) isSwapped(pairs wirecert.Pairs, sources []source) bool {
+// billet has made is right, even if a clock was wrong or the previous certificate was reissued later.
+func (t Target) isSwapped(pairs wirecert.Pairs, host wirecert.Contents, sources []source) bool {
 	isFound := func(overlap Target) bool {
-		return slices.ContainsFunc(sources, func(s source) bool { return s.holds() == overlap })
+		return host.ShowsOverlap(overlap.Current, overlap.Previous) ||
+			slices.ContainsFunc(sources, func(s source) bool { return s.holds() == overlap })
 	}
 	if pairs.Previous == nil || isFound(t) {
 		return false
