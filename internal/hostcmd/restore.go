@@ -114,6 +114,7 @@ func restoredMessage(result wireshare.Result) string {
 	if len(result.MovedAside) > 0 || result.Kept.Copy != "" {
 		text += " Each copy that is named above may hold private keys."
 	}
-	return text + " Once every controller holds the target, restart the changed controllers, the standby " +
-		"first, and update Terraform: " + wireshare.Repair.String()
+	return text + " Once every controller holds the target, check that the nodes will still connect, with the " +
+		"playbook billetdev.authority.status. Only then restart the changed controllers, the standby first, and " +
+		"update Terraform: " + wireshare.Repair.String()
 }
