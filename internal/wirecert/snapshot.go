@@ -26,6 +26,8 @@ type State struct {
 	Staging string
 	// IDMissing says that there is no deployment-id: billet has not run here yet.
 	IDMissing bool
+	// DirMissing says that the state directory itself does not exist.
+	DirMissing bool
 	// Elsewhere is an ancestor or direct subdirectory that holds billet's state, or "". It is set only
 	// if deployment-id is missing, and means that the state directory is probably wrong.
 	Elsewhere string
@@ -74,6 +76,7 @@ func readSnapshot(stateDir string) snapshot {
 		return snapshot{err: err}
 	}
 	if !exists {
+		s.DirMissing = true
 		s.Elsewhere, s.err = findNearbyStateDir(stateDir)
 		s.Unlockable = checkLockable(nearestExistingDir(stateDir), false)
 		return s

@@ -43,6 +43,8 @@ type Side struct {
 	// or child directory in which billet has run.
 	DeploymentIDMissing bool   `json:"deployment_id_missing,omitempty"`
 	Elsewhere           string `json:"elsewhere,omitempty"`
+	// DirMissing means that the state directory itself does not exist.
+	DirMissing bool `json:"dir_missing,omitempty"`
 	// Obstacle describes what would prevent an installation.
 	Obstacle string `json:"obstacle,omitempty"`
 	// Unlockable says why no writer could take the lock.
@@ -236,7 +238,7 @@ func localSide(state wirecert.State, deployment string, err error) Side {
 	side := Side{
 		State: Absent, Marker: state.Marker, Interrupted: state.Interrupted, Staging: state.Staging,
 		Leftovers: slices.Clone(state.Leftovers), DeploymentIDMissing: state.IDMissing,
-		Elsewhere: state.Elsewhere, Obstacle: obstacleText(state.Obstacle),
+		DirMissing: state.DirMissing, Elsewhere: state.Elsewhere, Obstacle: obstacleText(state.Obstacle),
 		Unlockable: obstacleText(state.Unlockable), Misowned: state.Misowned,
 	}
 	if state.Authority != nil {

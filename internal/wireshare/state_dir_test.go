@@ -133,6 +133,23 @@ func TestPublish_DoubtsADirectoryOnceItHasWrittenThere(t *testing.T) {
 	}
 }
 
+func TestDecide_TellsAMissingStateDirectoryFromAnEmptyDirectory(t *testing.T) {
+	t.Parallel()
+	for _, store := range []*memory{{}, {body: encode(t, newKeyring(t).authority(t, "OLD"))}} {
+		for name, missing := range map[string]bool{".": false, "sever": true, "bilet/server": true} {
+			o, err := wireshare.Observe(t.Context(), store, filepath.Join(t.TempDir(), name), deployment)
+			must(t, err)
+			d, err := wireshare.Decide(o, "", mintSettings(), now())
+			must(t, err)
+			if !slices.ContainsFunc(d.Warnings, func(w wireshare.Warning) bool {
+				return w.Kind == wireshare.WarnFirstRun && w.DirMissing == missing
+			}) {
+				t.Errorf("%s in %s: the warnings are %+v", d.Action, name, d.Warnings)
+			}
+		}
+	}
+}
+
 // A service that runs as a different user cannot read a directory that Terraform created as root.
 func TestPublish_WarnsWhenItCreatesStateDirectory(t *testing.T) {
 	t.Parallel()

@@ -87,6 +87,8 @@ type Warning struct {
 	Along string `json:"along,omitempty"`
 	// Renamed, for WarnReplaces, means that a key stays, under a certificate with a different subject.
 	Renamed bool `json:"renamed,omitempty"`
+	// DirMissing, for WarnFirstRun, means that the state directory does not exist, so its path may be mistyped.
+	DirMissing bool `json:"dir_missing,omitempty"`
 }
 
 // Command returns the command that fixes a warning about ownership or permissions, ready to paste.
@@ -169,7 +171,7 @@ func actionWarnings(o Observation, d Decision, prior string, s Settings) []Warni
 	switch {
 	case !o.Local.DeploymentIDMissing:
 	case installs && (prior == "" || s.Moved):
-		list = append(list, Warning{Kind: WarnFirstRun})
+		list = append(list, Warning{Kind: WarnFirstRun, DirMissing: o.Local.DirMissing})
 	case !installs:
 		list = append(list, Warning{Kind: WarnNoIdentity})
 	}

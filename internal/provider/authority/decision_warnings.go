@@ -30,7 +30,7 @@ func decisionWarnings(
 		for _, warning := range candidate.decision.Warnings {
 			summary, detail := warningText(m, destination, warning)
 			if warning.Kind == wireshare.WarnMint {
-				detail = billetHasNotRunSentence(candidate.decision) + detail
+				detail = billetHasNotRunSentence(m, candidate.decision) + detail
 			}
 			text := diag.NewWarningDiagnostic(summary, detail)
 			switch outcome := describesApplyOutcome(warning.Kind); {
@@ -45,19 +45,33 @@ func decisionWarnings(
 	return diags
 }
 
-// billetHasNotRun reports whether the decision installs an authority where billet has not run yet.
-func billetHasNotRun(d wireshare.Decision) bool {
-	return slices.ContainsFunc(d.Warnings,
-		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnFirstRun })
+// findFirstRun returns the warning of a decision that installs an authority where billet has not
+// run yet.
+func findFirstRun(d wireshare.Decision) (wireshare.Warning, bool) {
+	for _, warning := range d.Warnings {
+		if warning.Kind == wireshare.WarnFirstRun {
+			return warning, true
+		}
+	}
+	return wireshare.Warning{}, false
 }
 
 // billetHasNotRunSentence begins the warning of a mint or an adoption, so that a first create warns
 // only once.
-func billetHasNotRunSentence(d wireshare.Decision) string {
-	if !billetHasNotRun(d) {
+func billetHasNotRunSentence(m model, d wireshare.Decision) string {
+	switch warning, found := findFirstRun(d); {
+	case !found:
 		return ""
+	case warning.DirMissing:
+		return stateDirMissingDetail(m.expandedStateDir()) + " "
+	default:
+		return "billet has not run on this host yet, so applying creates the file deployment-id. "
 	}
-	return "billet has not run on this host yet, so applying creates the file deployment-id. "
+}
+
+func stateDirMissingDetail(dir string) string {
+	return "The plan found that " + dir + " does not exist, which is normal only at a first " +
+		"install. Check state_dir, because applying writes the private key there."
 }
 
 // billetHasNotRunWarning takes the place of billetHasNotRunSentence if a replacement or a moved
@@ -65,10 +79,11 @@ func billetHasNotRunSentence(d wireshare.Decision) string {
 func billetHasNotRunWarning(
 	m model, candidates []possibleDecision, unknown []string,
 ) (diags diag.Diagnostics) {
-	if slices.ContainsFunc(allowedDecisions(candidates), billetHasNotRun) {
-		summary, detail := warningText(m, publishDestination{},
-			wireshare.Warning{Kind: wireshare.WarnFirstRun})
-		diags.Append(lifecycle.RewordWillAsMay(diag.NewWarningDiagnostic(summary, detail), unknown...))
+	for _, decision := range allowedDecisions(candidates) {
+		if warning, found := findFirstRun(decision); found {
+			text := diag.NewWarningDiagnostic(warningText(m, publishDestination{}, warning))
+			diags.Append(lifecycle.RewordWillAsMay(text, unknown...)) // Append drops duplicates
+		}
 	}
 	return diags
 }
@@ -93,7 +108,7 @@ func existingAuthorityWarnings(
 			warning = diag.NewWarningDiagnostic("An existing authority will be adopted", fmt.Sprintf(
 				"%sNothing is minted. Applying adopts %s, which is published at %s. Any other workspace "+
 					"that manages this store shares that authority.",
-				billetHasNotRunSentence(decision), decision.Fingerprint, destination))
+				billetHasNotRunSentence(m, decision), decision.Fingerprint, destination))
 		}
 		diags.Append(lifecycle.RewordWillAsMay(warning, unknown...))
 	}

@@ -134,6 +134,7 @@ func (r *refusalRecord) recordWithHost() {
 	reissued.Info.CertificateSHA256, reissued.Info.NotBefore = "reissued", exampleTime
 	expired.Info.NotAfter, successor.Info.Replaces, lost.Marker = exampleTime.AddDate(0, -1, 0), oldPrint, true
 
+	r.plan(situation.NothingPublished, change{planned: state}, sideAbsent, sideAbsent)
 	r.plan(situation.HostDiffers, same, sideOther, sideOld)
 	r.plan(situation.StoreOverwritten, same, sideOld, sideOther)
 	r.plan(situation.HostAhead, same, sideRotating, sideOld)

@@ -48,7 +48,7 @@ func TestAccWireAuthority_ReplacementPlanWarnsAboutItsCreate(t *testing.T) {
 	s := harness.NewSession(t, f.Config(f.Host(), ""))
 	s.Apply(0)
 	s.Configure(f.Config(f.Host(), ""))
-	harness.Wants(t, s.Plan(harness.Changes), "billet has not run on this host yet")
+	harness.Wants(t, s.Plan(harness.Changes), "State directory was not found")
 }
 
 // Terraform plans a tainted resource as a create without prior state.

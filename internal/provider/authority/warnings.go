@@ -144,6 +144,9 @@ func warningText(
 		return "Local authority was missing", fmt.Sprintf("The plan did not find %s in %s. Applying "+
 			"adopts the published copy. Check that the directory's disk is mounted.", w.Fingerprint, dir)
 	case wireshare.WarnFirstRun:
+		if w.DirMissing {
+			return "State directory was not found", stateDirMissingDetail(dir)
+		}
 		return "billet has not run on this host yet", fmt.Sprintf("The plan found no deployment-id in "+
 			"%s. Applying writes that file, so that billet joins this deployment.", dir)
 	case wireshare.WarnNoIdentity:
@@ -388,7 +391,7 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 			diags.AddWarning(warningText(m, publishDestination{}, warning))
 		}
 	}
-	if result.Installed != "" && !billetHasNotRun(result.Decision) {
+	if _, firstRun := findFirstRun(result.Decision); result.Installed != "" && !firstRun {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
 			"running server keeps its old authority until you run:", result.Installed, m.expandedStateDir())+
 			paste.Block("sudo systemctl restart billet-server"))

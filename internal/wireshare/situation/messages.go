@@ -218,8 +218,12 @@ func (i incident) message(situation Situation) advice.Message {
 			Section: lostStore,
 		}
 	case NothingPublished:
+		inputs := id
+		if i.host.State == wireshare.Absent { // a mistyped state directory looks like an empty host
+			inputs += " and " + dir
+		}
 		return advice.Message{
-			Finding: "The store is empty, and this run may not mint. " + written + " Check " + id + ", then " +
+			Finding: "The store is empty, and this run may not mint. " + written + " Check " + inputs + ", then " +
 				store + "." + i.lagSentence(),
 			First: say("If the deployment has nodes, publish from a controller that holds their authority, or " +
 				"restore a backup."),
