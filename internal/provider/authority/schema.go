@@ -139,8 +139,9 @@ func storeSchemaField(description string) attrs.Field {
 				Fields: map[string]attrs.Field{
 					"secret_id": {Required: true, Checks: []validator.String{secretIDValidator()},
 						Description: "Secret name (created if missing) or full ARN (sets the default region)."},
-					"kms_key_id": {Description: "KMS key of the secret. Default `aws/secretsmanager` for a new " +
-						"secret. A change is applied; nothing is published to a secret with a different key."},
+					"kms_key_id": {Description: "KMS key of the secret. Default `alias/aws/secretsmanager` " +
+						"for a new secret. A change is applied; nothing is published to a secret with a " +
+						"different key."},
 					"description": {Description: "Description of the secret."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the secret, added to `default_tags`. Other tags are preserved."},
@@ -156,7 +157,8 @@ func storeSchemaField(description string) attrs.Field {
 					"kms_key_id": {Description: "KMS key of the parameter; a change rewrites the parameter, " +
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +
-						"[look up that key](" + parameterPermissionsURL + "), and otherwise may use `aws/ssm`."},
+						"[look up that key](" + parameterPermissionsURL + "), and otherwise may use " +
+						"`alias/aws/ssm`."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the parameter. `default_tags` are added only if at least one tag " +
 							"is set here. Other tags are preserved."},
