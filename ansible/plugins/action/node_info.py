@@ -1,17 +1,33 @@
 """Finds out whether a host is a node, and whether the retirement would disconnect it."""
 
+from dataclasses import replace
 from datetime import datetime, timezone
 from functools import cache, partial
 
+from cryptography.x509.oid import NameOID
+
 from ..module_utils.errors import Result
-from ..plugin_utils import inventory, nodes, renewal
+from ..plugin_utils import inventory, nodes
 from ..plugin_utils.action import Action
+from ..plugin_utils.certificates import is_issued_by, parse, subject_values
 from ..plugin_utils.config import NodeTLS
-from ..plugin_utils.renewal import Progress, State
+from ..plugin_utils.node_files import NodeFiles, judge_files
+from ..plugin_utils.renewal import COPY_REMEDIES, Progress, State
 
 # Where billet's packages keep billet.yaml.
 LINUX_DIRECTORY = "/etc/billet"
 MACOS_DIRECTORY = "/usr/local/etc/billet"
+
+# A node's verdict is the first of these states that applies. A new certificate also mends the later states.
+PRECEDENCE = (
+    State.EXPIRED,
+    State.NOT_RENEWED,
+    State.NOT_YET_VALID,
+    State.DISTRUSTS,
+    State.NO_SIGNER,
+    State.WRONG_KEY,
+    *COPY_REMEDIES,
+)
 
 
 class NodeAction(Action):
@@ -30,9 +46,9 @@ class NodeAction(Action):
         found = self.run_module("node_info", named=config, packaged=f"{self.directory}/billet.yaml", binary=binary)
         return nodes.Host.from_result(found)
 
-    def read_files(self, tls: NodeTLS) -> renewal.NodeFiles:
+    def read_files(self, tls: NodeTLS) -> NodeFiles:
         found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key, root=tls.root)
-        return renewal.NodeFiles.from_result(found)
+        return NodeFiles.from_result(found)
 
     def inspect(self, host: nodes.Host, node_groups: list[str], judge: nodes.Judge) -> Progress:
         expected = inventory.expectation(self.host, self.directory, in_node_group=self.is_in(node_groups))
@@ -58,4 +74,25 @@ class ActionModule(NodeAction):
         }
 
     def judge(self, tls: NodeTLS, authority: str) -> Progress:
-        return renewal.judge(self.read_files(tls), authority, datetime.now(timezone.utc))
+        verdict = judge_renewal(self.read_files(tls), authority, datetime.now(timezone.utc))
+        # A spare certificate may show a node that has not renewed, but the form of unused files stops no node.
+        return (
+            replace(verdict, state=State.READY, detail="") if tls.spare and verdict.state in COPY_REMEDIES else verdict
+        )
+
+
+def judge_renewal(files: NodeFiles, authority: str, now: datetime) -> Progress:
+    """A node is ready if it can start, and holds and trusts authority, the new authority's PEM certificate."""
+    new = parse(authority)
+    node = judge_files(files, subject_values(new, NameOID.ORGANIZATION_NAME), now)
+    if isinstance(node, Progress):
+        return node
+    faults = dict(node.faults)
+    if not is_issued_by(node.certificate, new):
+        faults[State.NOT_RENEWED] = ""
+    if new not in node.bundle:
+        faults[State.DISTRUSTS] = ""
+    if files.key_path and files.key_unchecked:
+        faults[State.WRONG_KEY] = files.key_unchecked
+    state = min(faults, key=PRECEDENCE.index, default=State.READY)
+    return Progress(state, faults.get(state, ""), (files.cert_path,), node.names)

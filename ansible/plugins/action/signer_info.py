@@ -1,11 +1,11 @@
 """Finds the authority that signed the certificate of each node on a host."""
 
-from cryptography.x509.oid import NameOID
+from datetime import datetime, timezone
 
 from ..module_utils.errors import Result
-from ..plugin_utils.certificates import find_signer, subject_values
 from ..plugin_utils.config import NodeTLS, parse_config
-from ..plugin_utils.renewal import NodeFiles, Progress, State, parse_files
+from ..plugin_utils.node_files import judge_files
+from ..plugin_utils.renewal import Progress, State
 from . import node_info
 
 
@@ -13,24 +13,33 @@ class ActionModule(node_info.NodeAction):
     def perform(
         self, deployment: str, config: str, binary: str, node_groups: list[str], abandoned: list[str]
     ) -> Result:
-        """A node whose signer is known has the state READY, whichever authority that is."""
+        """A node whose signer is known has the state READY, whichever authority that is, even if it cannot start."""
         if self.variables["inventory_hostname"] in abandoned:
             return Progress(State.GIVEN_UP).as_result()
         signers: dict[str, str] = {}
-        parsed: list[NodeFiles] = []
+        # What trust.read_nodes needs of each set of files.
+        shown: list[Result] = []
 
         def judge(tls: NodeTLS) -> Progress:
             files = self.read_files(tls)
-            certificates = parse_files(files, (str(deployment),))
-            if isinstance(certificates, Progress):
-                return certificates
-            leaf, bundle = certificates
-            parsed.append(files)
-            read, names = (files.path,), subject_values(leaf, NameOID.COMMON_NAME)
-            if not (signer := find_signer(leaf, bundle)):
-                return Progress(State.NO_SIGNER, read=read, names=names)
-            signers[files.path] = signer
-            return Progress(State.READY, f"signed by {signer}", read, names)
+            node = judge_files(files, (str(deployment),), datetime.now(timezone.utc))
+            if isinstance(node, Progress):
+                return node
+            entry: Result = {
+                "path": files.cert_path,
+                "cert": files.cert,
+                "ca": files.ca,
+                "loadable_ca": files.loadable_ca,
+            }
+            if not tls.spare:
+                entry["faults"] = {state.value: detail for state, detail in node.faults.items()}
+                entry["key_unchecked"] = files.key_unchecked
+            if entry not in shown:
+                shown.append(entry)
+            if not node.signer:
+                return Progress(State.NO_SIGNER, read=(files.cert_path,), names=node.names)
+            signers[files.cert_path] = node.signer
+            return Progress(State.READY, f"signed by {node.signer}", (files.cert_path,), node.names)
 
         host = self.read_host(config, binary)
         progress = self.inspect(host, node_groups, judge)
@@ -43,10 +52,6 @@ class ActionModule(node_info.NodeAction):
         return {
             **progress.as_result(),
             "signers": sorted(set(used.values())),
-            "files": [
-                {"path": files.path, "cert": files.cert, "ca": files.loadable_ca}
-                for files in dict.fromkeys(parsed)
-                if files.path in progress.read
-            ],
+            "files": [entry for entry in shown if entry["path"] in progress.read],
             "has_pool": any(config.server and config.server.has_pool for config in configs),
         }

@@ -1,23 +1,28 @@
-"""Reads certificates on a host."""
+"""Reads certificates on a host. Only certificates are returned, so no key leaves the host if a path names a key."""
 
 import re
 from typing import List
 
-CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
-# Go skips a certificate unless each marker has a line of its own, without indentation or a byte order mark.
-LOADABLE_CERTIFICATE = re.compile(
-    r"^-----BEGIN CERTIFICATE-----[ \t]*\r?\n[A-Za-z0-9+/= \t\r\n]+\n-----END CERTIFICATE-----(?=[ \t]*(?:\r?\n|\Z))",
-    re.MULTILINE,
-)
+from . import pem
+
+LABEL = "CERTIFICATE"
+CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]+)-----END CERTIFICATE-----")
 
 
 def read_certificates(path: str) -> List[str]:
-    """Returns only the file's certificates, so no key leaves the host if the path names a key."""
-    with open(path, encoding="ascii", errors="replace") as file:
-        return CERTIFICATE.findall(file.read())
+    return find_certificates(pem.read_text(path))
 
 
-def read_loadable_certificates(path: str) -> List[str]:
-    """Returns those results of read_certificates that billet loads. For Go, a carriage return alone ends no line."""
-    with open(path, encoding="ascii", errors="replace", newline="") as file:
-        return [re.sub(r"\r\n?", "\n", pem) for pem in LOADABLE_CERTIFICATE.findall(file.read())]
+def find_certificates(text: str) -> List[str]:
+    """Returns every certificate that a reader of the text would see, even if billet skips the certificate."""
+    return [pem.encode(LABEL, body) for body in CERTIFICATE.findall(text)]
+
+
+def load_bundle(text: str) -> List[str]:
+    """Returns the certificates that billet takes from ca.crt."""
+    return [block.text for block in pem.decode(text) if block.label == LABEL and not block.has_headers]
+
+
+def load_leaf(text: str) -> str:
+    """Returns the certificate that billet takes from node.crt, or "". The certificate must be the first block."""
+    return "".join(block.text for block in pem.decode(text)[:1] if block.label == LABEL)

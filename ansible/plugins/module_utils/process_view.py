@@ -17,6 +17,14 @@ def locate(root: str, path: str) -> str:
     return path if identity(seen) == identity(path) else seen
 
 
+def is_link(root: str, path: str) -> bool:
+    """Returns whether the process finds a symbolic link in the path's last component."""
+    if root and os.path.isabs(path):
+        directory, name = os.path.split(path)
+        path = os.path.join(root + resolve(root, directory), name)
+    return os.path.islink(path)
+
+
 def resolve(root: str, path: str) -> str:
     """Follows symbolic links below root. The kernel would follow an absolute link from this module's root."""
     resolved, remaining, links = "/", path.split("/"), 0

@@ -9,43 +9,72 @@ author: The terraform-provider-billet maintainers
 """
 
 import os
-import ssl
+import stat
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ..module_utils.certificates import read_certificates, read_loadable_certificates
+from ..module_utils.certificates import find_certificates, load_bundle, load_leaf
 from ..module_utils.errors import Result, run_module
-from ..module_utils.process_view import locate
+from ..module_utils.pem import read_text
+from ..module_utils.private_key import is_key_of, load_key
+from ..module_utils.process_view import is_link, locate
+
+NO_FILE = (FileNotFoundError, NotADirectoryError, IsADirectoryError)
 
 
 def read(module: AnsibleModule) -> Result:
-    root = module.params["root"]
-    cert, ca, key = (locate(root, module.params[name]) for name in ("cert", "ca", "key"))
+    """Returns the fields of NodeFiles."""
+    root, named = module.params["root"], [module.params[name] for name in ("cert", "ca", "key")]
+    cert, ca, key = (locate(root, path) for path in named)
     try:
-        found = {
-            "cert": "\n".join(read_certificates(cert)),
-            "ca": "\n".join(read_certificates(ca)),
-            "loadable_ca": "\n".join(read_loadable_certificates(ca)),
-        }
+        cert_text, ca_text = read_text(cert), read_text(ca)
     except OSError as error:
-        absent = isinstance(error, (FileNotFoundError, NotADirectoryError)) and not os.path.lexists(cert)
+        absent = isinstance(error, NO_FILE) and not os.path.lexists(cert)
         return {"cert_path": cert, "error": f"{error.filename}: {error.strerror}", "absent": absent}
     # billet.yaml must name the key, but an inventory need not. "billet ca issue" puts it here.
     beside = locate(root, os.path.splitext(module.params["cert"])[0] + ".key")
     key = key or (beside if os.path.lexists(beside) else "")
-    return {**found, "cert_path": cert, "key_error": compare_key(cert, key) if key else ""}
+    return {
+        "cert_path": cert,
+        "ca_path": ca,
+        "key_path": key,
+        "ca": "\n".join(find_certificates(ca_text)),
+        "loadable_ca": "\n".join(load_bundle(ca_text)),
+        "chain": load_bundle(cert_text)[1:],
+        "links": [path for path in named if is_link(root, path)],
+        **read_pair(cert, cert_text, key),
+    }
 
 
-def compare_key(cert: str, key: str) -> str:
-    """Returns why the key is not the certificate's key. OpenSSL compares them, so no key leaves the host."""
+def read_pair(cert_path: str, cert_text: str, key_path: str) -> Result:
+    """Returns the node's certificate, and the findings about the key."""
+    loaded = load_leaf(cert_text)
+    # If billet skips the first certificate, the key shows whether the next certificate is the node's own.
+    candidates = [leaf for leaf in (loaded, *find_certificates(cert_text)[:1]) if leaf]
+    found: Result = {"cert": candidates[0] if candidates else "", "malformed": []}
     try:
-        # Without a password, OpenSSL would ask for the password of an encrypted key.
-        ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(cert, key, password=lambda: b"")
-    except ssl.SSLError:
-        return f"{key} is not the certificate's private key"
+        found["key_mode"] = stat.S_IMODE(os.stat(key_path).st_mode)
+        key_text = read_text(key_path)
+        key = load_key(key_text)
+        matching = [leaf for leaf in candidates if is_key_of(leaf, key)]
     except OSError as error:
-        return f"{key}: {error.strerror}"
-    return ""
+        if not key_path:
+            found["key_unchecked"] = "no key is named"
+        # billet may have a permission that Ansible lacks, but cannot read a file that is not there.
+        elif error.filename == key_path and isinstance(error, NO_FILE):
+            found["key_error"] = f"{key_path}: {error.strerror}"
+        else:
+            found["key_unchecked"] = f"{error.filename or key_path}: {error.strerror}"
+    else:
+        if matching:
+            found["cert"] = matching[0]
+        elif not key and "PRIVATE KEY" in key_text:
+            found["malformed"].append(key_path)
+        else:
+            found["key_error"] = f"{key_path} is not the certificate's private key"
+    if found["cert"] != loaded:
+        found["malformed"].append(cert_path)
+    return found
 
 
 if __name__ == "__main__":

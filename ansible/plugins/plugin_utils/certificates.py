@@ -1,15 +1,16 @@
 """Verifies certificates on the control node, where ansible-core has installed cryptography."""
 
 from base64 import b64encode
+from contextlib import suppress
 from datetime import datetime, timezone
 from hashlib import sha256
 
 from cryptography import x509
-from cryptography.exceptions import InvalidSignature
+from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from ..module_utils.certificates import CERTIFICATE
+from ..module_utils.certificates import find_certificates
 
 
 def parse(pem: str) -> x509.Certificate:
@@ -18,7 +19,15 @@ def parse(pem: str) -> x509.Certificate:
 
 
 def parse_all(text: str) -> list[x509.Certificate]:
-    return [parse(pem) for pem in CERTIFICATE.findall(text)]
+    """Skips a damaged certificate, as Go does in a bundle."""
+    certificates = []
+    for pem in find_certificates(text):
+        with suppress(KeyError, TypeError, UnsupportedAlgorithm, ValueError, x509.InvalidVersion):
+            certificate = parse(pem)
+            # cryptography parses the names and the key only when they are used.
+            _ = certificate.subject, certificate.issuer, certificate.public_key()
+            certificates.append(certificate)
+    return certificates
 
 
 def is_issued_by(certificate: x509.Certificate, authority: x509.Certificate) -> bool:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from ipaddress import ip_address
 
 import yaml
@@ -28,6 +28,9 @@ class NodeTLS:
     key: str
     # The root directory of the process that opens the files. Empty for the host's own view.
     root: str = ""
+    # True if the files merely exist beside those that the host's configuration names. The field is not
+    # compared, so that the same paths are read only once.
+    spare: bool = field(default=False, compare=False, kw_only=True)
 
 
 @dataclass(frozen=True)

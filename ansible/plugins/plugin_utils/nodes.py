@@ -85,7 +85,7 @@ def judge_everything(present: Sequence[File], expected: Expectation, judge: Judg
     findings = [unusable(file) for file in present if parse_config(file.text) is None]
     findings += filter(None, (judge_config(file, judge) for file in present))
     findings = findings or [judge_expectation(present, expected, judge)]
-    for tls in (expected.tls, expected.default):
+    for tls in (replace(expected.tls, spare=True), replace(expected.default, spare=True)):
         # A file that names the certificate also names the right key and bundle.
         if not any(tls.cert in finding.read for finding in findings) and judge(tls).state is not State.NO_CERTIFICATE:
             findings.append(judge(tls))

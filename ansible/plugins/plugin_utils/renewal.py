@@ -1,18 +1,13 @@
-"""Whether a node survives the retirement, and the report on all nodes."""
+"""The verdicts on a node, and retire's report on all nodes."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import datetime
 from enum import Enum
-
-from cryptography import x509
-from cryptography.x509.oid import NameOID
 
 from ..module_utils.errors import Result
 from ..module_utils.manual import GUIDES
-from .certificates import is_issued_by, parse, parse_all, subject_values, validity
 
 
 class State(Enum):
@@ -27,8 +22,10 @@ class State(Enum):
     NOT_YET_VALID = "has a certificate that is not yet valid"
     DISTRUSTS = "does not trust the new authority"
     WRONG_KEY = "has a key that cannot be read or does not match its certificate"
+    LINK = "has a symbolic link in place of a file"
+    KEY_MODE = "has a key that is open to its group or others"
+    MALFORMED = "has PEM formatting that billet cannot load"
     OTHER_DEPLOYMENT = "has a certificate of a different deployment"
-    # Only status has this state.
     NO_SIGNER = "has a certificate that no authority in its bundle has signed"
     NO_CERTIFICATE = "has no certificate"
     UNREADABLE = "has a certificate file that cannot be read"
@@ -43,13 +40,26 @@ class State(Enum):
 
 BECOME = "If permission is denied, set ansible_become=true for the host."
 FORMER_NODE = "If the host is no longer a node, add its name to authority_abandoned_nodes."
+REISSUE = "Issue a new certificate, and install all three of its files."
+
+# The faults in how a file was copied to the node. Their remedies are right whichever authority stays.
+COPY_REMEDIES = {
+    State.LINK: "billet follows no link, so name the link's target in node.tls, or replace the link with a copy.",
+    State.KEY_MODE: "Give the key mode 0600.",
+    State.MALFORMED: (
+        "Give each BEGIN and END marker its own line, without indentation or a byte order mark, and put the "
+        "node's certificate first in node.crt."
+    ),
+}
 
 # The states that block the retirement.
 REMEDIES = {
+    **COPY_REMEDIES,
     State.NOT_RENEWED: "Wait for the renewal, or issue a new certificate.",
     State.EXPIRED: f"An expired certificate cannot be renewed. Issue a new certificate. {FORMER_NODE}",
     State.NOT_YET_VALID: "Check the clocks of this machine and the controllers. Then wait, or issue a new certificate.",
-    State.DISTRUSTS: "Issue a new certificate, and install all three of its files.",
+    State.DISTRUSTS: REISSUE,
+    State.NO_SIGNER: REISSUE,
     State.WRONG_KEY: f"Install the node.key that comes with the certificate. {BECOME}",
     State.OTHER_DEPLOYMENT: "Check that the host belongs in this inventory, and check authority_billet_config.",
     State.NO_CERTIFICATE: (
@@ -77,6 +87,7 @@ ISSUING = {
     State.EXPIRED,
     State.NOT_YET_VALID,
     State.DISTRUSTS,
+    State.NO_SIGNER,
     State.NO_CERTIFICATE,
     State.CONFLICT,
 }
@@ -84,6 +95,9 @@ HOW_TO_ISSUE = (
     'With billet v0.3.24, a plain "billet ca issue" leaves the node unable to connect until the retirement. '
     f"To issue a certificate: {GUIDES}ca-repair.md#issue-a-node-certificate"
 )
+
+# The files do not tell a copy from a renewal, which needs no restart.
+RESTART_REMINDER = "If you replaced a node's files and have not restarted that node, the retirement cuts it off."
 
 SHOWN_NAMES = 5
 SHOWN_DETAIL_LENGTH = 200
@@ -113,74 +127,6 @@ class Progress:
     def from_result(cls, result: Result) -> Progress:
         read, names = tuple(result["read"]), tuple(result["names"])
         return cls(State(result["state"]), result["detail"], read, names, result["running"])
-
-
-@dataclass(frozen=True)
-class NodeFiles:
-    """The files of node.tls, as the module certificate_info found them."""
-
-    # The certificate's path.
-    path: str
-    # The PEM texts.
-    cert: str = ""
-    ca: str = ""
-    # The certificates of ca that billet loads. A certificate that billet skips still identifies the signer.
-    loadable_ca: str = ""
-    # Why the key is not the certificate's key.
-    key_error: str = ""
-    # Why cert or ca could not be read, and whether the certificate does not exist.
-    error: str = ""
-    absent: bool = False
-
-    @classmethod
-    def from_result(cls, result: Result) -> NodeFiles:
-        fields = ("cert", "ca", "loadable_ca", "key_error", "error", "absent")
-        return cls(result["cert_path"], **{field: result[field] for field in fields if field in result})
-
-
-def parse_files(
-    files: NodeFiles, deployment: tuple[str, ...]
-) -> tuple[x509.Certificate, list[x509.Certificate]] | Progress:
-    """Returns the node's certificate and bundle, or why the files show no node of the deployment."""
-    read = (files.path,)
-    if files.error:
-        return (
-            Progress(State.NO_CERTIFICATE, read=read) if files.absent else Progress(State.UNREADABLE, files.error, read)
-        )
-    try:
-        leaf, bundle = parse_all(files.cert)[0], parse_all(files.ca)
-    except (IndexError, ValueError):
-        return Progress(State.UNREADABLE, "node.tls.cert or node.tls.ca holds no valid certificate", read)
-    # billet puts the deployment ID in the organization.
-    if subject_values(leaf, NameOID.ORGANIZATION_NAME) not in ((), deployment):
-        return Progress(State.OTHER_DEPLOYMENT, read=read)
-    return leaf, bundle
-
-
-def judge(files: NodeFiles, authority: str, now: datetime) -> Progress:
-    """authority is the new authority's PEM certificate."""
-    new, read = parse(authority), (files.path,)
-    certificates = parse_files(files, subject_values(new, NameOID.ORGANIZATION_NAME))
-    if isinstance(certificates, Progress):
-        return certificates
-    leaf, bundle = certificates
-    verdict = judge_certificate(leaf, bundle, new, now)
-    if verdict.state is State.READY and files.key_error:
-        verdict = Progress(State.WRONG_KEY, files.key_error)
-    return replace(verdict, read=read, names=subject_values(leaf, NameOID.COMMON_NAME))
-
-
-def judge_certificate(
-    leaf: x509.Certificate, bundle: list[x509.Certificate], new: x509.Certificate, now: datetime
-) -> Progress:
-    start, end = validity(leaf)
-    if end <= now:
-        return Progress(State.EXPIRED, f"since {end:%Y-%m-%d}")
-    if not is_issued_by(leaf, new):
-        return Progress(State.NOT_RENEWED)
-    if now < start:
-        return Progress(State.NOT_YET_VALID, f"until {start:%Y-%m-%d %H:%M} UTC")
-    return Progress(State.READY if new in bundle else State.DISTRUSTS)
 
 
 def combine(verdicts: Sequence[Progress]) -> Progress:
@@ -216,6 +162,8 @@ def summarize(progress: Mapping[str, Progress], caveats: Sequence[str] = ()) -> 
 
 def advise(state: State, hosts: Mapping[str, Progress]) -> str:
     """Returns the remedy for the hosts that are in the state."""
+    if state is State.READY:
+        return RESTART_REMINDER
     stopped = [host for host, verdict in hosts.items() if not verdict.running]
     if state is not State.NOT_RENEWED or not stopped:
         return REMEDIES.get(state, "")

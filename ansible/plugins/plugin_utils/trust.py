@@ -1,4 +1,4 @@
-"""Finds the nodes that a controller's next start cuts off, because one side does not trust the other."""
+"""Names the nodes that cannot start, and those that a controller's next start cuts off for lack of trust."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from cryptography.exceptions import UnsupportedAlgorithm
 
 from ..module_utils.errors import Result
 from .certificates import find_signer, fingerprint, is_issued_by, is_same_issuer, parse, parse_all
+from .renewal import COPY_REMEDIES, State, abbreviate
 
 
 @dataclass(frozen=True)
@@ -18,6 +19,12 @@ class Node:
     label: str
     certificate: x509.Certificate
     bundle: list[x509.Certificate]
+    # The certificates of bundle that billet loads.
+    loadable: list[x509.Certificate]
+    # Each reason why billet cannot start, with its detail.
+    faults: dict[State, str]
+    # Why the key was not compared with the certificate.
+    key_unchecked: str
 
 
 @dataclass(frozen=True)
@@ -32,7 +39,14 @@ def read_nodes(host: str, result: Result) -> list[Node]:
     """result comes from the action signer_info."""
     found = result.get("files", [])
     return [
-        Node(f"{host} ({files['path']})" if len(found) > 1 else host, parse(files["cert"]), parse_all(files["ca"]))
+        Node(
+            f"{host} ({files['path']})" if len(found) > 1 else host,
+            parse(files["cert"]),
+            parse_all(files["ca"]),
+            parse_all(files["loadable_ca"]),
+            {State(state): detail for state, detail in files.get("faults", {}).items()},
+            files.get("key_unchecked", ""),
+        )
         for files in found
     ]
 
@@ -53,12 +67,18 @@ def find_cause(node: Node, authorities: list[x509.Certificate]) -> str:
         return "the controller lacks the node's signer"
     # During an overlap, the previous authority signs the server's certificate.
     serving = authorities[-1]
-    if not any(is_same_issuer(trusted, serving) for trusted in node.bundle):
+    if not holds(node.bundle, serving):
         return f"the node's ca.crt lacks the controller's certificate of {fingerprint(serving)}"
     # A node does not start unless its own bundle verifies its certificate.
     if not find_signer(node.certificate, node.bundle):
         return f"the node's ca.crt lacks the controller's certificate of {signer}"
+    if not (holds(node.loadable, serving) and find_signer(node.certificate, node.loadable)):
+        return f"the node's ca.crt {State.MALFORMED.value}"
     return ""
+
+
+def holds(bundle: list[x509.Certificate], authority: x509.Certificate) -> bool:
+    return any(is_same_issuer(trusted, authority) for trusted in bundle)
 
 
 def list_findings(controller: Controller, nodes: Sequence[Node]) -> list[str]:
@@ -89,9 +109,23 @@ def describe(controllers: Mapping[str, Controller], nodes: Sequence[Node]) -> li
     lines = []
     if checked := ", ".join(host for host in controllers if host not in unchecked):
         count = "1 node" if len(nodes) == 1 else f"{len(nodes)} nodes"
-        lines.append(
-            f"Checked the signer and ca.crt of {count} against {checked}, but not expiry, revocation or node.key."
-        )
+        lines.append(f"Checked the files of {count} against {checked}, but not revocation or the files' owners.")
+    lines += describe_faults(nodes)
     for finding, hosts in findings.items():
         lines.append(f"Cannot connect to {', '.join(hosts)} after billet's next start, because {finding}.")
     return lines + [f"No node was checked against {host}, because {reason}." for host, reason in unchecked.items()]
+
+
+def describe_faults(nodes: Sequence[Node]) -> list[str]:
+    """Returns the lines that depend on no controller. Nodes with the same fault share a line."""
+    labels: dict[tuple[State, str], list[str]] = {}
+    for node in nodes:
+        for fault in node.faults.items():
+            labels.setdefault(fault, []).append(node.label)
+    lines = []
+    for (state, detail), names in labels.items():
+        finding = f"Cannot start ({len(names)}): {', '.join(names)}. The node {state.value} ({detail})."
+        lines.append(f"{finding} {COPY_REMEDIES.get(state, '')}".strip())
+    if unchecked := [f"{node.label} ({node.key_unchecked})" for node in nodes if node.key_unchecked]:
+        lines.append(f"The key was not checked ({len(unchecked)}): {abbreviate(unchecked)}.")
+    return lines

@@ -30,5 +30,6 @@ def write(files):
         path = Path(name)
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(str(content))
+        path.chmod(0o600)
         if path.name == "node.crt":
             path.with_name("ca.crt").write_text(NEW.pem + OLD.pem)

@@ -16,8 +16,10 @@ from ansible.template import Templar
 from hosts import install_systemctl, start, write
 from support import NEW, OLD, Module
 
+from plugins.action.node_info import judge_renewal
 from plugins.modules import certificate_info, node_info
 from plugins.plugin_utils import config, inventory, nodes, renewal
+from plugins.plugin_utils.node_files import NodeFiles
 from plugins.plugin_utils.renewal import REMEDIES, State
 from plugins.plugin_utils.variables import Variables
 
@@ -122,7 +124,7 @@ def verdicts(process):
     @cache
     def judge(tls):
         found = certificate_info.read(Module(vars(tls)))
-        return renewal.judge(renewal.NodeFiles.from_result(found), NEW.pem, datetime.now(timezone.utc))
+        return judge_renewal(NodeFiles.from_result(found), NEW.pem, datetime.now(timezone.utc))
 
     for unit in UNITS:
         set_up(process, *unit)

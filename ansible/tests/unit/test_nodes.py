@@ -381,7 +381,7 @@ def test_a_certificate_in_a_closed_directory_is_not_absent(monkeypatch):
     def deny(path):
         raise PermissionError(13, "Permission denied", path)
 
-    monkeypatch.setattr(certificate_info, "read_certificates", deny)
+    monkeypatch.setattr(certificate_info, "read_text", deny)
     report = summarize({"h": Progress.from_result(inspect("linux", None, {PACKAGED: SERVER}))})
     assert f"cannot be read (1): h ({DEFAULT}: Permission denied" in report[1]
     assert "set ansible_become=true" in report[1]
@@ -421,7 +421,9 @@ def test_the_inventory_says_which_hosts_it_lists_as_nodes(group, billet_config, 
 
 
 def test_no_key_leaves_the_host():
-    Path("both.pem").write_text(key_pem(NEW.key) + NEW.pem)
+    write({"both.pem": key_pem(NEW.key) + NEW.pem})
     result = certificate_info.read(Module(dict.fromkeys(("cert", "ca", "key"), "both.pem") | {"root": ""}))
     pem = NEW.pem.strip()
-    assert result == {"cert_path": "both.pem", "cert": pem, "ca": pem, "loadable_ca": pem, "key_error": ""}
+    paths = dict.fromkeys(("cert_path", "ca_path", "key_path"), "both.pem")
+    findings = {"chain": [], "links": [], "malformed": ["both.pem"], "key_mode": 0o600}
+    assert result == {"cert": pem, "ca": pem, "loadable_ca": pem, **paths, **findings}

@@ -1,7 +1,9 @@
 import pytest
 from support import DAY, INSTALLED, NEW, NOW, OLD, run_action
 
-from plugins.plugin_utils.renewal import REMEDIES, NodeFiles, Progress, State, judge, summarize
+from plugins.action.node_info import judge_renewal
+from plugins.plugin_utils.node_files import NodeFiles
+from plugins.plugin_utils.renewal import REMEDIES, RESTART_REMINDER, Progress, State, summarize
 
 BOTH = NEW.pem + OLD.pem
 GARBLED = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
@@ -21,18 +23,17 @@ NODES = {
     "no deployment": (OLD.issue(subject="CN=n1"), BOTH, State.NOT_RENEWED),
     "empty certificate": ("", BOTH, State.UNREADABLE),
     "garbled certificate": (GARBLED, BOTH, State.UNREADABLE),
-    "garbled bundle": (NEW.issue(), GARBLED, State.UNREADABLE),
+    "garbled bundle": (NEW.issue(), GARBLED, State.DISTRUSTS),
 }
 
 
 @pytest.mark.parametrize(("cert", "ca", "state"), NODES.values(), ids=NODES)
 def test_a_node_is_ready_if_it_holds_and_trusts_the_new_authority(cert, ca, state):
-    assert judge(NodeFiles("node.crt", cert, ca), NEW.pem, NOW).state is state
+    assert judge_renewal(NodeFiles("node.crt", cert=cert, ca=ca, loadable_ca=ca), NEW.pem, NOW).state is state
 
 
 def test_every_other_state_blocks_the_retirement():
-    states_of_retire = set(State) - {State.NO_SIGNER}
-    assert states_of_retire - set(REMEDIES) == {State.READY, State.NOT_A_NODE, State.GIVEN_UP, State.NOT_NEEDED}
+    assert set(State) - set(REMEDIES) == {State.READY, State.NOT_A_NODE, State.GIVEN_UP, State.NOT_NEEDED}
 
 
 def test_a_large_fleet_takes_one_line_for_each_state():
@@ -44,7 +45,7 @@ def test_a_large_fleet_takes_one_line_for_each_state():
         f"failed (1): c ({'x ' * 100}). Correct the failure.",
         "was not checked (492): n000, n001, n002, n003, n004 and 487 more. Remove --limit.",
         "not a node (1): a.",
-        "ready (1): b (billet.yaml, node.crt).",
+        f"ready (1): b (billet.yaml, node.crt). {RESTART_REMINDER}",
     ]
 
 

@@ -14,7 +14,7 @@ from support import DAY, NEW, NOW, OLD, Authority, run_action
 from plugins.modules import certificate_info, node_info
 from plugins.plugin_utils.certificates import parse_all
 from plugins.plugin_utils.renewal import State
-from plugins.plugin_utils.trust import Node, read_nodes
+from plugins.plugin_utils.trust import read_nodes
 
 pytestmark = pytest.mark.usefixtures("node_host")
 
@@ -71,14 +71,14 @@ def test_the_signer_is_found_by_the_signature_and_the_bytes_of_the_name(certific
     state, signers = (answer, []) if isinstance(answer, State) else (State.READY, [fingerprint(answer)])
     assert (result["state"], result["signers"]) == (state.value, signers)
     assert result["names"] == (["n1"] if state in (State.READY, State.NO_SIGNER) else [])
-    shown = [Node("h", parse_all(certificate)[0], parse_all(bundle))] if result["names"] else []
-    assert read_nodes("h", result) == shown
+    shown = [(parse_all(certificate)[0], parse_all(bundle))] if result["names"] else []
+    assert [(node.certificate, node.bundle) for node in read_nodes("h", result)] == shown
 
 
 def test_a_certificate_that_billet_skips_identifies_the_signer_but_is_not_trusted():
     result = ask({PACKAGED: NODE, "own/node.crt": OLD.issue(), "own/ca.crt": NEW.pem + " " + OLD.pem})
     assert (result["state"], result["signers"]) == (State.READY.value, [fingerprint(OLD)])
-    assert read_nodes("h", result)[0].bundle == parse_all(NEW.pem)
+    assert read_nodes("h", result)[0].loadable == parse_all(NEW.pem)
 
 
 OWN = {PACKAGED: NODE, "own/node.crt": NEW.issue()}

@@ -34,8 +34,9 @@ def controller(admitted=("n1",), authorities=(OLD.pem,), **variables):
     }
 
 
-def node(name, *signers, state=State.READY, bundle=NEW.pem + OLD.pem):
-    files = [{"path": f"{s}.crt", "cert": {"OLD": OLD, "NEW": NEW}[s].issue(), "ca": bundle} for s in signers]
+def node(name, *signers, state=State.READY, bundle=NEW.pem + OLD.pem, **findings):
+    findings = {"ca": bundle, "loadable_ca": bundle} | findings
+    files = [{"path": f"{s}.crt", "cert": {"OLD": OLD, "NEW": NEW}[s].issue(), **findings} for s in signers]
     return {
         name: {"_authority_node": Progress(state, names=(name,)).as_result() | {"signers": signers, "files": files}}
     }
@@ -53,7 +54,7 @@ def status(hosts, abandoned=(), **variables):
 
 
 def checked(what):
-    return f"Checked the signer and ca.crt of {what}, but not expiry, revocation or node.key."
+    return f"Checked the files of {what}, but not revocation or the files' owners."
 
 
 def cut_off(controllers, finding):
@@ -110,6 +111,26 @@ def test_controllers_that_agree_share_a_finding_which_names_every_node():
     cause = f"the node's ca.crt lacks the controller's certificate of {fingerprint(parse(OLD.pem))}"
     assert lines(result, "Cannot") == [cut_off("a, b", f"{cause} (6): n2, n3, n4, n5, n6, n7")]
     assert result["unknown"] == []
+
+
+@pytest.mark.parametrize("authorities", [[OLD.pem], []], ids=["whole controller", "damaged controller"])
+def test_a_node_that_cannot_start_or_hides_its_key_still_counts_under_its_signer(authorities):
+    mode, expiry = {State.KEY_MODE.value: "MODE"}, {State.EXPIRED.value: "DATE"}
+    hosts = node("n1", "OLD", faults=mode) | node("n2", "OLD", faults=mode | expiry, key_unchecked="denied")
+    result = status(hosts | {"a": controller(list(hosts), authorities)})
+    assert lines(result, ("Signed", "Cannot", "The key")) == [
+        "Signed by OLD (2): n1, n2.",
+        f"Cannot start (2): n1, n2. The node {State.KEY_MODE.value} (MODE). Give the key mode 0600.",
+        "Cannot start (1): n2. The node has an expired certificate (DATE).",
+        "The key was not checked (1): n2 (denied).",
+    ]
+    assert result["unknown"] == []
+
+
+@pytest.mark.parametrize("loadable", [NEW.pem, OLD.pem], ids=["the server's signer", "the node's signer"])
+def test_a_certificate_that_billet_skips_is_not_called_missing(loadable):
+    result = status(node("n1", "NEW", loadable_ca=loadable) | {"a": controller(authorities=[NEW.pem, OLD.pem])})
+    assert lines(result, "Cannot") == [cut_off("a", f"the node's ca.crt {State.MALFORMED.value} (1): n1")]
 
 
 def test_a_certificate_that_cannot_be_parsed_leaves_the_nodes_unchecked():

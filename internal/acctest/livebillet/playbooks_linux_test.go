@@ -95,8 +95,8 @@ control_plane:
 	}
 	fmt.Fprint(inventory, "linux:\n  hosts:\n")
 	for _, n := range nodes {
-		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, ca: %q}}}, authority_billet_binary: %q}\n",
-			n.Name, n.Cert, n.CA, n.Program)
+		fmt.Fprintf(inventory, "    %s: {billet_config: {node: {tls: {cert: %q, key: %q, ca: %q}}}, authority_billet_binary: %q}\n",
+			n.Name, n.Cert, n.Key, n.CA, n.Program)
 	}
 	must(s.t, os.WriteFile(filepath.Join(s.dir, "inventory.yaml"), []byte(inventory.String()), 0o644))
 }

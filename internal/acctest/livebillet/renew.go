@@ -17,13 +17,19 @@ import (
 func (n *Node) Renew() {
 	d := n.deployment
 	d.t.Helper()
+	d.must(os.WriteFile(n.Cert, n.expiringAt(time.Now().AddDate(0, 0, 65)), 0o644))
+	d.must(n.runUntil("renewed this node", "could not renew|could not register"))
+}
+
+// expiringAt returns the node's PEM certificate, signed again for the year before end.
+func (n *Node) expiringAt(end time.Time) []byte {
+	n.deployment.t.Helper()
 	leaf, signer := n.chain()
-	leaf.NotBefore, leaf.NotAfter = time.Now().AddDate(0, 0, -300), time.Now().AddDate(0, 0, 65)
+	leaf.NotBefore, leaf.NotAfter = end.AddDate(-1, 0, 0), end
 	backdated, err := x509.CreateCertificate(rand.Reader, leaf, signer.Leaf, leaf.PublicKey,
 		signer.PrivateKey)
-	d.must(err)
-	d.must(os.WriteFile(n.Cert, encodePEM("CERTIFICATE", backdated), 0o644))
-	d.must(n.runUntil("renewed this node", "could not renew|could not register"))
+	n.deployment.must(err)
+	return encodePEM("CERTIFICATE", backdated)
 }
 
 // Issuer returns the fingerprint of the authority that signed the node's certificate.

@@ -30,7 +30,7 @@ func TestStatus_ShowsTheControllersAndTheSignersOfAnOverlap(t *testing.T) {
 	harness.Wants(t, report, "Controller a, exit status 0:", "Outcome: agree", "rotating from "+overlap.Previous,
 		"Controller b, exit status 0:", "Outcome: agree", "authority_fingerprint: "+overlap.Previous,
 		"Signed by "+overlap.Fingerprint+" (1): n1.", "Signed by "+overlap.Previous+" (1): n2.",
-		"Checked the signer and ca.crt of 2 nodes against a, b,",
+		"Checked the files of 2 nodes against a, b,",
 		"no host showed a certificate (1): unlisted.", "ca-repair.md#repair-the-authority")
 	harness.WantsNot(t, report, "changed=1")
 	harness.WantsNot(t, report, "Cannot connect")

@@ -181,12 +181,14 @@ func reportOn(t *testing.T, runner *ansible.Runner, controllers, nodes map[strin
 	answers = append(answers, "nodes:\n  hosts:\n"...)
 	for name, n := range nodes {
 		bundle := strings.Join(n.bundle, "")
+		loadable := bundle
 		if strings.HasPrefix(name, "edited-") {
 			must(t, os.WriteFile(filepath.Join(runner.Home, name+".crt"), []byte(bundle), 0o644))
-			bundle = "{{ found.loadable_ca }}"
+			bundle, loadable = "{{ found.ca }}", "{{ found.loadable_ca }}"
 		}
 		answers = fmt.Appendf(answers, "    %s: {_authority_node: {state: ready, detail: '', read: [], names: [], running: true, "+
-			"signers: [], files: [{path: node.crt, cert: %q, ca: %q}]}}\n", name, n.leaf.CertificatePEM, bundle)
+			"signers: [], files: [{path: node.crt, cert: %q, ca: %q, loadable_ca: %q}]}}\n",
+			name, n.leaf.CertificatePEM, bundle, loadable)
 	}
 	must(t, os.WriteFile(filepath.Join(runner.Home, "answers.yml"), answers, 0o644))
 	must(t, os.WriteFile(filepath.Join(runner.Home, "report.yml"), []byte(reportPlaybook), 0o644))

@@ -1,0 +1,42 @@
+"""Compares a private key with a certificate on the host, so that the key never leaves the host."""
+
+import os
+import ssl
+from contextlib import contextmanager
+from typing import Iterator
+
+from . import pem
+
+
+def load_key(text: str) -> str:
+    """Returns the block that billet takes from node.key, or ""."""
+    return next((block.text for block in pem.decode(text) if f" {block.label}".endswith(" PRIVATE KEY")), "")
+
+
+def is_key_of(certificate: str, key: str) -> bool:
+    """Takes one PEM block each. Raises OSError if the comparison could not run."""
+    with as_path(certificate) as certificate_path, as_path(key) as key_path:
+        try:
+            # Without a password, OpenSSL would ask for the password of an encrypted key.
+            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(certificate_path, key_path, password=lambda: b"")
+        except OSError:
+            # After OpenSSL has tried to seek in a pipe, Python reports that errno in place of the SSLError.
+            return False
+    return True
+
+
+@contextmanager
+def as_path(block: str) -> Iterator[str]:
+    """The ssl module reads only from paths. A pipe has a path, and puts no copy of a key on the disk."""
+    reader, writer = os.pipe()
+    try:
+        # A write that exceeds the pipe's capacity would never return. No key or certificate is that large.
+        os.set_blocking(writer, False)
+        with open(writer, "wb", buffering=0) as pipe:
+            pipe.write(f"{block}\n".encode())
+        path = f"/dev/fd/{reader}"
+        # A host without /dev/fd must not look like a host with a wrong key.
+        os.stat(path)
+        yield path
+    finally:
+        os.close(reader)

@@ -1,0 +1,120 @@
+"""retire and status agree on whether billet can start with a node's files."""
+
+import ssl
+import subprocess
+from pathlib import Path
+
+import pytest
+from hosts import start, write
+from support import DAY, NEW, NODE_KEY, NOW, OLD, key_pem, run_action
+
+from plugins.module_utils import pem
+from plugins.modules import certificate_info, node_info
+from plugins.plugin_utils.certificates import find_signer, fingerprint, parse, parse_all
+from plugins.plugin_utils.renewal import State
+from plugins.plugin_utils.trust import describe_faults, read_nodes
+
+pytestmark = pytest.mark.usefixtures("node_host")
+
+ROWS = Path(__file__).with_name("node_files.txt").read_text().splitlines()
+EDITS = [[cell.strip() for cell in row.split("|", 2)] for row in ROWS if row and not row.startswith("#")]
+
+
+def install(script, directory="tls", root=".", certificate=None):
+    """Writes a renewed node whose billet.yaml names the directory, and edits the node's files."""
+    files = {
+        "node.crt": certificate or NEW.issue(),
+        "node.key": key_pem(NODE_KEY),
+        "expired.crt": NEW.issue(NOW - 2 * DAY, NOW - DAY),
+        "new.crt": NEW.pem,
+        "old.crt": OLD.pem,
+    }
+    tls = {"cert": f"{directory}/node.crt", "key": f"{directory}/node.key", "ca": f"{directory}/ca.crt"}
+    write({f"{root}/{directory}/{name}": text for name, text in files.items()})
+    write({f"{root}/billet.yaml": {"node": {"tls": tls}}})
+    subprocess.run(["sh", "-ec", script], cwd=f"{root}/{directory}", check=True)
+
+
+def ask(group="linux"):
+    """Returns retire's verdict, and the answer for status."""
+    host = {"inventory_hostname": "h", "group_names": [group]}
+    modules = {"node_info": node_info.read, "certificate_info": certificate_info.read}
+    shared = {"config": "billet.yaml", "binary": "billet", "node_groups": ["linux"], "abandoned": []}
+    verdict = run_action("node_info", host, modules, authority=NEW.pem, **shared)
+    return State(verdict["state"]), run_action("signer_info", host, modules, deployment="ours", **shared)
+
+
+def assert_both_find(state):
+    verdict, answer = ask()
+    assert verdict is state
+    assert (answer["state"], answer["signers"], answer["names"]) == ("ready", [fingerprint(parse(NEW.pem))], ["n1"])
+    faults = [fault for node in read_nodes("h", answer) for fault in node.faults]
+    assert faults == ([] if state is State.READY else [state])
+
+
+@pytest.mark.parametrize(("verdict", "script"), [edit[1:] for edit in EDITS], ids=[edit[0] for edit in EDITS])
+def test_only_a_node_that_can_start_is_ready_and_every_node_keeps_its_signer(verdict, script):
+    install(script)
+    assert_both_find(State[verdict])
+
+
+@pytest.mark.parametrize(
+    ("script", "state"),
+    [
+        ("mv node.key ../key; ln -s /key node.key", State.LINK),
+        ("cd ..; mv tls real; ln -s /real tls", State.READY),
+        ("mv ca.crt t; ln -s t ca.crt; cd ..; mv tls real; ln -s /real tls", State.LINK),
+    ],
+)
+def test_only_the_last_component_counts_as_a_link_in_the_view_of_the_process(script, state):
+    install(script, "/tls", root="view")
+    start("billet", "node", "--config", "/billet.yaml", root="view")
+    assert_both_find(state)
+
+
+@pytest.mark.parametrize("script", ['ln -s "$PWD"/* ../linux/tls', "cp * ../linux/tls; chmod 644 ../linux/tls/*"])
+def test_an_unused_link_or_copy_at_the_default_path_changes_no_verdict(script):
+    install(f"mkdir -p ../linux/tls; {script}")
+    assert_both_find(State.READY)
+
+
+def test_the_default_path_is_judged_if_nothing_else_shows_the_node():
+    install("chmod 644 node.key; rm ../../billet.yaml", "linux/tls")
+    assert_both_find(State.KEY_MODE)
+
+
+def test_a_damaged_chain_is_refused_because_the_node_would_send_it():
+    install("sed 3d new.crt >>node.crt")
+    verdict, answer = ask()
+    assert (verdict, answer["state"]) == (State.UNREADABLE, State.UNREADABLE.value)
+
+
+def test_a_different_deployment_is_decided_first():
+    script = "chmod 644 node.key; sed 's/^/ /' node.crt >t; ln -sf t node.crt"
+    install(script, certificate=OLD.issue(subject="CN=n1,O=theirs"))
+    verdict, answer = ask("staging")
+    assert (verdict, answer["state"], answer["files"]) == (State.NOT_A_NODE, State.NOT_A_NODE.value, [])
+
+
+def test_a_key_that_ansible_cannot_read_is_unchecked_and_stops_only_retire(monkeypatch):
+    def read_text(path):
+        if path.endswith(".key"):
+            raise PermissionError(13, "Permission denied", path)
+        return pem.read_text(path)
+
+    monkeypatch.setattr(certificate_info, "read_text", read_text)
+    install("true")
+    verdict, answer = ask()
+    assert (verdict, answer["state"]) == (State.WRONG_KEY, "ready")
+    unchecked = "The key was not checked (1): h (tls/node.key: Permission denied)."
+    assert describe_faults(read_nodes("h", answer)) == [unchecked]
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize("mask", [0x01, 0x0F, 0x80])
+def test_no_damaged_byte_of_an_extra_certificate_hides_the_signer(mask):
+    leaf, whole = parse(NEW.issue()), ssl.PEM_cert_to_DER_cert(OLD.pem)
+    for position in range(len(whole)):
+        damaged = bytearray(whole)
+        damaged[position] ^= mask
+        assert find_signer(leaf, parse_all(ssl.DER_cert_to_PEM_cert(damaged) + NEW.pem)), position
