@@ -83,6 +83,8 @@ func TestRepairGuide_NodeCommandPrintsOnlyTheSigner(t *testing.T) {
 	wantSigner("after the renewal", next)
 	s.do(`sed -i -e 's/$/\r/' -e '1i# bundle' ca.crt`)
 	wantSigner("a comment and CRLF", next)
+	s.do("openssl x509 -in /var/lib/billet/server/ca/ca.crt -trustout | cat old.crt - >ca.crt")
+	wantSigner("a TRUSTED CERTIFICATE block", next)
 
 	for _, damage := range []string{"cp old.crt ca.crt", ": >ca.crt", "rm ca.crt", "echo x >node.crt", "rm node.crt",
 		"openssl() { return 127; }", "cp old.crt ca.crt; export SSL_CERT_FILE=/var/lib/billet/server/ca/ca.crt"} {
