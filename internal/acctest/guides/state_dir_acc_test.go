@@ -97,7 +97,7 @@ func TestAccControllersGuide_SetsUpAndRotatesWithStateDir(t *testing.T) {
 	a.runWithBillet(rotation.CodeWith("ca retire"), cloud.Retire)
 	cloud.Proxy.Forget()
 	harness.Wants(t, b.run(harness.Refused, check), rotation.Find(`B's plan refuses with "(.+?)"`))
-	bundle := a.run(0, `terraform state pull | grep '"trust_bundle_pem":'`)
+	bundle, _ := a.session.Attributes("billet_wire_authority.this")["trust_bundle_pem"].(string)
 	if count := strings.Count(bundle, "BEGIN CERTIFICATE"); count != 1 {
 		t.Errorf("before the restart, A's bundle has %d certificates, and the guide says that it has only one", count)
 	}
