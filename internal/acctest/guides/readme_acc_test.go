@@ -28,8 +28,11 @@ func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
 func TestAccReadme_TrialRepairsTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 	t.Parallel()
 	page := manual.Read(t, "README.md").Section("Try it")
-	checkout, temporary := harness.NewSession(t, "", harness.StartedByTerraform), filepath.Join(t.TempDir(), "my files")
-	failOn(t, os.Mkdir(temporary, 0o700))
+	checkout := harness.NewSession(t, "", harness.StartedByTerraform)
+	// The provider's socket goes into TMPDIR, and the path of t.TempDir can be too long for a socket.
+	temporary, err := os.MkdirTemp("", "my files")
+	failOn(t, err)
+	t.Cleanup(func() { failOn(t, os.RemoveAll(temporary)) })
 	failOn(t, os.CopyFS(checkout.Path("examples/trial"), os.DirFS(filepath.Join(acctest.Root(), "examples", "trial"))))
 	defer harness.Untouched(t, checkout.Path("examples"))()
 	trial := ""
