@@ -38,6 +38,7 @@ const keyToPKCS8 = "openssl pkey -in ca/ca.key -out key; cat key >ca/ca.key; rm 
 
 // These errors become the detail of a diagnostic. The headings here only name the test case.
 func TestGolden_DamagedFileErrorsAreUnchanged(t *testing.T) {
+	programs.Require(t, "openssl")
 	var diags diag.Diagnostics
 	const otherID = "echo ffffffffffffffffffffffffffffffff >deployment-id"
 	for _, damage := range []string{
@@ -96,6 +97,7 @@ func TestGolden_StoreErrorsAreUnchanged(t *testing.T) {
 
 func TestAccWireAuthority_PrintedCommandsRepairFiles(t *testing.T) {
 	t.Parallel()
+	programs.Require(t, "openssl")
 	f := harness.NewFleet(t)
 	root := filepath.Join(t.TempDir(), "it's two  words; $HOME *")
 	if err := os.Mkdir(root, 0o700); err != nil {

@@ -32,6 +32,9 @@ func backUpBlock(t *testing.T, text string) string {
 func backUpScript(t *testing.T, kind string) string {
 	t.Helper()
 	programs.Require(t, "jq", "openssl")
+	if kind != inFile {
+		programs.Require(t, "aws")
+	}
 	return backUpBlock(t, "back_up()") + backUpBlock(t, map[string]string{
 		harness.InSecretsManager: "aws secretsmanager", harness.InParameterStore: "aws ssm", inFile: "STORE_FILE",
 	}[kind])

@@ -117,7 +117,8 @@ func TestAccRepairGuide_FindsAMissingKey(t *testing.T) {
 		c := harness.NewCloud(t)
 		m := newBackupMachine(t, c, key, t.TempDir())
 		m.shell = "sh"
-		backUp := sync.OnceFunc(func() { m.paste(0, backUpScript(t, inFile)) })
+		script := backUpScript(t, inFile) // may skip the test, which OnceFunc would turn into a panic
+		backUp := sync.OnceFunc(func() { m.paste(0, script) })
 		search := m.retiredEarly(func(dir string) { c.Publish(dir); backUp() })
 		search.store = "file=" + c.Store
 		harness.Wants(t, withConsent(t, m.paste, search.pipeline(t, search.block(t, "gpg", ""))), search.previous+" from the backup")

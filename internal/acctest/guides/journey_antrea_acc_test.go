@@ -44,7 +44,7 @@ type antreaJourney struct {
 func newAntreaJourney(t *testing.T) antreaJourney {
 	t.Helper()
 	programs.SkipUnlessAcceptance(t)
-	programs.Require(t, "kubectl")
+	programs.Require(t, "kubectl", "openssl")
 	recipient := newRecipient(t)
 	j := antreaJourney{Session: harness.NewSession(t,
 		printedBlock(t, "antrea", "Create the Secret", "resource "), harness.StartedByTerraform)}

@@ -11,6 +11,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // pastedRelease is the last release whose guide had users paste the resource and the policy.
@@ -32,6 +33,7 @@ func edit(s *harness.Session, file, pattern, replacement string) {
 // from the git history.
 func applyPastedRelease(s *harness.Session, role string) {
 	t, mirror := s.T, s.T.TempDir()
+	programs.Require(t, "git", "tar")
 	shell(t, t.TempDir(), `git -C "$1" archive "$2" | tar -x
 go build -buildvcs=false -ldflags "-s -w" -o "$3" .
 cp examples/controllers/*.{tf,hcl} "$4"`, acctest.Root(), pastedRelease, acctest.ProviderBinary(mirror), s.Path(""))
