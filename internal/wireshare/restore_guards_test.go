@@ -137,6 +137,8 @@ func TestRestore_TakesTheOrderFromADamagedHostUnlessItsFilesAreMixedUp(t *testin
 		{overlap, "ca-previous.crt", "", "LATE"},
 		{overlap, "ca.key", "", "LATE"},
 		{"NEW+LATE", "ca.crt", "", "NEW"},
+		// A whole overlap outranks a damaged host.
+		{"OLD+NEW", "ca-previous.key", "", overlap},
 		// These hosts prove no order, so the dates decide.
 		{"OLD+NEW", "ca.key ca-previous.key", "", "OLD"},
 		{"OLD+NEW", "", "ca.key", "OLD"},
@@ -157,6 +159,19 @@ func TestRestore_TakesTheOrderFromADamagedHostUnlessItsFilesAreMixedUp(t *testin
 			must(t, err)
 		})
 	}
+}
+
+func TestRestore_TrustsANamedPredecessorOverADamagedHostAndTheDates(t *testing.T) {
+	keys := newKeyring(t)
+	keys["NEW"] = newPair(t, wirecerttest.Options{
+		Replaces: keys["OLD"].Fingerprint, NotBefore: keys["OLD"].Certificate.NotBefore.AddDate(0, 0, -1),
+	})
+	o := newOutage(t, keys, "OLD+NEW", "NEW", "OLD+NEW")
+	o.remove("state/ca/ca-previous.key")
+	o.refuses(wireshare.ErrSwapped)
+	o.request.Target = keys.target(overlap)
+	o.consent()
+	o.succeeds()
 }
 
 func TestRestore_DropsAnAuthorityThatHasTwoCertificates(t *testing.T) {

@@ -174,15 +174,20 @@ func byRole(pairs [2]*wirecert.Authority) wirecert.Pairs {
 
 // isSwapped reports whether the previous authority came after the current authority. An overlap that
 // billet has made is right, even if a clock was wrong or the previous certificate was reissued later.
+// The evidence counts in this order: a whole overlap, a named predecessor, a damaged host, the dates.
 func (t Target) isSwapped(pairs wirecert.Pairs, host wirecert.Contents, sources []source) bool {
 	isFound := func(overlap Target) bool {
-		return host.ShowsOverlap(overlap.Current, overlap.Previous) ||
-			slices.ContainsFunc(sources, func(s source) bool { return s.holds() == overlap })
+		return slices.ContainsFunc(sources, func(s source) bool { return s.holds() == overlap })
 	}
 	if pairs.Previous == nil || isFound(t) {
 		return false
 	}
-	previous := pairs.Previous.Info()
-	return previous.NotBefore.After(pairs.Current.Info().NotBefore) || previous.Replaces == t.Current ||
-		isFound(Target{t.Previous, t.Current})
+	current, previous := pairs.Current.Info(), pairs.Previous.Info()
+	switch {
+	case isFound(Target{t.Previous, t.Current}), previous.Replaces == t.Current:
+		return true
+	case current.Replaces == t.Previous, host.ShowsOverlap(t.Current, t.Previous):
+		return false
+	}
+	return host.ShowsOverlap(t.Previous, t.Current) || previous.NotBefore.After(current.NotBefore)
 }
