@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ..module_utils.errors import Result
 from .config import NodeTLS, parse_config
-from .renewal import Progress, State, combine, conflict
+from .renewal import COPY_REMEDIES, Progress, State, combine, conflict
 
 
 @dataclass(frozen=True)
@@ -72,7 +72,9 @@ def inspect(host: Host, expected: Expectation, judge: Judge) -> Progress:
     if deciding and not expected.in_node_group:
         # The host serves a different deployment, so that deployment's files are not stale.
         findings = of_this_deployment(findings) or findings
-    return combine(findings) if len({finding.state for finding in findings}) == 1 else conflict(findings)
+    # A badly copied file needs its own remedy, and is no sign that the file is stale.
+    states = {State.READY if finding.state in COPY_REMEDIES else finding.state for finding in findings}
+    return combine(findings) if len(states) == 1 else conflict(findings)
 
 
 def of_this_deployment(verdicts: Sequence[Progress]) -> list[Progress]:

@@ -76,6 +76,8 @@ def test_only_the_last_component_counts_as_a_link_in_the_view_of_the_process(scr
 def test_an_unused_link_or_copy_at_the_default_path_changes_no_verdict(script):
     install(f"mkdir -p ../linux/tls; {script}")
     assert_both_find(State.READY)
+    Path("tls/node.key").chmod(0o644)
+    assert_both_find(State.KEY_MODE)
 
 
 def test_the_default_path_is_judged_if_nothing_else_shows_the_node():
