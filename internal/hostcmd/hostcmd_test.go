@@ -33,7 +33,7 @@ func TestAdopt_BadInputExitsWith1AndWritesNothing(t *testing.T) {
 		"--fingerprint=":              "--fingerprint:",
 		"--allow-replacing-local=yes": "--allow-replacing-local:",
 		"--deployment=" + strings.Repeat("ab", 16):     "check --deployment",
-		"--store=file=" + f.Store + ".typo":            "Check --deployment, then --store",
+		"--store=file=" + f.Store + ".typo":            "Check --deployment and --state-dir, then --store",
 		"--timeout=0":                                  "--timeout:",
 		"--store=s3=bucket":                            "file=PATH",
 		"--store=file=" + filepath.Join(dir, "store"):  "inside",

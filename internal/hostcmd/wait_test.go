@@ -93,7 +93,7 @@ func TestAdoptWait_EndsAtTheTimeoutOrARefusal(t *testing.T) {
 	h := &hosts{t: t, store: "file=" + f.Store}
 	untouched := harness.Untouched(t, dir)
 	harness.Wants(t, h.run(failed, "adopt", dir, "--wait", "--timeout=1"),
-		"timed out", "still waiting for the authority", "Check --deployment, then --store")
+		"timed out", "still waiting for the authority", "Check --deployment and --state-dir, then --store")
 	untouched()
 
 	h.printed.Reset()
