@@ -2,6 +2,7 @@ package seeded_test
 
 import (
 	"flag"
+	"os"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -17,6 +18,11 @@ func drawn(t *testing.T) (all []int) {
 }
 
 func TestRapid_UsesFixedSeedUnlessOverridden(t *testing.T) {
+	// The workflow's job race sets the variable. Setenv restores that value after the test.
+	t.Setenv("RAPID_SEED", "")
+	if err := os.Unsetenv("RAPID_SEED"); err != nil {
+		t.Fatal(err)
+	}
 	seed := flag.Lookup("rapid.seed")
 	given := seed.Value.String()
 	t.Cleanup(func() { _ = flag.Set("rapid.seed", given) })
