@@ -1,8 +1,11 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/billetdev/terraform-provider-billet/internal/simulate/awssim"
 )
 
 // settings maps a tag's key, description or kmsKey to its value. An absent setting has no entry.
@@ -32,92 +35,146 @@ func (s settings) tags() settings {
 // wish is a configuration: the store's own arguments, and all settings including the default tags.
 type wish struct{ own, all settings }
 
+func (s awsStore) wish(own, defaults settings) wish {
+	all := settings{}
+	if s.service == awssim.SecretsManager || len(own.tags()) > 0 {
+		maps.Copy(all, defaults)
+	}
+	maps.Copy(all, own)
+	return wish{own: own, all: all}
+}
+
 // settingsModel states the rules of "Key, description and tags" in the stores guide.
 type settingsModel struct {
 	store     settings // what AWS holds
 	arguments settings // the store's arguments in the state
-	managed   settings // the settings that a refresh reads, as last read; "" if found absent
+	known     settings // the values that were last written or read, or that an adoption assumed
 	ours      settings // the values that an apply last wrote or found in agreement
-	excused   settings // the default tags that no plan shows: left alone, or a denied first write
-	alone     bool
+	excused   settings // the default tags whose first write was denied, which no plan shows
+	unremoved settings // the settings whose removal was denied since the last refresh
 }
 
-func imported(store settings, w wish) settingsModel {
-	m := settingsModel{store, settings{}, settings{}, settings{}, settings{}, false}
-	if len(w.own.tags()) == 0 && w.own[description] == "" {
-		m.alone, m.excused = true, w.all.tags()
+// assuming returns the model of a store that is new to the resource.
+func assuming(store, assumed settings) settingsModel {
+	return settingsModel{store: store, arguments: settings{}, known: maps.Clone(assumed), ours: settings{}}
+}
+
+// adopted assumes the configured key, so only a refresh shows a different key. It also assumes the
+// default tags, unless the resource has a reason to write. oldTags are the tags written before a move.
+func adopted(store settings, w wish, oldTags settings) settingsModel {
+	m := assuming(store, w.all)
+	if len(w.own.tags()) > 0 || w.own[description] != "" || len(oldTags) > 0 {
+		maps.DeleteFunc(m.known, func(name, _ string) bool { return name != kmsKey })
 	}
 	return m
 }
 
-// adopted takes the configured key for granted, so only a refresh shows a different key.
-func adopted(store settings, w wish) settingsModel {
-	m, key := imported(store, w), w.own[kmsKey]
-	m.arguments.set(kmsKey, key)
-	m.managed.set(kmsKey, key)
-	if store[kmsKey] == key {
-		m.ours.set(kmsKey, key)
+// managed returns the known settings without the assumed default tags.
+func (m settingsModel) managed() settings {
+	managed := maps.Clone(m.known)
+	maps.DeleteFunc(managed, func(name, _ string) bool {
+		return isTag(name) && m.arguments[name] == "" && m.ours[name] == ""
+	})
+	return managed
+}
+
+// showDenials corrects the arguments, which claim the planned values after an apply that only warns.
+func (m *settingsModel) showDenials(defaults settings) {
+	for _, name := range settingNames {
+		if !isTag(name) || m.arguments[name] != "" || m.unremoved[name] != "" && defaults[name] == "" {
+			m.arguments.set(name, m.known[name])
+		}
+	}
+	m.unremoved = nil
+}
+
+// refreshed reads the settings in the arguments, and the written tags that are still known or wanted.
+func (m settingsModel) refreshed(store awsStore, defaults settings) settingsModel {
+	m.arguments, m.known = maps.Clone(m.arguments), maps.Clone(m.known)
+	m.showDenials(defaults)
+	found, wanted := maps.Clone(m.store), store.wish(m.arguments, defaults).all
+	found[kmsKey] = cmp.Or(found[kmsKey], "the default key")
+	for _, name := range settingNames {
+		switch {
+		case m.arguments[name] != "":
+			m.arguments.set(name, found[name])
+			m.known.set(name, found[name])
+		case m.ours[name] != "" && (m.known[name] != "" || wanted[name] != ""):
+			m.known.set(name, found[name])
+		}
 	}
 	return m
-}
-
-func (m settingsModel) refreshed() settingsModel {
-	m.arguments, m.managed = maps.Clone(m.arguments), maps.Clone(m.managed)
-	for name := range m.managed {
-		m.managed[name] = m.store[name]
-	}
-	for name := range m.arguments { // An argument that is recorded as absent is no longer read.
-		m.arguments.set(name, m.managed[name])
-		m.managed.set(name, m.managed[name])
-	}
-	return m
-}
-
-func (m settingsModel) differs(w wish, name string) bool {
-	excused := w.own[name] == "" && w.all[name] != "" && m.excused[name] == w.all[name]
-	return m.managed[name] != w.all[name] && !excused
-}
-
-func (m settingsModel) agrees(w wish) bool {
-	return !slices.ContainsFunc(settingNames, func(name string) bool { return m.managed[name] != w.all[name] })
 }
 
 func (m settingsModel) plansChange(w wish) bool {
-	for _, name := range settingNames {
-		if m.differs(w, name) || m.arguments[name] != w.own[name] {
-			return true
+	return !maps.Equal(m.arguments, w.own) || slices.ContainsFunc(settingNames, func(name string) bool {
+		want := w.all[name]
+		if want == "" {
+			return m.managed()[name] != ""
 		}
-	}
-	return false
+		return m.known[name] != want && m.excused[name] != want
+	})
 }
 
 // apply returns the settings whose write was refused. allowed is asked once for each write.
 func (m *settingsModel) apply(w wish, allowed func(name, value string) bool) (refused []string) {
-	m.alone = m.alone && !m.plansChange(w)
-	m.arguments = maps.Clone(w.own)
-	if m.alone {
-		return nil
-	}
-	m.excused = settings{}
+	m.arguments, m.excused, m.unremoved = maps.Clone(w.own), settings{}, settings{}
+	maps.DeleteFunc(m.known, func(name, value string) bool { // not ours to remove
+		return w.all[name] == "" && value != m.ours[name]
+	})
+	readsStore := !maps.Equal(m.known, w.all)
+	managesTags := readsStore || len(m.ours.tags()) > 0 || len(w.own.tags()) > 0
 	for _, name := range settingNames {
-		want, found := w.all[name], m.store[name]
-		switch {
-		case want == "" && (found != m.ours[name] || m.managed[name] == ""): // not ours to remove
-			delete(m.managed, name)
-			delete(m.ours, name)
-		case want == found || allowed(name, want):
+		want := w.all[name]
+		if readsStore && m.needsWrite(name, want) {
+			if !allowed(name, want) {
+				m.refuse(w, name)
+				refused = append(refused, name)
+				continue
+			}
 			m.store.set(name, want)
-			m.managed.set(name, want)
+		}
+		m.known.set(name, want)
+		if managesTags || !isTag(name) {
 			m.ours.set(name, want)
-		case w.own[name] == "" && m.ours[name] == "":
-			m.excused[name], refused = want, append(refused, name)
-			delete(m.managed, name)
-		case w.own[name] != "" && m.managed[name] == "": // a denied addition is recorded as absent
-			refused = append(refused, name)
-			delete(m.managed, name)
-		default:
-			m.managed[name], refused = found, append(refused, name)
 		}
 	}
 	return refused
+}
+
+// replace is apply for a replacement, which leaves a change of the key to the next plan.
+func (m *settingsModel) replace(w wish, allowed func(name, value string) bool) (refused []string) {
+	known, ours, want := m.known[kmsKey], m.ours[kmsKey], w.all[kmsKey]
+	if known == want || want == "" && known != ours {
+		return m.apply(w, allowed)
+	}
+	m.known.set(kmsKey, want)
+	refused = m.apply(w, allowed)
+	m.known.set(kmsKey, known)
+	m.ours.set(kmsKey, ours)
+	return append(refused, kmsKey)
+}
+
+func (m settingsModel) needsWrite(name, want string) bool {
+	switch found := m.store[name]; {
+	case found == want:
+		return false
+	case want == "": // Someone else's value stays.
+		return found == m.known[name]
+	}
+	return name != kmsKey || m.known[name] != want // The key changes only if the plan has shown the change.
+}
+
+// refuse records a denied write.
+func (m *settingsModel) refuse(w wish, name string) {
+	want := w.all[name]
+	if isTag(name) && m.known[name] == want { // The apply has found drift that no refresh has seen.
+		delete(m.known, name)
+	}
+	switch {
+	case want == "":
+		m.unremoved[name] = m.known[name]
+	case w.own[name] == "" && m.ours[name] == "":
+		m.excused[name] = want
+	}
 }

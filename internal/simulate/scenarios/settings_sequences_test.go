@@ -48,6 +48,9 @@ var settingsSequences = map[string]string{
 	"a denied key change fails": `own kms_key_id=1; create
 		own kms_key_id=2; own a=1; own description=1; apply, denied update
 		own kms_key_id=; apply`,
+	"a failed apply records the old key without a refresh": `own kms_key_id=1; create
+		own kms_key_id=; apply, denied update
+		own kms_key_id=1; refresh=false`,
 	"a denied description does not stop the tags": `create
 		own description=1; default a=1; apply, denied update`,
 	"an update without a refresh": `default a=1; own b=1; create
@@ -78,6 +81,27 @@ var settingsSequences = map[string]string{
 		own kms_key_id=2; unknown arguments`,
 	"an adoption with a different key": `own kms_key_id=1; create
 		own kms_key_id=2; default a=1; adopt
+		apply`,
+	"an adoption finds the default key": `create
+		own kms_key_id=1; adopt
+		own kms_key_id=; apply`,
+	"an own tag that repeats an assumed default needs a second apply": `create
+		own a=1; default a=1; import
+		apply`,
+	"the revert of a denied removal plans empty": `own a=1; create
+		own a=; apply, denied untag
+		own a=1; apply`,
+	"a tag that is gone from both sides is no longer read": `default a=1; create
+		default a=; aws a=; apply
+		aws a=1; apply`,
+	"a deleted own tag is still read as a default": `own a=1; create
+		default a=1; aws a=; apply, denied tag
+		aws a=1; refresh-only`,
+	"an unseen change of the key waits for a refresh": `own kms_key_id=1; create
+		aws kms_key_id=2; own a=1; refresh=false
+		apply`,
+	"a denied repair of unseen drift is recorded as absent": `own a=1; create
+		default b=1; aws a=2; refresh=false, denied tag
 		apply`,
 }
 

@@ -140,14 +140,7 @@ func (r *settingsRun) failf(format string, of ...any) {
 
 func (r *settingsRun) place() string { return fmt.Sprint("/fleet", r.moves) }
 
-func (r *settingsRun) wish() wish {
-	all := settings{}
-	if r.store.service == awssim.SecretsManager || len(r.own.tags()) > 0 {
-		maps.Copy(all, r.defaults)
-	}
-	maps.Copy(all, r.own)
-	return wish{own: r.own, all: all}
-}
+func (r *settingsRun) wish() wish { return r.store.wish(r.own, r.defaults) }
 
 func (r *settingsRun) resource() terraform.Resource {
 	return authorityIn(r.store.block, r.store.argument, r.place())(r.env.root)
@@ -217,18 +210,16 @@ func (r *settingsRun) step(s settingsStep) {
 		r.failf("the store has %v, want %v", found, r.model.store)
 	}
 	plan := r.plan(r.config(), terraform.Options{})
-	// The rules leave open whether a refresh reads someone else's value of an own tag whose addition
-	// was denied.
-	for name := range tagsAll(plan.Refreshed) {
-		if m := r.model; m.arguments[name] != "" && m.ours[name] == "" && m.managed[name] == "" {
-			m.managed.set(name, m.store[name])
+	for name, value := range r.own { // This promise holds whatever the model says.
+		if plan.Empty() && r.model.store[name] != value {
+			r.failf("the next plan is empty, but the store lacks the configured %s", name)
 		}
 	}
-	model := r.model.refreshed()
+	model := r.model.refreshed(r.store, r.defaults)
 	if want := model.plansChange(r.wish()); plan.Empty() == want {
 		r.failf("the next plan shows a change: %t, want %t", !want, want)
 	}
-	got, want := tagsAll(plan.Refreshed), model.managed.tags()
+	got, want := tagsAll(plan.Refreshed), model.managed().tags()
 	if !maps.Equal(got, want) && !(r.upgraded && maps.Equal(got, noTagsAll)) {
 		r.failf("tags_all is %v after the next refresh, want %v", got, want)
 	}
@@ -248,31 +239,28 @@ func (r *settingsRun) plan(config terraform.Config, options terraform.Options) *
 func (r *settingsRun) command(s settingsStep) {
 	w, m := r.wish(), &r.model
 	options := terraform.Options{RefreshOnly: s.command == "refresh-only", SkipRefresh: s.command == "refresh=false"}
-	if !options.SkipRefresh {
-		*m = m.refreshed()
+	if !options.SkipRefresh && s.command != "create" {
+		*m = m.refreshed(r.store, r.defaults)
 	}
-	creates := strings.HasPrefix(s.command, "replace") || s.command == "adopt"
 	switch s.command {
 	case "other update":
 		r.updates++
 	case "create", "move":
 		r.moves++
-		*m = settingsModel{maps.Clone(w.all), settings{}, settings{}, settings{}, settings{}, false}
+		*m = assuming(maps.Clone(w.all), settings{})
 	case "move to copy":
 		r.publishCopy()
-		wroteTags := len(m.ours.tags()) > 0
 		copied := settings{}
 		copied.set(kmsKey, w.own[kmsKey])
-		*m = adopted(copied, w)
-		m.alone = m.alone && !wroteTags
+		*m = adopted(copied, w, m.ours.tags())
 	case "import":
 		r.state = r.state.Forget(settingsAddress)
-		*m = imported(m.store, w)
+		*m = assuming(m.store, r.store.wish(nil, r.defaults).all) // An import sees only the provider block.
 	case "adopt":
 		r.state = r.state.Forget(settingsAddress)
-		*m = adopted(m.store, w)
+		*m = adopted(m.store, w, nil)
 	case "replace, create first":
-		*m = adopted(m.store, w)
+		*m = adopted(m.store, w, nil)
 	}
 	r.unknown = s.command == "unknown arguments"
 	config := r.config()
@@ -304,18 +292,17 @@ func (r *settingsRun) command(s settingsStep) {
 	var refused []string
 	// The plan during apply knows every argument, and may find nothing to update.
 	if !options.RefreshOnly && !plan.Empty() && (s.command != "unknown arguments" || m.plansChange(w)) {
-		store, keyWasRead := m.store, m.managed[kmsKey] != ""
-		if options.SkipRefresh && m.agrees(w) { // With nothing to send, the apply reads no settings.
-			m.store = maps.Clone(w.all)
+		apply := m.apply
+		if s.command == "replace" {
+			apply = m.replace
 		}
-		refused = m.apply(w, r.permissions(s, creates))
-		m.store = store
-		if s.command == "replace" && !keyWasRead { // An added key waits for the next plan.
-			delete(m.managed, kmsKey)
-			delete(m.ours, kmsKey)
-		}
+		refused = apply(w, r.permissions(s))
 	}
-	if fails := slices.Contains(refused, kmsKey) && !creates; diags.HasErrors() != fails || len(diags.ProviderBugs()) > 0 {
+	fails := slices.Contains(refused, kmsKey) && s.command != "replace"
+	if fails {
+		m.showDenials(r.defaults)
+	}
+	if diags.HasErrors() != fails || len(diags.ProviderBugs()) > 0 {
 		r.failf("the apply should fail: %t, but reported: %s", fails, diags)
 	}
 	if len(refused) > 0 && len(diags) == 0 {
@@ -324,15 +311,13 @@ func (r *settingsRun) command(s settingsStep) {
 }
 
 // permissions returns which writes the step's apply can make.
-func (r *settingsRun) permissions(s settingsStep, creates bool) func(name, value string) bool {
+func (r *settingsRun) permissions(s settingsStep) func(name, value string) bool {
 	tagging := false
 	for name, value := range r.wish().all.tags() {
 		tagging = tagging || r.model.store[name] != value
 	}
 	return func(name, value string) bool {
 		switch {
-		case name == kmsKey && creates:
-			return false
 		case !isTag(name):
 			return s.denied != "update"
 		case value == "": // Old tags are removed last, so a denied addition keeps them.

@@ -25,7 +25,11 @@ func (r *settingsRun) rewriteAsEarlierRelease() {
 	}
 	var record struct{ Applied, Written awssettings.Settings }
 	r.must(nil, json.Unmarshal(private["settings"], &record))
-	if !r.model.alone && !record.Applied.Equal(record.Written) {
+	written := record.Written
+	if len(written.Tags) == 0 && len(r.own.tags()) == 0 && r.own[description] == "" {
+		written.Tags = record.Applied.Tags // Both releases assume an adopted store's default tags.
+	}
+	if !record.Applied.Equal(written) {
 		return
 	}
 	earlier, err := json.Marshal(struct {
