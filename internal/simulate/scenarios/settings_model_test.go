@@ -44,14 +44,15 @@ func (s awsStore) wish(own, defaults settings) wish {
 	return wish{own: own, all: all}
 }
 
-// settingsModel states the rules of "Key, description and tags" in the stores guide.
+// settingsModel states the rules of "Key, description and tags" in the stores guide, and what
+// the provider can know of the store between refreshes.
 type settingsModel struct {
 	store     settings // what AWS holds
 	arguments settings // the store's arguments in the state
 	known     settings // the values that were last written or read, or that an adoption assumed
-	ours      settings // the values that an apply last wrote or found in agreement
+	ours      settings // the values that an apply last wrote, or found or assumed to agree
 	excused   settings // the default tags whose first write was denied, which no plan shows
-	unremoved settings // the settings whose removal was denied since the last refresh
+	unremoved settings // the settings that the last apply could not remove, until the arguments show them
 }
 
 // assuming returns the model of a store that is new to the resource.
@@ -152,6 +153,11 @@ func (m *settingsModel) replace(w wish, allowed func(name, value string) bool) (
 	refused = m.apply(w, allowed)
 	m.known.set(kmsKey, known)
 	m.ours.set(kmsKey, ours)
+	for name, value := range w.all.tags() { // Even a postponed change makes the assumed tags managed.
+		if m.known[name] == value {
+			m.ours[name] = value
+		}
+	}
 	return append(refused, kmsKey)
 }
 

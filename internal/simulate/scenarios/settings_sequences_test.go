@@ -63,6 +63,13 @@ var settingsSequences = map[string]string{
 		default a=; apply`,
 	"a replacement postpones a key that the store has": `create
 		aws kms_key_id=1; own kms_key_id=1; replace`,
+	"a postponed key ends an adoption's exemption": `default a=1; create
+		adopt
+		own kms_key_id=1; replace`,
+	"an upgrade remembers a denied default": `create
+		default a=1; apply, denied tag
+		default a=; apply
+		default a=1; upgrade`,
 	"an update with nothing to send leaves unseen drift": `own b=1; create
 		own a=1; apply, denied tag
 		aws b=; own a=; refresh=false`,

@@ -206,12 +206,13 @@ func (r *settingsRun) step(s settingsStep) {
 		}
 	}
 	r.command(s)
-	if found := r.readOutside(); !maps.Equal(found, r.model.store) {
+	found := r.readOutside()
+	if !maps.Equal(found, r.model.store) {
 		r.failf("the store has %v, want %v", found, r.model.store)
 	}
 	plan := r.plan(r.config(), terraform.Options{})
-	for name, value := range r.own { // This promise holds whatever the model says.
-		if plan.Empty() && r.model.store[name] != value {
+	for name, value := range r.own { // Whatever the model says, an empty plan means that AWS has these.
+		if plan.Empty() && found[name] != value {
 			r.failf("the next plan is empty, but the store lacks the configured %s", name)
 		}
 	}

@@ -32,11 +32,13 @@ func (r *settingsRun) rewriteAsEarlierRelease() {
 	if !record.Applied.Equal(written) {
 		return
 	}
+	tried := maps.Clone(r.defaults) // A denied default tag stays on record until the next update.
+	maps.Copy(tried, r.model.excused)
 	earlier, err := json.Marshal(struct {
 		Applied     awssettings.Settings `json:"applied"`
 		DefaultTags settings             `json:"default_tags"`
 		TagsWritten bool                 `json:"tags_written"`
-	}{record.Applied, r.defaults, len(record.Written.Tags) > 0})
+	}{record.Applied, tried, len(record.Written.Tags) > 0})
 	r.must(nil, err)
 	private["store_settings"] = earlier
 	delete(private, "settings")
