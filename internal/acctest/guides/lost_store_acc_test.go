@@ -98,7 +98,7 @@ func newLostStore(t *testing.T, settings storeSetup) lostStore {
 		harness.InSecretsManager: "aws secretsmanager delete-secret --force-delete-without-recovery --secret-id " + c.Name,
 		harness.InParameterStore: "aws ssm delete-parameter --name " + c.Prefix + parameterstore.Leaf,
 	}[settings.kind])
-	*l.kms = moto.KMS{} // the key was a setting of the deleted store
+	l.kms.ForgetKey()
 	return l
 }
 

@@ -39,6 +39,13 @@ func (k *KMS) Grant(access KeyAccess) {
 	k.access = access
 }
 
+// ForgetKey is for a store that was deleted, because the key was a setting of that store.
+func (k *KMS) ForgetKey() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.secretKey, k.encryptedWith = "", ""
+}
+
 // EncryptedWith returns the ARN of the current version's key, or "" for the default key.
 func (k *KMS) EncryptedWith() string {
 	k.mu.Lock()
