@@ -306,6 +306,11 @@ func (r *settingsRun) command(s settingsStep) {
 	if diags.HasErrors() != fails || len(diags.ProviderBugs()) > 0 {
 		r.failf("the apply should fail: %t, but reported: %s", fails, diags)
 	}
+	adopts := s.command == "adopt" || s.command == "replace, create first"
+	if key := w.own[kmsKey]; adopts && key != "" && key != m.store[kmsKey] &&
+		!strings.Contains(diags.String(), "uses a different KMS key") {
+		r.failf("the adoption did not warn of the different key, but reported: %s", diags)
+	}
 	if len(refused) > 0 && len(diags) == 0 {
 		r.failf("the apply did not say why it left %v", refused)
 	}
