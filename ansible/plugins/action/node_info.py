@@ -48,7 +48,7 @@ class NodeAction(Action):
 
     def read_files(self, tls: NodeTLS) -> NodeFiles:
         found = self.run_module("certificate_info", cert=tls.cert, ca=tls.ca, key=tls.key, root=tls.root)
-        return NodeFiles.from_result(found)
+        return replace(NodeFiles.from_result(found), node_name=tls.name)
 
     def inspect(self, host: nodes.Host, node_groups: list[str], judge: nodes.Judge) -> Progress:
         expected = inventory.expectation(self.host, self.directory, in_node_group=self.is_in(node_groups))

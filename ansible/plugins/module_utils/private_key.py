@@ -1,8 +1,10 @@
 """Compares a private key with a certificate on the host, so that the key never leaves the host."""
 
+import errno
 import os
 import ssl
 from contextlib import contextmanager
+from tempfile import NamedTemporaryFile
 from typing import Iterator
 
 from . import pem
@@ -15,7 +17,7 @@ def load_key(text: str) -> str:
 
 def is_key_of(certificate: str, key: str) -> bool:
     """Takes one PEM block each. Raises OSError if the comparison could not run."""
-    with as_path(certificate) as certificate_path, as_path(key) as key_path:
+    with in_file(certificate) as certificate_path, in_pipe(key) as key_path:
         try:
             # Without a password, OpenSSL would ask for the password of an encrypted key.
             ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).load_cert_chain(certificate_path, key_path, password=lambda: b"")
@@ -26,14 +28,24 @@ def is_key_of(certificate: str, key: str) -> bool:
 
 
 @contextmanager
-def as_path(block: str) -> Iterator[str]:
+def in_file(certificate: str) -> Iterator[str]:
+    """A Mac that is short of pipe memory gives a pipe 512 bytes, which hold billet's key but not its certificate."""
+    with NamedTemporaryFile("w", encoding="ascii") as file:
+        print(certificate, file=file, flush=True)
+        yield file.name
+
+
+@contextmanager
+def in_pipe(key: str) -> Iterator[str]:
     """The ssl module reads only from paths. A pipe has a path, and puts no copy of a key on the disk."""
+    content = f"{key}\n".encode()
     reader, writer = os.pipe()
     try:
-        # A write that exceeds the pipe's capacity would never return. No key or certificate is that large.
+        # A blocking write that exceeds the pipe's capacity would never return.
         os.set_blocking(writer, False)
         with open(writer, "wb", buffering=0) as pipe:
-            pipe.write(f"{block}\n".encode())
+            if pipe.write(content) != len(content):
+                raise OSError(errno.EMSGSIZE, "the key does not fit in a pipe")
         path = f"/dev/fd/{reader}"
         # A host without /dev/fd must not look like a host with a wrong key.
         os.stat(path)

@@ -20,7 +20,7 @@ class Server:
 
 @dataclass(frozen=True)
 class NodeTLS:
-    """The paths in node.tls."""
+    """The paths in node.tls, and the name that their certificate must have."""
 
     cert: str
     ca: str
@@ -28,6 +28,8 @@ class NodeTLS:
     key: str
     # The root directory of the process that opens the files. Empty for the host's own view.
     root: str = ""
+    # node.name of the billet.yaml that has these paths. If it is empty, billet accepts any name.
+    name: str = field(default="", kw_only=True)
     # True if the files merely exist beside those that the host's configuration names. The field is not
     # compared, so that the same paths are read only once.
     spare: bool = field(default=False, compare=False, kw_only=True)
@@ -46,12 +48,20 @@ def parse_config(text: str) -> Config | None:
     server, node = section(document, "server"), section(document, "node")
     if server is None and node is None:
         return None
-    tls = section(node, "tls")
     return Config(
         server=None if server is None else parse_server(server),
         has_node=node is not None,
-        node_tls=None if tls is None else NodeTLS(*(str(tls.get(name) or "") for name in ("cert", "ca", "key"))),
+        node_tls=None if node is None else parse_node_tls(node),
     )
+
+
+def parse_node_tls(node: dict[str, object]) -> NodeTLS | None:
+    tls, name = section(node, "tls"), node.get("name")
+    if tls is None:
+        return None
+    paths = (str(tls.get(file) or "") for file in ("cert", "ca", "key"))
+    # billet trims a name only if something is left, and so refuses a name of only white space.
+    return NodeTLS(*paths, name=(name.strip() or name) if isinstance(name, str) else "")
 
 
 def parse_server(server: dict[str, object]) -> Server:

@@ -20,6 +20,8 @@ class NodeFiles:
     """The files of node.tls, as the module certificate_info found them."""
 
     cert_path: str
+    # The name that the certificate must have. See NodeTLS.name.
+    node_name: str = ""
     ca_path: str = ""
     # Empty if nothing names the key, and no key is beside the certificate.
     key_path: str = ""
@@ -64,7 +66,7 @@ class Judgement:
 
 
 def judge_files(files: NodeFiles, deployment: tuple[str, ...], now: datetime) -> Judgement | Progress:
-    """Follows billet's LoadBundle and ClientTLS. A Progress says why the files show no node of the deployment."""
+    """Follows billet's nodeBundle. A Progress says why the files show no node of the deployment."""
     read = (files.cert_path,)
     if files.absent:
         return Progress(State.NO_CERTIFICATE, read=read)
@@ -91,6 +93,10 @@ def judge_files(files: NodeFiles, deployment: tuple[str, ...], now: datetime) ->
         malformed.append(files.ca_path)
     if files.key_error:
         faults[State.WRONG_KEY] = files.key_error
+    # Of several common names, Go keeps the last.
+    issued_for = "".join(subject_values(leaf, NameOID.COMMON_NAME)[-1:])
+    if files.node_name not in ("", issued_for):
+        faults[State.WRONG_NAME] = f"node.name is {files.node_name!r}, and the certificate is for {issued_for!r}"
     if files.links:
         faults[State.LINK] = ", ".join(files.links)
     if files.key_mode & GROUP_AND_OTHERS:

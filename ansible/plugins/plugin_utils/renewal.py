@@ -22,6 +22,7 @@ class State(Enum):
     NOT_YET_VALID = "has a certificate that is not yet valid"
     DISTRUSTS = "does not trust the new authority"
     WRONG_KEY = "has a key that cannot be read or does not match its certificate"
+    WRONG_NAME = "has a certificate for a different name"
     LINK = "has a symbolic link in place of a file"
     KEY_MODE = "has a key that is open to its group or others"
     MALFORMED = "has PEM formatting that billet cannot load"
@@ -44,6 +45,7 @@ REISSUE = "Issue a new certificate, and install all three of its files."
 
 # The faults in how a file was copied to the node. Their remedies are right whichever authority stays.
 COPY_REMEDIES = {
+    State.WRONG_NAME: "Install the node's own files, or correct node.name if the certificate is the node's own.",
     State.LINK: "billet follows no link, so name the link's target in node.tls, or replace the link with a copy.",
     State.KEY_MODE: "Give the key mode 0600.",
     State.MALFORMED: (

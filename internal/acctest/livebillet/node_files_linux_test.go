@@ -27,6 +27,8 @@ func (s *site) editedNodes() map[*Node]bool {
 		s.run(host{stateDir: s.controllers[0].StateDir, tlsDir: n.TLSDir}, `set -e; cd /etc/billet/tls
 			cp /var/lib/billet/server/ca/ca.crt new.crt; cp /var/lib/billet/server/ca/ca-previous.crt old.crt
 			cat new.crt old.crt >ca.crt; `+edit)
+		// The playbooks take a node's name only from the node's own billet.yaml.
+		s.run(n.host(), "mkdir -p host_vars && echo 'authority_billet_config: /etc/billet/billet.yaml' >host_vars/"+name)
 		ready[n] = verdict == "READY"
 	}
 	return ready
