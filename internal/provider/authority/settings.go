@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/billetdev/terraform-provider-billet/internal/provider/attrs"
@@ -84,6 +85,26 @@ func (resolved resolvedConfig) settingsDiffBaseFrom(start settingsRecord) awsset
 	return before
 }
 
+// verifiedDiffBaseFrom is settingsDiffBaseFrom without the tags that an adoption or an import has
+// wrongly assumed. A store that finds any difference compares every tag itself, so the read is
+// needed only if the tags become managed and nothing else differs. After a failed read, the next
+// refresh shows the missing tags.
+func (resolved resolvedConfig) verifiedDiffBaseFrom(
+	ctx context.Context, start settingsRecord, store awssettings.Store,
+) awssettings.Settings {
+	before, wanted := resolved.settingsDiffBaseFrom(start), resolved.wantedSettings
+	assumed := len(before.Tags) > 0 && len(start.LastWritten.Tags) == 0
+	if !assumed || !before.Equal(wanted) || start.leavesStoreUntagged(wanted, resolved.store.tags) {
+		return before
+	}
+	if found, err := store.ReadSettings(ctx); err == nil {
+		maps.DeleteFunc(before.Tags, func(key, value string) bool {
+			return !hasTag(found.Tags, key, value)
+		})
+	}
+	return before
+}
+
 // settingsDiffBase is settingsDiffBaseFrom for an apply that writes the store's settings.
 func (resolved resolvedConfig) settingsDiffBase() awssettings.Settings {
 	return resolved.settingsDiffBaseFrom(resolved.startingSettingsRecord(awssettings.Keep))
@@ -155,7 +176,7 @@ func (op *operation) applyStoreSettings(
 	}
 	start := resolved.startingSettingsRecord(done)
 	result := store.ApplySettings(ctx, awssettings.Change{
-		Before:      resolved.settingsDiffBaseFrom(start),
+		Before:      resolved.verifiedDiffBaseFrom(ctx, start, store),
 		Done:        done,
 		Deployment:  resolved.deployment,
 		Fingerprint: attrs.Fingerprint(op.plan.Fingerprint),

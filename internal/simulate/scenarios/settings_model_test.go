@@ -119,6 +119,9 @@ func (m settingsModel) plansChange(w wish) bool {
 
 // apply returns the settings whose write was refused. allowed is asked once for each write.
 func (m *settingsModel) apply(w wish, allowed func(name, value string) bool) (refused []string) {
+	if len(w.own.tags()) > 0 {
+		m.verifyAssumedTags(w)
+	}
 	m.arguments, m.excused, m.unremoved = maps.Clone(w.own), settings{}, settings{}
 	maps.DeleteFunc(m.known, func(name, value string) bool { // not ours to remove
 		return w.all[name] == "" && value != m.ours[name]
@@ -143,6 +146,15 @@ func (m *settingsModel) apply(w wish, allowed func(name, value string) bool) (re
 	return refused
 }
 
+// verifyAssumedTags forgets each assumed tag that the store lacks, before the tags first become managed.
+func (m *settingsModel) verifyAssumedTags(w wish) {
+	for name, value := range w.all.tags() {
+		if len(m.ours.tags()) == 0 && m.known[name] == value && m.store[name] != value {
+			delete(m.known, name)
+		}
+	}
+}
+
 // replace is apply for a replacement, which leaves a change of the key to the next plan.
 func (m *settingsModel) replace(w wish, allowed func(name, value string) bool) (refused []string) {
 	known, ours, want := m.known[kmsKey], m.ours[kmsKey], w.all[kmsKey]
@@ -150,6 +162,7 @@ func (m *settingsModel) replace(w wish, allowed func(name, value string) bool) (
 		return m.apply(w, allowed)
 	}
 	m.known.set(kmsKey, want)
+	m.verifyAssumedTags(w)
 	refused = m.apply(w, allowed)
 	m.known.set(kmsKey, known)
 	m.ours.set(kmsKey, ours)

@@ -63,8 +63,8 @@ var settingsSequences = map[string]string{
 		default a=; apply`,
 	"a replacement postpones a key that the store has": `create
 		aws kms_key_id=1; own kms_key_id=1; replace`,
-	"a postponed key ends an adoption's exemption": `default a=1; create
-		adopt
+	"a postponed key ends an adoption's exemption": `create
+		default a=1; adopt
 		own kms_key_id=1; replace`,
 	"an upgrade remembers a denied default": `create
 		default a=1; apply, denied tag
@@ -92,9 +92,14 @@ var settingsSequences = map[string]string{
 	"an adoption finds the default key": `create
 		own kms_key_id=1; adopt
 		own kms_key_id=; apply`,
-	"an own tag that repeats an assumed default needs a second apply": `create
-		own a=1; default a=1; import
-		apply`,
+	"an own tag that repeats an assumed default is written at once": `create
+		own a=1; default a=1; import`,
+	"an own tag after an adoption writes every assumed default": `create
+		aws a=1; aws b=2; default a=1; default b=1; adopt
+		own a=1; refresh=false`,
+	"a denied write of assumed defaults keeps only the own tag in the plan": `create
+		own a=1; default a=1; default b=1; import, denied tag
+		aws a=1; apply`,
 	"the revert of a denied removal plans empty": `own a=1; create
 		own a=; apply, denied untag
 		own a=1; apply`,
