@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
+	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-framework/resource/identityschema"
 	"github.com/hashicorp/terraform-plugin-framework/schema/validator"
@@ -146,7 +147,7 @@ func (i *resourceIdentity) validate(ctx context.Context) (kind string, problems 
 		return "", []string{""}
 	}
 	if !i.Region.IsNull() && (kind == kindFile || !regionPattern.MatchString(i.Region.ValueString())) {
-		problems = append(problems, "region: expected a name such as eu-west-1, and an AWS store.")
+		problems = append(problems, "region must be a name such as eu-west-1, and needs an AWS store.")
 	}
 	for _, one := range []struct {
 		name  string
@@ -161,9 +162,10 @@ func (i *resourceIdentity) validate(ctx context.Context) (kind string, problems 
 			problems = append(problems, one.name+" is missing.")
 		}
 		var found validator.StringResponse
-		one.valid.ValidateString(ctx, validator.StringRequest{ConfigValue: one.value}, &found)
+		request := validator.StringRequest{Path: path.Root(one.name), ConfigValue: one.value}
+		one.valid.ValidateString(ctx, request, &found)
 		for _, problem := range found.Diagnostics {
-			problems = append(problems, one.name+": "+problem.Detail())
+			problems = append(problems, problem.Detail())
 		}
 	}
 	return kind, problems

@@ -95,6 +95,26 @@ func TestWireAuthority_RefusesInvalidIdentity(t *testing.T) {
 	}
 }
 
+func TestWireAuthority_NamesTheInvalidFieldOfAnImportIDInAWholeSentence(t *testing.T) {
+	t.Parallel()
+	p, deployment := harness.NewProtocol(t, ""), "deployment="+wirecerttest.Deployment
+	for id, want := range map[string]string{
+		deployment + ",ssm_parameter=/billet/node-wire-authority": "ssm_parameter is not a parameter path prefix: ",
+		deployment + ",secrets_manager=a b":                       "secrets_manager is not the name or full ARN of a secret: ",
+		deployment + ",file=ca.json":                              "file is not a valid path: ",
+		deployment + ",state_dir=server,ssm_parameter=/p":         "state_dir is not a valid path: ",
+		deployment + ",ssm_parameter=/p,region=EU":                "region must be a name such as eu-west-1",
+		"deployment=x,ssm_parameter=/p":                           "deployment is not valid: ",
+	} {
+		imported, err := p.Server.ImportResourceState(t.Context(),
+			&tfprotov6.ImportResourceStateRequest{TypeName: authorityResource, ID: id})
+		if err != nil || len(imported.Diagnostics) != 1 {
+			t.Fatalf("%s: %v, want one diagnostic", id, err)
+		}
+		harness.Wants(t, imported.Diagnostics[0].Detail, ". "+want)
+	}
+}
+
 func TestAccWireAuthority_ImportBlockAcceptsIdentity(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
