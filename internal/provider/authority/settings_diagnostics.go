@@ -150,9 +150,10 @@ func kmsKeyChangeWarning(resolved resolvedConfig, old string) diag.Diagnostic {
 	notes := defaultKMSKeyRiskSentence(resolved.store, resolved.store.kmsKeyID) +
 		unknownAccountHint(resolved.storeID)
 	warning := diag.NewAttributeWarningDiagnostic(at, "KMS key of the store will change", fmt.Sprintf(
-		"Applying moves %s from KMS key %s to %s.%s If this resource is replaced, the apply after "+
-			"that makes the move. The authority may still need the old key, and Terraform's ordering does "+
-			"not protect that key. Keep the old key until you have checked the change: %s",
+		"Applying moves %s from KMS key %s to %s.%s A replacement of this resource does not make the "+
+			"move, so change the key in an apply of its own. The authority may still need the old key, and "+
+			"Terraform's ordering does not protect that key. Keep the old key until you have checked the "+
+			"change: %s",
 		resolved.storeID, old, key, notes, changeKMSKeyGuideSection))
 	return lifecycle.RewordWillAsMay(warning, unknown...)
 }
