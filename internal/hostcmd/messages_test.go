@@ -56,7 +56,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 		diags.AddError("(host command)", r.Error+"\n\n"+r.effect()+"\n"+r.keptLines())
 	}
 	access := wirecert.Inaccessible{Misowned: []string{dir + "/ca/ca.key"}, Unreadable: []string{dir + "/ca"}}
-	for _, text := range []string{newInaccessible(access, dir).Remedy, messageStoreCreated,
+	for _, text := range []string{newInaccessible(access, wireshare.Side{Unjoined: true}, dir).Remedy, messageStoreCreated,
 		messageStoreCreated + messageCreatedInAWS, messagePublished, restoredMessage(wireshare.Result{Installed: "NEW", MovedAside: []string{"ca"}}), warningDefaultKey} {
 		diags.AddWarning("(host command)", text)
 	}

@@ -84,7 +84,7 @@ func (s side) String() string {
 
 func (o options) newReport(observation wireshare.Observation, warnings []wireshare.Warning) report {
 	r := report{Local: newSide(observation.Local), Published: newSide(observation.Published),
-		Inaccessible: newInaccessible(wirecert.FindInaccessible(o.stateDir), o.stateDir)}
+		Inaccessible: newInaccessible(wirecert.FindInaccessible(o.stateDir), observation.Local, o.stateDir)}
 	for _, warning := range warnings {
 		if text := warningText(warning, o.stateDir); text != "" {
 			r.Warnings = append(r.Warnings, text)

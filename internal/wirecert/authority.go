@@ -67,7 +67,8 @@ func (a *Authority) MarshalJSON() ([]byte, error) {
 
 // CheckFiles validates and copies an authority's files, whether they come from disk or from a
 // store. place names a file in error messages. Every required file must be present and not empty,
-// because half a key pair is never completed.
+// because half a key pair is never completed. During an overlap, the copy of ca.crt always ends with
+// a newline, so that billet can use whatever is installed or published.
 func CheckFiles(
 	files Files, deployment string, place func(name string) string,
 ) (*Authority, error) {
@@ -100,7 +101,7 @@ func CheckFiles(
 			return nil, err
 		}
 	}
-	return &Authority{info: info, files: files.Clone()}, nil
+	return &Authority{info: info, files: files.joinable()}, nil
 }
 
 // checkPair returns the certificate if it matches the key and belongs to the deployment.

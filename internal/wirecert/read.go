@@ -78,7 +78,7 @@ func (s snapshot) validate(stateDir, deployment string) (State, error) {
 	if err != nil {
 		return State{}, err
 	}
-	state.Authority = authority
+	state.Authority, state.Unjoined = authority, !s.files.joins()
 	return state, nil
 }
 

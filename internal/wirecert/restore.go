@@ -1,7 +1,6 @@
 package wirecert
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"os"
@@ -62,10 +61,6 @@ func PairsIn(files Files, deployment string) Pairs {
 func (p Pairs) Join(deployment string) (*Authority, error) {
 	files := p.Current.Files()
 	if p.Previous != nil {
-		// billet appends ca-previous.crt to ca.crt byte for byte, and Go needs each BEGIN at the start of a line.
-		if !bytes.HasSuffix(files[CertificateName], []byte("\n")) {
-			files[CertificateName] = []byte(p.Current.info.CertificatePEM)
-		}
 		files[PreviousKeyName] = p.Previous.files[KeyName]
 		files[PreviousCertificateName] = p.Previous.files[CertificateName]
 	}

@@ -39,6 +39,9 @@ type State struct {
 	// only when this process runs as root. For any other user, reading those paths fails with an
 	// error.
 	Misowned []string
+	// Unjoined says that billet cannot join the two certificates on disk, because ca.crt lacks its last
+	// newline. Authority has that newline.
+	Unjoined bool
 	// Leftovers lists, sorted, the names in ca/ that are not in the allowlist and the temporary names
 	// beside ca/. Leftovers are never published.
 	Leftovers []string

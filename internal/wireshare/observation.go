@@ -51,6 +51,9 @@ type Side struct {
 	Unlockable string `json:"unlockable,omitempty"`
 	// Misowned lists the paths that billet's user cannot read.
 	Misowned []string `json:"misowned,omitempty"`
+	// Unjoined means that billet cannot join ca.crt and ca-previous.crt. The field is not stored, because
+	// Terraform's -refresh-only would report it as drift.
+	Unjoined bool `json:"-"`
 	// Leftovers lists the files that are not part of the authority and are never published.
 	Leftovers []string `json:"leftovers,omitempty"`
 	// DocumentSize is the size in bytes of the document that would publish the authority.
@@ -239,7 +242,7 @@ func localSide(state wirecert.State, deployment string, err error) Side {
 		State: Absent, Marker: state.Marker, Interrupted: state.Interrupted, Staging: state.Staging,
 		Leftovers: slices.Clone(state.Leftovers), DeploymentIDMissing: state.IDMissing,
 		DirMissing: state.DirMissing, Elsewhere: state.Elsewhere, Obstacle: obstacleText(state.Obstacle),
-		Unlockable: obstacleText(state.Unlockable), Misowned: state.Misowned,
+		Unlockable: obstacleText(state.Unlockable), Misowned: state.Misowned, Unjoined: state.Unjoined,
 	}
 	if state.Authority != nil {
 		body, err := EncodeDocument(state.Authority, deployment, time.Time{})

@@ -3,6 +3,7 @@ package wireshare_test
 import (
 	"cmp"
 	"crypto/x509"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -231,13 +232,17 @@ func TestRestore_WritesAnOverlapThatBilletCanJoin(t *testing.T) {
 			t.Run(fmt.Sprintf("%q %+v", ending, test), func(t *testing.T) {
 				o := newOutage(t, keys, test.host, test.store, overlap)
 				if test.lost != "" {
+					o.write("state/ca/ca.crt", edited.CertificatePEM)
 					o.remove("state/ca/" + test.lost)
 				}
 				o.consent()
 				o.succeeds()
-				stored, err := wireshare.DecodeDocument([]byte(o.contents()[o.path("ca.json")]), deployment)
+				// Read and DecodeDocument would add a missing newline themselves.
+				var stored struct{ Files wirecert.Files }
+				must(t, json.Unmarshal([]byte(o.contents()[o.path("ca.json")]), &stored))
+				installed, err := wirecert.ReadKeyDirectory(o.path("state/ca"))
 				must(t, err)
-				for side, files := range map[string]wirecert.Files{"host": local(t, o.dir()).Files(), "store": stored.Authority.Files()} {
+				for side, files := range map[string]wirecert.Files{"host": installed, "store": stored.Files} {
 					got := x509.NewCertPool()
 					got.AppendCertsFromPEM(slices.Concat(files[wirecert.CertificateName], files[wirecert.PreviousCertificateName]))
 					if !got.Equal(want) {

@@ -49,6 +49,8 @@ const (
 	// WarnMisowned: the owner of the state directory cannot read Names, which belong to a different
 	// user.
 	WarnMisowned WarningKind = "misowned"
+	// WarnUnjoined: billet cannot join the host's two certificates, because ca.crt lacks its last newline.
+	WarnUnjoined WarningKind = "unjoined"
 	// WarnStandingConsent: the attribute Other still names Fingerprint, the authority in use.
 	WarnStandingConsent WarningKind = "standing_consent"
 	// WarnStateDirCreated: this run created the state directory, Names[0]. The directory belongs to
@@ -91,12 +93,14 @@ type Warning struct {
 	DirMissing bool `json:"dir_missing,omitempty"`
 }
 
-// Command returns the command that fixes a warning about ownership or permissions, ready to paste.
+// Command returns the command that fixes a warning about a file or a directory, ready to paste.
 func (w Warning) Command(stateDir string) string {
 	var words []string
 	switch w.Kind {
 	case WarnMisowned:
 		words = []string{"chown", "--reference", stateDir}
+	case WarnUnjoined:
+		return paste.Block("echo >> " + paste.Quote(wirecert.Path(stateDir, wirecert.CertificateName)))
 	case WarnStateDirCreated, WarnStateDirOfRoot:
 		// Without the slash, chown -R changes only the link if the directory is a symbolic link.
 		return paste.Block(paste.Command("chown", "-R", "billet:", strings.TrimSuffix(stateDir, "/")+"/"))
@@ -150,6 +154,9 @@ func observationWarnings(o Observation, d Decision, now time.Time) []Warning {
 	}
 	if len(o.Local.Misowned) > 0 {
 		list = append(list, Warning{Kind: WarnMisowned, Names: o.Local.Misowned})
+	}
+	if o.Local.Unjoined {
+		list = append(list, Warning{Kind: WarnUnjoined})
 	}
 	if o.Published.Exposed != "" {
 		list = append(list, Warning{

@@ -171,7 +171,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		wireshare.WarnPreviousBack, wireshare.WarnCopyGone, wireshare.WarnDirectoryGone,
 		wireshare.WarnFirstRun, wireshare.WarnNoIdentity, wireshare.WarnStateDirCreated,
 		wireshare.WarnStateDirOfRoot, wireshare.WarnAcceptedChanged, wireshare.WarnExpired,
-		wireshare.WarnExpiresSoon, wireshare.WarnNotYetValid, wireshare.WarnMint,
+		wireshare.WarnExpiresSoon, wireshare.WarnNotYetValid, wireshare.WarnMint, wireshare.WarnUnjoined,
 	} {
 		list = append(list, wireshare.Warning{Kind: kind, Other: oldPrint, Names: []string{host.expandedStateDir()}})
 	}

@@ -120,6 +120,7 @@ func (op *operation) refresh(ctx context.Context) error {
 	op.recordInitialSettings()
 	op.recordRemovedDefaultTagsAsDrift(ctx)
 	op.refreshKMSKey(ctx, store, observed.Published)
+	observed.Local = op.reportMissingNewline(observed.Local)
 	if private.Observation != nil {
 		observed = observed.Since(*private.Observation, false)
 	}
@@ -132,6 +133,24 @@ func (op *operation) refresh(ctx context.Context) error {
 		wireshare.IsOwnDeletion(observed.Published.Err())
 	state.setFromObservation(observed)
 	return nil
+}
+
+// reportMissingNewline warns if billet cannot join the host's certificates. The returned side has
+// no trace of that newline, because -refresh-only reports any change of private state.
+func (op *operation) reportMissingNewline(local wireshare.Side) wireshare.Side {
+	if local.Unjoined {
+		warning := wireshare.Warning{Kind: wireshare.WarnUnjoined}
+		op.diags.AddWarning(warningText(op.state, publishDestination{}, warning))
+		local.Unjoined = false
+	}
+	// Earlier releases measured the document without the newline, which can begin a group of base64.
+	const base64Group = 4
+	if last := op.private.Observation; last != nil &&
+		last.Local.Info.TrustBundlePEM == local.Info.TrustBundlePEM &&
+		last.Local.DocumentSize+base64Group == local.DocumentSize {
+		local.DocumentSize = last.Local.DocumentSize
+	}
+	return local
 }
 
 // acceptImportedAuthority accepts the authority in use. For a rotation that is not published yet,

@@ -186,6 +186,10 @@ func warningText(
 		return "billet cannot read its authority",
 			"The plan found files that belong to a different user than the state directory. Run:" +
 				w.Command(dir)
+	case wireshare.WarnUnjoined:
+		return "billet cannot load both certificates", "The plan found that ca.crt lacks its last " +
+			"newline, which billet needs during a rotation. Before billet starts or restarts, run in a " +
+			"root shell:" + w.Command(dir)
 	case wireshare.WarnLeftovers:
 		return "Leftover files in the state directory", fmt.Sprintf("The plan found files under %s "+
 			"that are never published: %s. Check each file before deleting it: it may hold the only "+
