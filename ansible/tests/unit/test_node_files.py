@@ -99,11 +99,9 @@ def test_the_files_of_a_different_node_are_reported_with_both_names():
     ]
 
 
-@pytest.mark.parametrize("wrong", ["billet.yaml", "second.yaml"])
+@pytest.mark.parametrize("wrong", ["billet.yaml", "linux/billet.yaml"])
 def test_each_configuration_of_the_same_files_is_judged_by_its_own_name(wrong):
-    install(f"cd ..; cp billet.yaml second.yaml; sed s/n1/n2/ {wrong} >t; mv t {wrong}")
-    start("billet", "node", "--config", "billet.yaml")
-    start("billet", "node", "--config", "second.yaml")
+    install(f"cd ..; mkdir linux; cp billet.yaml linux; sed s/n1/n2/ {wrong} >t; mv t {wrong}")
     assert_both_find(State.WRONG_NAME)
 
 
