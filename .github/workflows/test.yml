@@ -1,4 +1,6 @@
 # Each action is pinned to the commit of the version beside it.
+# These inputs float in every run, and can fail the tag of a commit that has passed: the runners of the job unit,
+# GitHub's updates of the other runners, Go's patch release, and the database of the job vulnerabilities.
 # Each job may take at least twice as long as it takes on two local cores.
 name: test
 on:
@@ -46,7 +48,7 @@ jobs:
       - run: chmod o+x "$HOME"
       - run: sudo apt-get update && sudo apt-get install -y bindfs zsh
       - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
-  # Only the weekly run uses unpinned programs and the latest Ubuntu, so that their release cannot block a change.
+  # The latest Terraform, OpenTofu, ansible-core and Ubuntu run only weekly, so that their release cannot block a change.
   latest:
     if: github.event_name == 'schedule'
     strategy:
@@ -118,7 +120,7 @@ jobs:
       - *micromamba
       - *ansible
       - run: make test-cli CLI=opentofu
-  # Runs all packages under the race detector, with new and longer random sequences of operations.
+  # Runs all packages under the race detector, with more random sequences of operations.
   race:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
@@ -127,7 +129,11 @@ jobs:
       - *go
       - *micromamba
       - *ansible
-      - run: RAPID_SEED=0 RAPID_CHECKS=100 make test-all RACED=internal
+      - run: make test-all RACED=internal
+        env:
+          # Seed 0 draws new seeds. Only the weekly run does so, because a tag must repeat its commit's sequences.
+          RAPID_SEED: ${{ github.event_name != 'schedule' && 1 || 0 }}
+          RAPID_CHECKS: 100
   # The simulation must find each fault that is planted in a copy of the provider.
   planted-faults:
     runs-on: ubuntu-24.04

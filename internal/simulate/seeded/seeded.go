@@ -10,7 +10,7 @@ import (
 
 // Rapid gives pgregory.net/rapid a fixed seed and a small number of checks. The flags -rapid.seed
 // and -rapid.checks, or RAPID_SEED and RAPID_CHECKS, override these defaults. Seed 0 selects a
-// random seed, for separate exploratory runs such as the CI workflow's.
+// random seed, for separate exploratory runs such as the workflow's weekly run.
 //
 // Call Rapid from TestMain before the tests run. It panics if the test binary does not import
 // rapid.
