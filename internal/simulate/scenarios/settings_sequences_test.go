@@ -89,6 +89,8 @@ var settingsSequences = map[string]string{
 	"an adoption with a different key": `own kms_key_id=1; create
 		own kms_key_id=2; default a=1; adopt
 		apply`,
+	"an adoption explains a denial beside a different key": `create
+		own kms_key_id=1; own a=1; adopt, denied tag`,
 	"an adoption finds the default key": `create
 		own kms_key_id=1; adopt
 		own kms_key_id=; apply`,

@@ -311,8 +311,24 @@ func (r *settingsRun) command(s settingsStep) {
 		!strings.Contains(diags.String(), "uses a different KMS key") {
 		r.failf("the adoption did not warn of the different key, but reported: %s", diags)
 	}
-	if len(refused) > 0 && len(diags) == 0 {
-		r.failf("the apply did not say why it left %v", refused)
+	r.wantRefusalsExplained(s, refused, diags)
+}
+
+// wantRefusalsExplained requires, for each setting that the apply has left, the diagnostic with the cause.
+func (r *settingsRun) wantRefusalsExplained(s settingsStep, refused []string, diags terraform.Diagnostics) {
+	for _, name := range refused {
+		summary, cause := "No permission to change the store's settings", r.store.operations[s.denied]
+		switch {
+		case s.command == "replace" && name == kmsKey:
+			summary, cause = "Replacement did not change the KMS key", "A replacement never moves"
+		case s.command != "replace" && slices.Contains(refused, kmsKey): // One error has every cause.
+			summary = "KMS key of the store was not changed"
+		}
+		if !slices.ContainsFunc(diags, func(d terraform.Diagnostic) bool {
+			return d.Summary == summary && strings.Contains(d.Detail, cause)
+		}) {
+			r.failf("the apply left %s without %q and the cause %q, and reported: %s", name, summary, cause, diags)
+		}
 	}
 }
 
