@@ -2,7 +2,7 @@ control_plane:
   hosts:
     controller-a.example.com:
     controller-b.example.com:
-# Only retire connects to the nodes.
+# Only retire and status connect to the nodes.
 linux:
   hosts:
     node-1.example.com:

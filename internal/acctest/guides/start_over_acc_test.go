@@ -89,3 +89,28 @@ output "ansible_vars" { value = module.billet.ansible_vars }`, wirecerttest.Depl
 		})
 	}
 }
+
+func TestAccRepairGuide_MintsAgainAfterADeliberateDestroy(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "aws")
+	c := harness.NewCloud(t)
+	s := harness.NewSession(t, c.Provider("")+fmt.Sprintf(`
+resource "billet_wire_authority" "test" {
+  deployment      = %q
+  store           = %s
+  mint_if_absent  = true
+  deletion_policy = "delete_published"
+}`, wirecerttest.Deployment, c.Secret().Object))
+	s.Apply(0)
+	old := c.PublishedFingerprint(c.Secret())
+	s.Apply(0, "-destroy")
+	harness.Wants(t, s.Plan(harness.Refused), "scheduled for deletion", "#a-deleted-secret")
+
+	harness.Wants(t, manual.Guide(t, "ca-repair").Section("A deleted secret").Text, "teardown.md#delete-the-authority")
+	deletion := manual.Guide(t, "teardown").Section("Delete the authority").CodeWith("delete-secret")
+	runInSession(s, 0, strings.ReplaceAll(deletion, "billet/ID/node-wire-authority", c.Name), motoEnvironment(c)...)
+	s.Apply(0)
+	if c.PublishedFingerprint(c.Secret()) == old {
+		t.Error("the store holds the destroyed authority")
+	}
+}
