@@ -17,8 +17,8 @@ class ActionModule(node_info.NodeAction):
         if self.variables["inventory_hostname"] in abandoned:
             return Progress(State.GIVEN_UP).as_result()
         signers: dict[str, str] = {}
-        # What trust.read_nodes needs of each set of files.
-        shown: list[Result] = []
+        # What trust.read_nodes needs of each set of files. Configurations that name the same files show one node.
+        shown: dict[tuple[str, ...], Result] = {}
 
         def judge(tls: NodeTLS) -> Progress:
             files = self.read_files(tls)
@@ -31,11 +31,10 @@ class ActionModule(node_info.NodeAction):
                 "ca": files.ca,
                 "loadable_ca": files.loadable_ca,
             }
+            entry = shown.setdefault(tuple(entry.values()), entry)
             if not tls.spare:
-                entry["faults"] = {state.value: detail for state, detail in node.faults.items()}
-                entry["key_unchecked"] = files.key_unchecked
-            if entry not in shown:
-                shown.append(entry)
+                entry.setdefault("faults", {}).update({state.value: detail for state, detail in node.faults.items()})
+                entry["key_unchecked"] = entry.get("key_unchecked") or files.key_unchecked
             if not node.signer:
                 return Progress(State.NO_SIGNER, read=(files.cert_path,), names=node.names)
             signers[files.cert_path] = node.signer
@@ -52,6 +51,6 @@ class ActionModule(node_info.NodeAction):
         return {
             **progress.as_result(),
             "signers": sorted(set(used.values())),
-            "files": [entry for entry in shown if entry["path"] in progress.read],
+            "files": [entry for entry in shown.values() if entry["path"] in progress.read],
             "has_pool": any(config.server and config.server.has_pool for config in configs),
         }

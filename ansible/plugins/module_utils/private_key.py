@@ -4,6 +4,7 @@ import errno
 import os
 import ssl
 from contextlib import contextmanager
+from pathlib import Path
 from tempfile import NamedTemporaryFile
 from typing import Iterator
 
@@ -30,8 +31,12 @@ def is_key_of(certificate: str, key: str) -> bool:
 @contextmanager
 def in_file(certificate: str) -> Iterator[str]:
     """A Mac that is short of pipe memory gives a pipe 512 bytes, which hold billet's key but not its certificate."""
-    with NamedTemporaryFile("w", encoding="ascii") as file:
-        print(certificate, file=file, flush=True)
+    with NamedTemporaryFile() as file:
+        try:
+            Path(file.name).write_bytes(f"{certificate}\n".encode())
+        except OSError as error:
+            # A failed write names no file, and the report would blame the key's path.
+            raise OSError(error.errno, error.strerror, file.name) from error
         yield file.name
 
 

@@ -103,6 +103,7 @@ def test_the_files_of_a_different_node_are_reported_with_both_names():
 def test_each_configuration_of_the_same_files_is_judged_by_its_own_name(wrong):
     install(f"cd ..; mkdir linux; cp billet.yaml linux; sed s/n1/n2/ {wrong} >t; mv t {wrong}")
     assert_both_find(State.WRONG_NAME)
+    assert [node.label for node in read_nodes("h", ask()[1])] == ["h"]
 
 
 def test_the_name_in_a_file_that_the_running_node_does_not_use_changes_no_verdict():
@@ -177,10 +178,19 @@ def deny_reading_keys(monkeypatch):
     monkeypatch.setattr(certificate_info, "read_text", read_text)
 
 
+def fill_the_disk(monkeypatch):
+    def write_bytes(*_):
+        raise OSError(28, "No space left on device")
+
+    monkeypatch.setattr(tempfile, "tempdir", "bin")
+    monkeypatch.setattr(Path, "write_bytes", write_bytes)
+
+
 @pytest.mark.parametrize(
     ("obstruct", "reason"),
     [
         (deny_reading_keys, "tls/node.key: Permission denied"),
+        (fill_the_disk, ".*bin/.*: No space left on device"),
         (lambda patch: limit_pipes(patch, 100), "tls/node.key: the key does not fit in a pipe"),
         (lambda patch: limit_pipes(patch, 0), "tls/node.key: the key does not fit in a pipe"),
         (lambda patch: patch.setattr(tempfile, "tempdir", "gone"), ".*gone/.*: No such file or directory"),
