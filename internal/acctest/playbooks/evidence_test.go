@@ -70,6 +70,11 @@ func startWithMounts(t *testing.T, n, other *node) {
 	if output, err := exec.Command("unshare", "--mount", "true").CombinedOutput(); err != nil {
 		programs.Missing(t, "root, to give a node its own mounts: %v: %s", err, output)
 	}
+	// billet starts only under the name in the certificate that it sees.
+	config, err := os.ReadFile(n.config)
+	must(t, err)
+	renamed := strings.Replace(string(config), `name: "`+n.name+`"`, `name: "`+other.name+`"`, 1)
+	must(t, os.WriteFile(n.config, []byte(renamed), 0o644))
 	// The shell takes its first argument, "node", for a script. That script waits for the end of the test.
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "node"), []byte("echo started; cat\n"), 0o644))
@@ -81,7 +86,7 @@ func startWithMounts(t *testing.T, n, other *node) {
 	output, outputErr := process.StdoutPipe()
 	must(t, errors.Join(inputErr, outputErr, process.Start()))
 	t.Cleanup(func() { must(t, errors.Join(input.Close(), process.Wait())) })
-	_, err := bufio.NewReader(output).ReadString('\n')
+	_, err = bufio.NewReader(output).ReadString('\n')
 	must(t, err)
 }
 
