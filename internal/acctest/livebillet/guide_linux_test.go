@@ -250,11 +250,17 @@ exec %s "$@"
 	}
 }
 
-func TestRevocation_IsLostWithTheDatabase(t *testing.T) {
+func TestRevocation_IsLostAndRestoredWithTheDatabase(t *testing.T) {
 	s := newSite(t, 2)
-	node := s.controllers[0].Issue("node")
+	node, admitted := s.controllers[0].Issue("node"), s.controllers[0].Issue("admitted")
 	s.controllers[0].MustRun("nodes", "revoke", node.Name)
 	s.wantCutOff(node)
 	s.controllers[1].Serve()
 	s.wantConnected(node)
+
+	s.controllers[1].Stop()
+	s.run(s.hosts[1], "cd /var/lib/billet/server && rm billet.db* && cp -p "+paste.Quote(s.hosts[0].stateDir)+"/billet.db* .")
+	s.controllers[1].Serve()
+	s.wantConnected(admitted)
+	s.wantCutOff(node)
 }
