@@ -11,7 +11,6 @@ author: The terraform-provider-billet maintainers
 import os
 import platform
 import pwd
-import shlex
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -75,10 +74,9 @@ def require_mount(module: AnsibleModule, host: str, state_dir: str) -> None:
     if status == 1:
         raise Refusal(
             f"The ledger volume {module.params['ledger_volume']} is not mounted on {state_dir}, and billet's role "
-            "refuses to mount it over files. Mount the volume without starting billet: "
-            f"billet fleet converge -inventory INVENTORY -limit {shlex.quote(host)} -holder first-install "
-            """-extra-vars '{"billet_server_prepare_only": true}' and then run this playbook again. """
-            "Before the next converge, billet must run once to bind a new ledger: "
+            f"refuses to mount it over files. To mount the volume without starting billet, converge {host} with "
+            "billet_server_prepare_only. Then run this playbook again. Before the next converge, billet must run "
+            "once to bind a new ledger. The guide has both commands: "
             f"{GUIDES}controllers.md#with-a-ledger-volume"
         )
 

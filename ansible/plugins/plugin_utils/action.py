@@ -24,7 +24,7 @@ def describe_failure(result: Result) -> str:
 class Action(ActionBase):
     """An action that changes nothing, and so also runs in check mode."""
 
-    # Follows each refusal's message.
+    # Accompanies each refusal's message.
     refusal_advice = "Nothing was changed."
 
     def run(self, tmp: None = None, task_vars: Mapping[str, Any] | None = None) -> Result:
@@ -34,7 +34,10 @@ class Action(ActionBase):
         try:
             return {"changed": False, **self.perform(**self._task.args)}
         except Refusal as refusal:
-            return {"failed": True, "msg": f"{refusal} {self.refusal_advice}"}
+            # A message of several lines can end with a command, and a shell would take the advice for arguments.
+            # A line break would not separate the two in Ansible's JSON output, so the advice goes first.
+            texts = (self.refusal_advice, refusal) if "\n" in str(refusal) else (refusal, self.refusal_advice)
+            return {"failed": True, "msg": " ".join(map(str, texts))}
 
     def perform(self, *_: Any, **arguments: Any) -> Result:
         """Takes the task's arguments. Returns the task's result, or raises Refusal."""

@@ -11,7 +11,7 @@ from plugins.modules.adoption_info import inspect
     ("file", "params", "findmnt", "reason"),
     [
         ("server/deployment-id", {"user": "other"}, 0, "not to other"),
-        ("server/deployment-id", {"ledger_volume": "vol-1"}, 1, "converge -inventory INVENTORY -limit a -holder "),
+        ("server/deployment-id", {"ledger_volume": "vol-1"}, 1, "converge a with billet_server_prepare_only"),
         ("server/deployment-id", {"ledger_volume": "vol-1"}, 2, "findmnt failed on a"),
         ("authority-status", {}, 0, "away. Remove a from"),
     ],

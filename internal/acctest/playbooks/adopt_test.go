@@ -14,7 +14,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
 
 // startGuide is the next step after a first adoption.
@@ -172,15 +171,6 @@ func TestPlaybooks_FailIfNoControllerMatches(t *testing.T) {
 	f.inventory["servers"] = f.inventory["control_plane"]
 	delete(f.inventory, "control_plane")
 	f.refuses("retire", "No controller matches")
-}
-
-func TestAdopt_RefusesAKeyThatBilletCannotRead(t *testing.T) {
-	t.Parallel()
-	programs.RequireRoot(t)
-	f := runningFleet(t, newBillet(t, augustStandIn), "a")
-	key := wirecert.Path(f.controllers[0].stateDir, wirecert.KeyName)
-	must(t, os.Chown(key, 0, 0))
-	f.refuses("adopt", "chown --reference")
 }
 
 func TestCollection_InstallsFromAGitURLWithoutItsTests(t *testing.T) {

@@ -50,6 +50,7 @@ func TestAdopt_NamesEachHostsWrongInputAndOffersNoOverwrite(t *testing.T) {
 	for _, flags := range [][]string{nil, {"--check"}} {
 		output := f.refuses("adopt", "FAILED!", flags...)
 		harness.WantsNot(t, output, "allow-replacing-published")
+		harness.WantsNot(t, output, "-extra-vars") // Ansible would escape the quotes of that flag's value
 		for name, host := range hosts {
 			_, refusal, _ := strings.Cut(output, "\nfatal: ["+name+"]")
 			refusal, _, _ = strings.Cut(refusal, "\n")
