@@ -57,6 +57,30 @@ func TestStatus_ExitsWith2IfBilletCannotUseAFile(t *testing.T) {
 	harness.Wants(t, exitsWith(t, 1, defaulted), "the ID cannot be read", "permission denied")
 }
 
+func TestStatus_MendsExposedKeysOfAnyOwnerInOneRound(t *testing.T) {
+	programs.RequireRoot(t)
+	h, _, dir := rotatingHost(t)
+	for _, damage := range []string{
+		"chown -R 0:0 *; chmod -R u=rwX,go=rX *",
+		"chown 0 ca/*.key; chmod 640 ca/*.key",
+		"chown 4712 ca/ca-previous.key; chmod 644 ca/ca-previous.key",
+		"chown 0 ca/ca-previous.key; chmod 666 ca/ca.key",
+	} {
+		shellIn(t, dir, "chown -R 4711:4711 .; "+damage)
+		output := exitsWith(t, 1, h.command("status", dir))
+		harness.Wants(t, output, "repeat the check before billet starts")
+		shellIn(t, t.TempDir(), harness.Pasted(t, output, "chown ")+harness.Pasted(t, output, "chmod 600"))
+		h.run(unchanged, "status", dir)
+	}
+}
+
+// chmod would change the link's target.
+func TestStatus_PrintsNoChmodForALinkedKey(t *testing.T) {
+	h, _, dir := rotatingHost(t)
+	shellIn(t, dir, "chmod 644 ca/ca.key; ln -sf ca.crt ca/ca-previous.key")
+	harness.WantsNot(t, harness.Pasted(t, exitsWith(t, 1, h.command("status", dir)), "chmod 600"), "ca-previous.key")
+}
+
 func TestAdopt_HeadlineNamesADirectoryThatItCannotWrite(t *testing.T) {
 	programs.RequireRoot(t)
 	f, public := harness.NewFleet(t), t.TempDir()

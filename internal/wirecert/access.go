@@ -1,11 +1,13 @@
 package wirecert
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -46,7 +48,8 @@ func FindInaccessible(stateDir string) Inaccessible {
 		if gid == group {
 			may = info.Mode() >> 3 & 7
 		}
-		if uid != owner && may&need != need {
+		// billet refuses a key that its group or others can read, so only the owner can use a key.
+		if uid != owner && (may&need != need || isPrivateKey(info.Name())) {
 			found.Misowned = append(found.Misowned, path)
 		}
 		// An owner may have made the authority read-only on purpose, and billet still starts.
@@ -74,4 +77,17 @@ func misowned(stateDir string) []string {
 		return nil
 	}
 	return FindInaccessible(stateDir).Misowned
+}
+
+// exposedKeyError refuses the key at path. Reading stops at that key, so the command also names an
+// exposed previous key, which would have been read later.
+func exposedKeyError(path string, mode fs.FileMode) error {
+	chmod := []string{"chmod", "600", path}
+	previous := filepath.Join(filepath.Dir(path), PreviousKeyName)
+	if info, err := safefile.CheckRegular(previous); err == nil && previous != path && safefile.IsExposed(info) {
+		chmod = append(chmod, previous)
+	}
+	return &FileError{Place: path, Err: ErrKeyExposed, Detail: fmt.Sprintf("its mode is %04o. This fault can hide "+
+		"other faults, so correct the mode and repeat the check before billet starts. %s%s",
+		mode.Perm(), safefile.BeforeChmod, paste.Block(paste.Command(chmod...)))}
 }

@@ -2,13 +2,11 @@ package wirecert
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 )
 
@@ -197,9 +195,7 @@ func readOne(s *snapshot, path, name string) error {
 		return ignoreAbsent(err)
 	}
 	if isPrivateKey(name) && safefile.IsExposed(info) {
-		return &FileError{Place: path, Err: ErrKeyExposed,
-			Detail: fmt.Sprintf("its mode is %04o. %s%s", info.Mode().Perm(), safefile.BeforeChmod,
-				paste.Block(paste.Command("chmod", "600", path)))}
+		return exposedKeyError(path, info.Mode())
 	}
 	s.files[name] = data
 	return nil
