@@ -137,10 +137,9 @@ func (o options) inAWS() bool { return o.store.Kind != "" && o.store.Kind != sto
 func warningText(w wireshare.Warning, stateDir string) string {
 	names, date := strings.Join(w.Names, ", "), w.Time.Format(time.RFC3339)
 	switch w.Kind {
-	case wireshare.WarnExpired:
-		return fmt.Sprintf("%s expired on %s. Rotate or retire it with billet.", w.Fingerprint, date)
-	case wireshare.WarnExpiresSoon:
-		return fmt.Sprintf("%s expires on %s. Rotate it with billet.", w.Fingerprint, date)
+	case wireshare.WarnExpired, wireshare.WarnExpiresSoon:
+		_, detail := w.ExpiryText()
+		return detail
 	case wireshare.WarnNotYetValid:
 		return fmt.Sprintf("%s is not valid until %s. Check this host's clock.", w.Fingerprint, date)
 	case wireshare.WarnLeftovers:

@@ -51,6 +51,10 @@ func previous(key string) func(*wirecert.Info) {
 	}
 }
 
+func previousUntil(left time.Duration) func(*wirecert.Info) {
+	return func(i *wirecert.Info) { i.PreviousNotAfter = now().Add(left) }
+}
+
 func replaced(key string) func(*wirecert.Info) {
 	return func(i *wirecert.Info) { i.Replaces = fp(key) }
 }
@@ -351,8 +355,15 @@ func TestDecide_RefusesToTransferExpiredAuthority(t *testing.T) {
 			published: holds("F", until(-day)), prior: "F", action: wireshare.ActionHold,
 			warnings: kinds{wireshare.WarnExpired}},
 		"an expired one is still retired": {local: absent(), action: wireshare.ActionAdopt,
-			published: holds("F", previous("O"), func(i *wirecert.Info) { i.PreviousNotAfter = now().Add(-day) }),
+			published: holds("F", previous("O"), previousUntil(-day)),
 			warnings:  kinds{wireshare.WarnExpired}},
+		"the previous authority has just under 365 days left": {local: absent(), action: wireshare.ActionAdopt,
+			published: holds("F", previous("O"), previousUntil(365*day-1)), warnings: kinds{wireshare.WarnExpiresSoon}},
+		"the previous authority has 365 days left": {local: absent(), action: wireshare.ActionAdopt,
+			published: holds("F", previous("O"), previousUntil(365*day))},
+		"a warning about the current authority hides no expiry": {local: absent(), action: wireshare.ActionAdopt,
+			published: holds("F", until(5*day), previous("O"), previousUntil(-day)),
+			warnings:  kinds{wireshare.WarnExpiresSoon, wireshare.WarnExpired}},
 		"five days left": {local: holds("F", until(5*day)), published: absent(),
 			action: wireshare.ActionPublish, warnings: kinds{wireshare.WarnExpiresSoon}},
 		"just under 365 days left": {local: absent(), published: holds("F", until(365*day-1)),

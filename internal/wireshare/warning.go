@@ -39,7 +39,7 @@ const (
 	// WarnExpired: Fingerprint expired at Time. If Other is set, Fingerprint is the previous
 	// authority of Other.
 	WarnExpired WarningKind = "expired"
-	// WarnExpiresSoon: Fingerprint expires at Time, in less than 365 days.
+	// WarnExpiresSoon: Fingerprint expires at Time, in less than 365 days. Other is as for WarnExpired.
 	WarnExpiresSoon WarningKind = "expires_soon"
 	// WarnNotYetValid: Fingerprint is valid only from Time, more than an hour ahead.
 	WarnNotYetValid WarningKind = "not_yet_valid"
@@ -110,37 +110,6 @@ func (w Warning) Command(stateDir string) string {
 		return ""
 	}
 	return paste.Block(paste.Command(append(words, w.Names...)...))
-}
-
-// Bounds of the warnings about validity.
-const (
-	soon      = 365 * 24 * time.Hour
-	tolerance = time.Hour
-)
-
-func expired(s Side, now time.Time) bool { return now.After(s.Info.NotAfter) }
-
-// validity returns the warning, if any, about the validity period of the side's authority.
-func validity(s Side, now time.Time) []Warning {
-	w := Warning{Fingerprint: s.Info.Fingerprint, Time: s.Info.NotAfter}
-	switch {
-	case expired(s, now):
-		w.Kind = WarnExpired
-	case s.Info.NotBefore.Sub(now) > tolerance:
-		w.Kind, w.Time = WarnNotYetValid, s.Info.NotBefore
-	case s.Info.NotAfter.Sub(now) < soon:
-		w.Kind = WarnExpiresSoon
-	case previousExpired(s.Info, now):
-		w = Warning{Kind: WarnExpired, Fingerprint: s.Info.PreviousFingerprint, Other: s.Info.Fingerprint,
-			Time: s.Info.PreviousNotAfter}
-	default:
-		return nil
-	}
-	return []Warning{w}
-}
-
-func previousExpired(i wirecert.Info, now time.Time) bool {
-	return !i.PreviousNotAfter.IsZero() && now.After(i.PreviousNotAfter)
 }
 
 // observationWarnings returns the warnings about the observed state, which a refusal carries too.

@@ -1,6 +1,6 @@
 """Compares the nodes that showed a certificate with the nodes that the controllers have admitted.
 
-A difference alone is only a warning, because a controller's list also holds machines that are long gone.
+A difference alone is only a warning, because a controller's list also holds revoked nodes and machines that are gone.
 """
 
 from __future__ import annotations
@@ -34,9 +34,12 @@ class Installation:
     def clear_advice(self) -> str:
         pending = self.command("nodes", "pending", "--all")
         deny = self.command("nodes", "deny", "NAME", "--fingerprint", "FINGERPRINT")
+        revocations = self.command("ca", "revocations")
         return (
-            f'To clear the entry of a machine that is gone, look up its fingerprint on {self.host} with "{pending}", '
-            f'and then run "{deny}" there.'
+            "billet also lists a revoked node as approved, and a new certificate would let that node connect again. "
+            f'On {self.host}, "{revocations}" lists the revoked nodes, also after a deliberate reissue. '
+            "To clear the entry of a machine that is gone or must stay revoked, look up its fingerprint on "
+            f'{self.host} with "{pending}", and then run "{deny}" there, which keeps any revocation.'
         )
 
     def list_advice(self) -> str:
@@ -81,14 +84,16 @@ class Comparison:
             )
         if missing := [name for name in self.unseen if name not in listed and name not in reported]:
             sentences.append(
-                "Add those of these nodes that still exist, unless the inventory has them under another name: "
-                f"{', '.join(missing)}."
+                "Add those of these nodes that still exist and are not revoked, unless the inventory has them under "
+                f"another name: {', '.join(missing)}."
             )
         return self.describe(" ".join(sentences))
 
     def reminders(self) -> list[str]:
         """Returns the warnings for the message after the retirement."""
-        return self.describe("Each of them that had not renewed is now cut off, and needs a new certificate.")
+        return self.describe(
+            "Each of them that had not renewed is now cut off, and needs a new certificate unless it is revoked."
+        )
 
     def describe(self, consequence: str) -> list[str]:
         lines = []

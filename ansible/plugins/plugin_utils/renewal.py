@@ -94,8 +94,10 @@ ISSUING = {
     State.CONFLICT,
 }
 HOW_TO_ISSUE = (
+    "A new certificate lets a revoked node connect again, so add a node that must stay revoked to "
+    "authority_abandoned_nodes instead. "
     'With billet v0.3.24, a plain "billet ca issue" leaves the node unable to connect until the retirement. '
-    f"To issue a certificate: {GUIDES}ca-repair.md#issue-a-node-certificate"
+    f"To list the revoked nodes and issue a certificate: {GUIDES}ca-repair.md#issue-a-node-certificate"
 )
 
 # The files do not tell a copy from a renewal, which needs no restart.

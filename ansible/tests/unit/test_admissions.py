@@ -5,7 +5,7 @@ from support import run_action
 
 from plugins.module_utils.errors import Refusal
 from plugins.modules.admission_info import parse_list
-from plugins.plugin_utils.admissions import Installation
+from plugins.plugin_utils.admissions import Installation, compare
 from plugins.plugin_utils.renewal import Progress, State
 
 TABLE = """\
@@ -67,3 +67,10 @@ def test_a_command_has_the_settings_of_the_controller_that_holds_the_list(standb
     for host in hosts:
         command = f'"sudo -u {host} /{host}/billet nodes pending --all --config /{host}.yaml"'
         assert (command in warning) is (f" on {host}" in warning) is (host in named)
+
+
+def test_every_advice_on_an_unseen_node_warns_of_revocations():
+    comparison = compare({Installation("a", "billet", "billet", "/a.yaml"): GONE}, shown=[])
+    for [advice] in comparison.warnings([], []), comparison.reminders():
+        assert "a new certificate would let that node connect again" in advice
+        assert '"sudo -u billet billet ca revocations --config /a.yaml"' in advice

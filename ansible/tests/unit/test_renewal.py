@@ -60,6 +60,7 @@ def test_only_the_running_nodes_are_told_to_wait():
 def test_advice_to_issue_a_certificate_names_the_recipe(state, running):
     (_, advice, *rest) = summarize({"n1": Progress(state, running=running)})
     assert ("#issue-a-node-certificate" in "".join(rest)) is ("issue a" in advice.lower())
+    assert ("revoked node" in "".join(rest)) is ("issue a" in advice.lower())
 
 
 def found(state, **fields):

@@ -6,6 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // printed returns the first quoted command in Ansible's JSON output that contains text.
@@ -95,4 +101,73 @@ func TestAdopt_AdviceReplacesStaleVariables(t *testing.T) {
 	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", remedy))
 	s.run(host{}, adopt)
 	s.run(added.host(), "authority status --fingerprint NEW")
+}
+
+func TestStatus_OneRoundOfCommandsStartsACopiedController(t *testing.T) {
+	s := newSite(t, 1)
+	controller, h := s.controllers[0], s.hosts[0]
+	node := controller.Issue("node")
+	copyAndMend := func() {
+		t.Helper()
+		controller.Stop()
+		s.run(h, `cd /var/lib/billet/server && set -- ca ca.lock authority-created deployment-id &&
+			chown -R 0:0 "$@" && chmod -R u=rwX,go=rX "$@"`)
+		for _, line := range printed.Parse(s.wantFailure(h, "authority status")).Lines {
+			s.run(h, line)
+		}
+		controller.Serve()
+		s.wantConnected(node)
+	}
+	copyAndMend()
+	s.rotateByHand(node)
+	copyAndMend()
+	node.Renew()
+	s.retireByHand(node)
+}
+
+func TestExpiredAuthority_NodesConnectAgainAfterTheRetirement(t *testing.T) {
+	s := newSite(t, 1)
+	controller, h := s.controllers[0], s.hosts[0]
+	node := controller.Issue("node")
+	must(t, wirecerttest.Reissue(t.Context(), h.stateDir, wirecerttest.Options{NotAfter: time.Now().Add(-time.Minute)}))
+	// publish refuses an expired authority, so the test writes the store.
+	state, err := wirecert.Read(h.stateDir, s.deployment.ID)
+	must(t, err)
+	document, err := wireshare.EncodeDocument(state.Authority, s.deployment.ID, time.Now())
+	must(t, err)
+	must(t, os.WriteFile(s.values["STORE_FILE"], document, 0o600))
+	controller.Serve()
+	s.useTerraform()
+	s.useAnsible(node)
+	s.wantCutOff(node)
+	s.find("Rotate, issue .* retire at once", s.run(h, "authority status"))
+
+	s.run(host{}, s.rotationBlock("Prepare", "retire --check"))
+	s.find("retire at once", s.run(host{}, s.rotationBlock("Rotate", "billetdev.authority.rotate")))
+	s.issueWith(s.rotationBlock("Shorten the overlap", "ca issue"), node)
+	s.wantCutOff(node)
+	s.run(host{}, s.rotationBlock("Rotate", "billetdev.authority.retire\n"))
+	s.wantConnected(node)
+}
+
+func TestRetire_AdviceKeepsARevokedNodeOut(t *testing.T) {
+	s := newSite(t, 1)
+	controller := s.controllers[0]
+	kept, revoked := controller.Issue("kept"), controller.Issue("stolen")
+	controller.MustRun("nodes", "revoke", revoked.Name)
+	progress := s.startOverlap(kept)
+	s.issueByGuide(kept)
+
+	advice := s.find("Warning: billet has.*", s.run(host{}, progress))
+	s.find("stolen", s.run(host{}, s.printed("ca revocations", advice)))
+	list := s.run(host{}, s.printed("nodes pending", advice))
+	s.values["NAME"], s.values["FINGERPRINT"] = revoked.Name, s.find(`stolen +(SHA256:\S+) +approved`, list)
+	s.run(host{}, s.printed("nodes deny", advice))
+	s.find(`"1 of 1 nodes are ready\."`, s.run(host{}, progress))
+	s.wantCutOff(revoked)
+
+	// A deliberate reissue admits the node, which stays in the list.
+	s.issueByGuide(revoked)
+	s.wantConnected(revoked)
+	s.find("stolen", s.run(s.hosts[0], guideBlock(t, "Issue a node certificate", "ca revocations")))
 }

@@ -160,7 +160,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Names: []string{"local"}, Carried: true},
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Carried: true, Along: otherPrint},
 		{Kind: wireshare.WarnReplaces, Other: oldPrint, Drops: true},
-		{Kind: wireshare.WarnExpired},
+		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
 		{Kind: wireshare.WarnMisowned, Names: []string{host.expandedStateDir() + "/ca/ca.key"}},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},
 		{Kind: wireshare.WarnStandingConsent, Other: wireshare.AllowReplacingLocal},

@@ -20,6 +20,20 @@ func TestAccWireAuthority_RefusesToPublishExpiredAuthority(t *testing.T) {
 	f.Refuses(dir, "", "Refusing to copy an expired authority", expired)
 }
 
+func TestAccWireAuthority_WarnsOfTheExpiryUntilTheRetirement(t *testing.T) {
+	t.Parallel()
+	f := harness.NewFleet(t)
+	dir := f.Host()
+	f.Mint(dir, wirecerttest.Options{NotAfter: time.Now().Add(48 * time.Hour)})
+	old, _ := f.Rotate(dir)
+	s := harness.NewSession(t, f.Config(dir, "publish_rotations = true"))
+	s.Apply(0)
+	harness.Wants(t, s.Plan(harness.Empty), "Previous authority expires soon", old, "before that date")
+	s.Plan(harness.Empty, "-refresh-only")
+	f.Retire(dir)
+	harness.WantsNot(t, s.Apply(0), "expires soon")
+}
+
 // endsUntouched applies an authority, damages the host or the store, and then calls end, which must
 // destroy the resource and change neither the host nor the store.
 func endsUntouched(t *testing.T, spoil func(*harness.Fleet, string) error, end func(*harness.Session) string) {

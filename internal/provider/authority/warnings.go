@@ -167,17 +167,8 @@ func warningText(
 		return "Accepted authority will change",
 			fmt.Sprintf("Applying accepts %s in place of %s.", w.Fingerprint, w.Other) + updatePinAdvice +
 				" Otherwise: " + situation.Repair.String()
-	case wireshare.WarnExpired:
-		if w.Other != "" {
-			return "Previous authority has expired", fmt.Sprintf("%s, the predecessor of %s, expired on "+
-				"%s. Nodes reject the certificates that it signs. Retire it. ",
-				w.Fingerprint, w.Other, formatTimestamp(w.Time)) + wireshare.HowToRetire
-		}
-		return "The authority has expired", fmt.Sprintf(
-			"%s expired on %s. Rotate it with billet.", w.Fingerprint, formatTimestamp(w.Time))
-	case wireshare.WarnExpiresSoon:
-		return "The authority expires soon", fmt.Sprintf("%s expires on %s and is not renewed "+
-			"automatically. Rotate it with billet.", w.Fingerprint, formatTimestamp(w.Time))
+	case wireshare.WarnExpired, wireshare.WarnExpiresSoon:
+		return w.ExpiryText()
 	case wireshare.WarnNotYetValid:
 		return "The authority is not valid yet", fmt.Sprintf("Nodes reject %s until %s. Check the "+
 			"clocks of this machine and of the machine that minted the authority.", w.Fingerprint,
