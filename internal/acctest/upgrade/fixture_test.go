@@ -41,6 +41,7 @@ const (
 	unreadFixture      = "authority_refresh"
 	unchangedFixture   = "authority_unchanged"
 	overwrittenFixture = "authority_overwritten"
+	dirMissingFixture  = "authority_dir_missing"
 
 	// recordedDefaultTags is the provider argument of every fixture that has store settings.
 	recordedDefaultTags = `default_tags = { stage = "prod" }`

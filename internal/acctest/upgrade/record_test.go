@@ -40,6 +40,7 @@ func TestAccRecordFixtures_SavesStateOfRelease(t *testing.T) {
 		unreadFixture:      recordUnread,
 		unchangedFixture:   recordUnchanged,
 		overwrittenFixture: recordOverwritten,
+		dirMissingFixture:  recordDirMissing,
 	} {
 		if len(existing) == 0 || slices.Contains(existing, filepath.Join(dir, name)) {
 			t.Run(name, func(t *testing.T) { record(t, binary) })
@@ -309,6 +310,17 @@ func recordOverwritten(t *testing.T, binary string) {
 	}
 	r.Apply(0, "-refresh-only")
 	r.save(overwrittenFixture, intact)
+}
+
+// recordDirMissing records a refresh that found no state directory. The fixture has none either.
+func recordDirMissing(t *testing.T, binary string) {
+	stores := newUpgradeStores(t)
+	r := newFixtureRecorder(t, binary, stores.provider(""), stores.placeholders)
+	r.setAuthority("file", "minted")
+	r.apply()
+	failOn(t, os.RemoveAll(stores.stateDir("file_minted")))
+	r.Apply(0, "-refresh-only")
+	r.save(dirMissingFixture, upgradeFixture{Documents: r.documents(stores)})
 }
 
 // recordSettings records store settings that were applied, denied, and left for a retry.

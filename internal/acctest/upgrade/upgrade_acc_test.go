@@ -324,6 +324,20 @@ func TestAccUpgrade_RecordedOverwriteNamesTheOtherDeployment(t *testing.T) {
 	})
 }
 
+// Terraform counts changed private state as drift, so the first plan shows that the observation has kept its form.
+func TestAccUpgrade_RecordedMissingDirectoryAdoptsAgain(t *testing.T) {
+	forEachFixture(t, dirMissingFixture, func(t *testing.T, fixture upgradeFixture) {
+		s := newUpgradeStores(t).restore(fixture)
+		s.Plan(harness.Empty, "-refresh-only")
+		harness.Wants(t, s.Plan(harness.Changes, "-refresh=false"), "Local authority was missing")
+		s.ApplySaved(0)
+		wantEmptyPlans(s)
+		if got, want := acceptedFingerprints(t, s.State()), acceptedFingerprints(t, fixture.state); !maps.Equal(got, want) {
+			t.Errorf("the state has accepted %v, want %v", got, want)
+		}
+	})
+}
+
 func TestAccUpgrade_OnlyUnappliedSettingsAreSent(t *testing.T) {
 	forEachFixture(t, settingsFixture, func(t *testing.T, fixture upgradeFixture) {
 		stores := newUpgradeStores(t)
