@@ -82,7 +82,7 @@ func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {
 	s.wantConnected(node)
 }
 
-// The guide moves a host's authority aside only if this command lists no node.
+// The guide relies on this list to tell an early start from a different deployment's controller.
 func TestGuides_ListTheNodesThatTrustAnInheritedController(t *testing.T) {
 	s := newSite(t, 1)
 	list := blockOf(t, "ca-repair", "If billet started before adopt ran", "nodes pending")
