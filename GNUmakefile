@@ -2,6 +2,7 @@
 # macOS has GNU make 3.81, which ignores .SHELLFLAGS. Each recipe therefore joins its commands with &&,
 # and sets pipefail before a pipe.
 SHELL := bash
+# A release does not raise this version: see "Build a package" in docs/guides/install.md.
 VERSION ?= 0.1.0
 # Without this variable, go test skips every test that starts a program. make test fails instead.
 export TF_ACC := 1

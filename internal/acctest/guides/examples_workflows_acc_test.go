@@ -1,7 +1,6 @@
 package guides_test
 
 import (
-	"archive/zip"
 	"bytes"
 	"crypto/sha256"
 	"fmt"
@@ -53,36 +52,20 @@ func serveRelease(t *testing.T) []string {
 		programs.Missing(t, "Terraform on linux_amd64, as in the workflows")
 	}
 	programs.Require(t, "curl", "sha256sum")
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	mirror, err := harness.BuiltProvider()
-	check(err)
-	const name = "terraform-provider-billet_v0.1.0"
-	program, err := os.ReadFile(filepath.Join(mirror, "registry.terraform.io/billetdev/billet/0.1.0/linux_amd64", name))
-	check(err)
-	var packed bytes.Buffer
-	archive, header := zip.NewWriter(&packed), &zip.FileHeader{Name: name}
-	header.SetMode(0o755)
-	entry, err := archive.CreateHeader(header)
-	check(err)
-	_, err = entry.Write(program)
-	check(err)
-	check(archive.Close())
+	program, err := os.ReadFile(harness.Binary(t))
+	failOn(t, err)
+	packed := packProvider(t, "0.1.0", program)
 
 	assets := http.NewServeMux()
 	assets.HandleFunc("/v0.1.0/terraform-provider-billet_0.1.0_linux_amd64.zip", func(w http.ResponseWriter, r *http.Request) {
-		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(packed.Bytes()))
+		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(packed))
 	})
 	server := httptest.NewServer(assets)
 	t.Cleanup(server.Close)
 
 	return append(terraformOnPath(t),
 		"PROVIDER_RELEASES="+server.URL, "PROVIDER_VERSION=0.1.0",
-		fmt.Sprintf("PROVIDER_SHA256=%x", sha256.Sum256(packed.Bytes())),
+		fmt.Sprintf("PROVIDER_SHA256=%x", sha256.Sum256(packed)),
 	)
 }
 
