@@ -23,6 +23,9 @@ func Read(stateDir, deployment string) (State, error) {
 
 // validate checks the snapshot's files and derives the State from them.
 func (s snapshot) validate(stateDir, deployment string) (State, error) {
+	if errors.Is(s.err, ErrKeyExposed) { // the error's chmod alone would lock billet out of a misowned key
+		return State{Misowned: misowned(stateDir)}, s.err
+	}
 	if s.err != nil {
 		return State{}, s.err
 	}

@@ -35,7 +35,7 @@ type State struct {
 	Unlockable error
 	// Misowned lists the paths that billet's user, who owns the directory, cannot read. It is set
 	// only when this process runs as root. For any other user, reading those paths fails with an
-	// error.
+	// error. Misowned is also set together with ErrKeyExposed.
 	Misowned []string
 	// Unjoined says that billet cannot join the two certificates on disk, because ca.crt lacks its last
 	// newline. Authority has that newline.

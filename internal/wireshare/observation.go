@@ -230,6 +230,7 @@ func invalidSide(ctx context.Context, store Store, body []byte, err error) Side 
 func localSide(state wirecert.State, deployment string, err error) Side {
 	if err != nil {
 		side := UnreadableSide(err)
+		side.Misowned = state.Misowned
 		if other, ok := errors.AsType[*wirecert.OtherDeploymentError](err); ok {
 			side.Other = OtherAuthority{Deployment: other.Deployment, Fingerprint: other.Fingerprint}
 		}

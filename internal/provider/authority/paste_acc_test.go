@@ -67,6 +67,11 @@ func TestAccPastedRemedy_ChownFixesOwnership(t *testing.T) {
 	prepare(t, os.Chown(key, 0, 0))
 	runInShell(t, harness.Pasted(t, s.Plan(harness.Empty), "chown --reference"))
 	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
+
+	prepare(t, os.Chown(key, 0, 0), os.Chmod(key, 0o644))
+	refusal := s.Plan(harness.Refused)
+	runInShell(t, harness.Pasted(t, refusal, "chown --reference")+harness.Pasted(t, refusal, "chmod 600"))
+	harness.WantsNot(t, s.Plan(harness.Empty), "Warning")
 }
 
 func TestAccPastedRemedy_ConsentSelectsAuthority(t *testing.T) {
