@@ -79,7 +79,8 @@
           - "Accept the rotation:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
+          - "Then follow the nodes' renewals:"
           # Ansible's YAML output folds a text that has no line break, which would cut the variables off the command.
-          - "Then follow the nodes' renewals:\n    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true ANSIBLE_DISPLAY_OK_HOSTS=true
+          - "\n    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true ANSIBLE_DISPLAY_OK_HOSTS=true
             ansible-playbook -i INVENTORY -e @authority.json billetdev.authority.retire --check"
       when: inventory_hostname == _authority_plan.active

@@ -37,7 +37,7 @@ class Installation:
         revocations = self.command("ca", "revocations")
         return (
             "billet also lists a revoked node as approved, and a new certificate would let that node connect again. "
-            f'On {self.host}, "{revocations}" lists the revoked nodes, also after a deliberate reissue. '
+            f'On {self.host}, "{revocations}" lists the revoked nodes, even those that you have since let back in. '
             "To clear the entry of a machine that is gone or must stay revoked, look up its fingerprint on "
             f'{self.host} with "{pending}", and then run "{deny}" there, which keeps any revocation.'
         )
