@@ -3,6 +3,7 @@ package failure
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"io"
 	"io/fs"
@@ -25,6 +26,9 @@ const (
 	Intercepted
 	// Untrusted means that the server's certificate is not trusted.
 	Untrusted
+	// OutsideValidity means that, by this machine's clock, the server's certificate or its CA has expired
+	// or is not valid yet.
+	OutsideValidity
 	// Anonymous means that there is no usable credential.
 	Anonymous
 	// Unauthenticated means that the service does not accept the credential.
@@ -50,12 +54,19 @@ const (
 // RaiseFileLimit is the remedy for Exhausted.
 const RaiseFileLimit = "Raise the open file limit (ulimit -n), or lower -parallelism."
 
+// CheckClock is the remedy for OutsideValidity.
+const CheckClock = "Check this machine's clock, and then the dates of the server's certificate and its CA"
+
+// InstallSystemCAs is a remedy for Untrusted. A system without CA certificates gives the same error as an unknown CA.
+const InstallSystemCAs = "If the system has no CA certificates, install ca-certificates"
+
 var causeNames = [...]string{
 	Other: "failed", Unreachable: "not reachable", Intercepted: "intercepted", Untrusted: "not trusted",
 	Anonymous: "without a credential", Unauthenticated: "not authenticated",
 	Unauthorised: "not authorised", Rejected: "rejected by a rule", Changed: "changed by another writer",
 	Slow: "not responding", Busy: "throttled", Failing: "failing", Exhausted: "too many open files",
 	Cancelled: "interrupted", ProxyUnusable: "behind an unusable proxy",
+	OutsideValidity: "presenting an expired or not yet valid certificate",
 }
 
 func (c Cause) String() string { return causeNames[c] }
@@ -69,6 +80,7 @@ func CauseOf(err error) Cause {
 		file        *fs.PathError
 		timeout     net.Error
 		certificate *tls.CertificateVerificationError
+		invalid     x509.CertificateInvalidError
 	)
 	switch {
 	case errors.As(err, &classified):
@@ -88,6 +100,8 @@ func CauseOf(err error) Cause {
 		return Other
 	case errors.As(err, &timeout) && timeout.Timeout():
 		return Slow
+	case errors.As(err, &certificate) && errors.As(err, &invalid) && invalid.Reason == x509.Expired:
+		return OutsideValidity
 	case errors.As(err, &certificate):
 		return Untrusted
 	case errors.As(err, new(*net.OpError)), errors.As(err, new(*net.DNSError)),

@@ -108,8 +108,8 @@ func (c *call) run(
 		err = fmt.Errorf("%w; last error: %w", err, c.last)
 	}
 	// A *CredentialsError has its remedy already.
-	if cause == failure.Untrusted && !errors.As(err, new(*CredentialsError)) {
-		err = fmt.Errorf("%w. %s", err, bundleRemedy)
+	if remedy, ok := certificateRemedies[cause]; ok && !errors.As(err, new(*CredentialsError)) {
+		err = fmt.Errorf("%w. %s", err, remedy)
 	}
 	return out, metadata, &failure.Error{
 		Cause: cause, Outcome: c.outcome, Attempts: c.attempts, Err: newCallError(redactError(c.redactor, err)),

@@ -35,9 +35,15 @@ const (
 		"an IAM role to this machine. In Terraform, you can also set aws.profile"
 	regionRemedy = "Set AWS_REGION, aws.region in Terraform, or --region for a host command"
 	bundleRemedy = "If a proxy inspects TLS, set AWS_CA_BUNDLE, or aws.custom_ca_bundle in Terraform, " +
-		"to the path of a PEM file that holds the proxy's CA certificate. That file replaces the system's " +
-		"CA certificates, so include those certificates too"
+		"to the path of a PEM file with the proxy's CA certificate. That file replaces the system's " +
+		"CA certificates, so include those too"
 )
+
+// certificateRemedies has the causes for which the server's certificate was refused.
+var certificateRemedies = map[failure.Cause]string{
+	failure.Untrusted:       bundleRemedy + ". " + failure.InstallSystemCAs,
+	failure.OutsideValidity: failure.CheckClock,
+}
 
 // credentialsFailure is the only constructor of a *CredentialsError. The caller has redacted err, and
 // whatever problem quotes of it. Without credentials no request is signed, so nothing was sent.
@@ -56,17 +62,17 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 	text := err.Error()
 	if timeout, ok := errors.AsType[*WaitError](err); ok {
 		text = endpointPrefix(err) + timeout.Error() + ". Check the network and proxy settings"
-	} else if cause == failure.Untrusted {
-		text += ". " + bundleRemedy
+	} else if remedy, ok := certificateRemedies[cause]; ok {
+		text += ". " + remedy
 	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(cause, err) {
 		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
 	} else if process, ok := errors.AsType[*credproc.Error](err); ok {
 		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 	} else if token, ok := errors.AsType[*metadataTokenError](err); ok {
-		text = noCredentials + ": " + token.Error()
+		text = noCredentials + ": " + token.Error() + o.deniedFilesNote()
 	} else if role == "" && o.inheritedRole == "" && cause != failure.ProxyUnusable {
-		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + ". " + o.noCredentialsRemedy()
+		text = noCredentials + ": " + strings.TrimSuffix(text, ".") + o.deniedFilesNote() + ". " + o.noCredentialsRemedy()
 	} else if cause == failure.Unauthorised {
 		text = strings.TrimSuffix(text, ".") + ". " + roleRemedy(text)
 	}
@@ -120,8 +126,8 @@ func (o *opening) identityError(ctx context.Context, err error) error {
 	switch cause {
 	case failure.Unauthenticated, failure.Unauthorised:
 		text = "STS does not accept the credentials: " + text + ". Renew or replace the credentials"
-	case failure.Untrusted: // without the validation, the store's request would fail in the same way
-		text = "cannot validate the credentials because STS is not trusted: " + text + ". " + bundleRemedy
+	case failure.Untrusted, failure.OutsideValidity: // without the validation, the store's request would fail in the same way
+		text = "cannot validate the credentials because STS is not trusted: " + text + ". " + certificateRemedies[cause]
 	case failure.Unreachable, failure.Intercepted, failure.Slow, failure.Busy:
 		text = "cannot validate the credentials because STS is " + cause.String() + ": " + text
 		if !o.guardsAccount() {
@@ -144,7 +150,7 @@ func (o *opening) loadError(err error) error {
 	switch {
 	case errors.As(err, &source):
 		return o.profileError(err, fmt.Sprintf("source_profile %q for role %s is missing, has no "+
-			"credentials or forms a cycle", source.Profile, source.RoleARN),
+			"credentials or forms a cycle", source.Profile, source.RoleARN)+o.deniedFilesNote(),
 			"Correct source_profile in the AWS config file")
 	case errors.As(err, &missing):
 		return o.missingProfile(err)

@@ -120,7 +120,7 @@ func (o *opening) load(ctx context.Context) (aws.Config, error) {
 	}
 	if first.Region == "" && o.fallbackRegion != nil {
 		if o.settings.Region, err = o.fallbackRegion(ctx, metadata); err != nil {
-			return aws.Config{}, o.withSudoRemedy(err)
+			return aws.Config{}, o.explainMissing(err)
 		}
 	}
 	cfg, err := o.loadWith(ctx, options...)

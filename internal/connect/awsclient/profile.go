@@ -62,7 +62,7 @@ func (o *opening) missingProfile(err error) error {
 	if hasLineBreak(o.profile()) {
 		return o.profileError(err, "has a line break", "Remove the line break")
 	}
-	return o.withSudoRemedy(o.profileError(err,
+	return o.explainMissing(o.profileError(err,
 		fmt.Sprintf("there is no profile %q in the AWS config or credentials files", o.profile()),
 		"Check the profile name and the paths of those files"))
 }
@@ -99,7 +99,7 @@ func (o *opening) checkFallback(cfg aws.Config) error {
 		return o.missingProfile(nil) // named by AWS_DEFAULT_PROFILE
 	case o.sourceProfile().CredentialSource == "" &&
 		(o.settings.Profile != "" || len(o.settings.SharedCredentialsFiles) > 0):
-		return o.profileError(nil, fmt.Sprintf("the profile %q has no credentials", o.profile()),
+		return o.profileError(nil, fmt.Sprintf("the profile %q has no credentials", o.profile())+o.deniedFilesNote(),
 			"Add credentials to the profile. To use this machine's IAM role instead, remove "+
 				"aws.profile and aws.shared_credentials_files")
 	}

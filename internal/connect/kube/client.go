@@ -27,11 +27,13 @@ type Cluster struct {
 	identity string
 	remedy   string // for a 401; may be empty
 	usesExec bool
-	timeout  time.Duration
-	sleep    func(context.Context, time.Duration) error
-	redactor *redact.Redactor // removes secrets from messages
-	guard    guard
-	trace    func(context.Context, setting.Event)
+	// usesSystemCAs says that no CA certificate is configured.
+	usesSystemCAs bool
+	timeout       time.Duration
+	sleep         func(context.Context, time.Duration) error
+	redactor      *redact.Redactor // removes secrets from messages
+	guard         guard
+	trace         func(context.Context, setting.Event)
 }
 
 // Format implements fmt.Formatter. A Cluster holds credentials, so only the target is printed.

@@ -35,10 +35,12 @@ func (c *Cluster) noRetryNote(x *exchange, failed failure.Error) string {
 		return "Waited " + c.timeout.String() + " for " + c.awaited(x) + " (request_timeout)"
 	case failed.Cause == failure.Exhausted:
 		return failure.RaiseFileLimit
+	case failed.Cause == failure.OutsideValidity:
+		return failure.CheckClock
 	case x.retryAfter != nil && *x.retryAfter > maxRetryAfter:
 		return "The server asked for a retry after " + x.retryAfter.String() + ", which is too long to wait"
 	}
-	return trustNote(failed.Err)
+	return c.trustNote(failed.Err)
 }
 
 // deadlineNote says what the operation was waiting for when it timed out.
@@ -66,14 +68,17 @@ func (c *Cluster) awaited(x *exchange) string {
 }
 
 // trustNote names the setting behind a failed TLS handshake. The errors of crypto/tls name none.
-func trustNote(err error) string {
+func (c *Cluster) trustNote(err error) string {
 	var (
 		authority x509.UnknownAuthorityError
 		name      x509.HostnameError
 	)
+	const checkCA = "Check cluster_ca_certificate, or certificate-authority-data in the kubeconfig"
 	switch {
+	case errors.As(err, &authority) && c.usesSystemCAs:
+		return joinSentences(checkCA, failure.InstallSystemCAs)
 	case errors.As(err, &authority):
-		return "Check cluster_ca_certificate, or certificate-authority-data in the kubeconfig"
+		return checkCA
 	case errors.As(err, &name):
 		return "If the address is correct, set tls_server_name to a name in the certificate"
 	case errors.Is(err, http.ErrSchemeMismatch):

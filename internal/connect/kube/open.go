@@ -86,7 +86,7 @@ func newCluster(
 		rest: client, params: runtime.NewParameterCodec(scheme),
 		source: newCredentialSource(c, e, o.machine.Redactor, o.execTimeout, o.now),
 		target: e.Target, address: e.Server.Redacted() + " " + e.ServerName,
-		identity: c.Describe, remedy: c.Remedy, usesExec: c.Exec != nil,
+		identity: c.Describe, remedy: c.Remedy, usesExec: c.Exec != nil, usesSystemCAs: e.CA == nil,
 		timeout: k.RequestTimeout, sleep: o.sleep,
 		redactor: o.machine.Redactor, trace: o.trace,
 	}

@@ -72,6 +72,9 @@ func (p execPlugin) failed(
 		failed.Problem, failed.Err = "stopped because the run was cancelled", ctx.Err()
 	case errors.As(err, &exit):
 		failed.Problem = exit.ProcessState.String()
+	case lacksInterpreter(err):
+		failed.Problem = "the file exists, but its interpreter is missing. For a script, install the program " +
+			"that the #! line names, and use LF line endings. For a binary, use a build for this system's C library"
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, os.ErrNotExist):
 		failed.Problem = "executable not found in PATH or at the given path"
 		failed.Hint = p.redactor.CleanMessage(credproc.Printable(p.InstallHint))
@@ -79,6 +82,17 @@ func (p execPlugin) failed(
 		failed.Problem = "it cannot be started: " + failed.Err.Error()
 	}
 	return failed
+}
+
+// lacksInterpreter reports whether a program that exists failed to start with ENOENT, which the kernel
+// also returns for a missing #! interpreter or ELF loader.
+func lacksInterpreter(err error) bool {
+	start, ok := errors.AsType[*os.PathError](err)
+	if !ok || !errors.Is(err, os.ErrNotExist) {
+		return false
+	}
+	_, err = os.Stat(start.Path)
+	return err == nil
 }
 
 // newError redacts the command, which may be a whole command line with a credential in it.

@@ -42,11 +42,6 @@ func TestAWSErrors_MatchGoldenFile(t *testing.T) {
 			"</Code><Message>(message from AWS)</Message></Error></ErrorResponse>")
 	}))
 	defer sts.Close()
-	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
-			t.Setenv(name, "")
-		}
-	}
 	t.Chdir(t.TempDir())
 	for name, value := range map[string]string{"HOME": t.TempDir(), "AWS_PROFILE": "prod",
 		"AWS_CONFIG_FILE": "config", "AWS_SHARED_CREDENTIALS_FILE": "credentials",

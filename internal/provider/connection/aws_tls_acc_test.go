@@ -48,7 +48,7 @@ func TestAccAWS_UntrustedCertificateNamesCABundle(t *testing.T) {
 			}
 			configure("")
 			output := s.Plan(harness.Refused)
-			harness.Wants(t, output, "inspects TLS", "AWS_CA_BUNDLE", "aws.custom_ca_bundle", "replaces the system's")
+			harness.Wants(t, output, "inspects TLS", "AWS_CA_BUNDLE", "aws.custom_ca_bundle", "replaces the system's", "ca-certificates")
 			harness.WantsNot(t, output, "aws.skip_credentials_validation")
 
 			configure(`custom_ca_bundle = "ca.pem"`)

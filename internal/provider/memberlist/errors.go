@@ -57,7 +57,7 @@ func clusterMayBeGone(err error) bool {
 	request, failed := errors.AsType[*kube.RequestError](err)
 	mayBeGone := failed && request.ProxyGone || slices.Contains([]failure.Cause{
 		failure.Other, failure.Unreachable, failure.Intercepted, failure.Untrusted,
-		failure.Anonymous, failure.Slow,
+		failure.OutsideValidity, failure.Anonymous, failure.Slow,
 	}, failure.CauseOf(err))
 	return failure.WritesOf(err).Outcome() == failure.NotSent &&
 		(connection.IsSettingsError(err) || failed && request.Verb == "get" && mayBeGone)

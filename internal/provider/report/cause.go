@@ -32,6 +32,8 @@ var causes = map[failure.Cause]struct{ finding, remedy string }{
 		"Check the address and proxy."},
 	failure.Untrusted: {"has a TLS certificate that is not trusted",
 		"Check the address and the configured CA certificate."},
+	// The error's own text has the remedy, which the host commands need too.
+	failure.OutsideValidity: {"has a TLS certificate that is expired or not yet valid", ""},
 	failure.Anonymous: {"was not contacted because there is no usable credential",
 		"Configure a credential."},
 	failure.Unauthenticated: {"does not accept the credential", "Renew or replace the credential."},
@@ -58,7 +60,8 @@ func Cause(err error, service string) string {
 	if awscall.IsValueDenied(err) {
 		return " " + grantIfKeyReader
 	}
-	return " " + strings.ToUpper(service[:1]) + service[1:] + " " + words.finding + ". " + words.remedy
+	subject := strings.ToUpper(service[:1]) + service[1:]
+	return " " + strings.TrimSpace(subject+" "+words.finding+". "+words.remedy)
 }
 
 // needsNoGrant reports whether err is a denial that no permission on the store would fix: an

@@ -26,6 +26,9 @@ func openDir(path string) (*os.File, error) {
 	return openNoFollow(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
 }
 
+var errUnmappedOwner = errors.New("the directory's owner is not mapped in this container or on this share, " +
+	"so the file cannot be given to that owner; run as the directory's owner")
+
 // inheritOwner gives a file that root has just created the owner and group of its directory. Other
 // users cannot change a file's owner, and keep the files that they create.
 func inheritOwner(f *os.File) error {
@@ -39,7 +42,14 @@ func inheritOwner(f *os.File) error {
 	if err != nil {
 		return err
 	}
-	return f.Chown(uid, gid)
+	if f.Chown(uid, gid) == nil {
+		return nil
+	}
+	// A rootless container may not map the group. Only the owner needs access to the file.
+	if err = f.Chown(uid, -1); errors.Is(err, unix.EINVAL) {
+		return errUnmappedOwner
+	}
+	return err
 }
 
 // Owner returns the user and the group that path belongs to.

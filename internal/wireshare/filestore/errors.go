@@ -14,7 +14,7 @@ var (
 	ErrNotResponding = errors.New("the file system is not responding; for a network share, check the server")
 	// ErrNoParent says that the file's directory does not exist. The store neither creates the
 	// directory nor counts as empty, because a disk may not be mounted.
-	ErrNoParent = errors.New("its directory does not exist; create or mount the directory")
+	ErrNoParent = errors.New("its directory does not exist; mount the directory, or create it with mode 0700")
 	// ErrWritable says that group or others may write the file or its directory.
 	ErrWritable = errors.New("writable by other users")
 	// ErrWindowsName says that a new file would be named after a whole Windows path.

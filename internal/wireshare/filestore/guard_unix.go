@@ -42,11 +42,21 @@ func checkWriters(file string) error {
 		// refuses anyway.
 		open := info.Mode().Perm()&writableByOthers != 0 && (info.Mode().IsRegular() || info.IsDir())
 		if open && (!info.IsDir() || info.Mode()&fs.ModeSticky == 0) {
-			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o. %s%s",
-				ErrWritable, info.Mode().Perm(), safefile.BeforeChmod, paste.Block(paste.Command("chmod", mode, path)))}
+			return &safefile.PathError{Path: path, Err: fmt.Errorf("%w: its mode is %04o. %s%s%s",
+				ErrWritable, info.Mode().Perm(), ownerSentence(info), safefile.BeforeChmod,
+				paste.Block(paste.Command("chmod", mode, path)))}
 		}
 	}
 	return nil
+}
+
+// ownerSentence says who can change the mode of a different user's path. A different path is no remedy:
+// if this path is an unmounted share, a second authority would be minted in the new store.
+func ownerSentence(info fs.FileInfo) string {
+	if owner, ok := info.Sys().(*syscall.Stat_t); !ok || int(owner.Uid) == os.Geteuid() {
+		return ""
+	}
+	return "The path belongs to a different user, so its owner or root must run the command below. "
 }
 
 // trusted reports whether only root, this user or the directory's owner can have created the file.

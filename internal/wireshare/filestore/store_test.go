@@ -253,7 +253,7 @@ func TestStore_FailsForMissingDirectoryWithoutCreatingIt(t *testing.T) {
 		}
 	}
 	_, _, err := filestore.New(filepath.Join(root, "missing", "a")).ReadAuthority(t.Context())
-	if !errors.Is(err, filestore.ErrNoParent) {
+	if !errors.Is(err, filestore.ErrNoParent) || !strings.Contains(err.Error(), "mode 0700") {
 		t.Errorf("error %v", err)
 	}
 	if got := names(t, root); got != "file" {
