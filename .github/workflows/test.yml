@@ -46,7 +46,7 @@ jobs:
       - *ansible
       # Some tests switch to the user nobody, who must reach the programs in the checkout.
       - run: chmod o+x "$HOME"
-      - run: sudo apt-get update && sudo apt-get install -y bindfs zsh
+      - run: sudo apt-get update && sudo apt-get install -y bindfs busybox zsh
       - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
   # The latest Terraform, OpenTofu, ansible-core and Ubuntu run only weekly, so that their release cannot block a change.
   latest:

@@ -1,4 +1,4 @@
-# Both paths get the private key, so apply this file only in a temporary directory.
+# Both paths get the private key, so apply this file only in a temporary directory, made with `mkdir -m 700`.
 resource "billet_wire_authority" "trial" {
   deployment = "00000000000000000000000000000000" # a throwaway ID
   state_dir  = abspath("controller")

@@ -39,7 +39,7 @@ func newSite(t *testing.T) *site {
 
 // shell returns a script of the guide, with the guide's function and the given placeholders filled in.
 func (s *site) shell(script string, placeholders ...string) *exec.Cmd {
-	script = manual.Guide(s.t, "ca-repair").CodeWith("authority() {") + "\n" + script
+	script = programs.UserUmask + manual.Guide(s.t, "ca-repair").CodeWith("authority() {") + "\n" + script
 	shell := programs.Command(s.t, "sh", "-c", strings.NewReplacer(append(placeholders,
 		"/usr/local/bin/terraform-provider-billet", paste.Quote(harness.Binary(s.t)), "DEPLOYMENT_ID", wirecerttest.Deployment,
 		`"secrets_manager=billet/$id/node-wire-authority"`, paste.Quote(s.store),

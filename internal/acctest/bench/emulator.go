@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 )
 
 // emulator is moto behind a proxy that counts requests.
@@ -20,6 +21,7 @@ type emulator struct {
 }
 
 func startEmulator(ctx context.Context) (*emulator, error) {
+	programs.HideAWSSettings()
 	server, err := moto.Start(ctx, os.Stderr)
 	if err != nil {
 		return nil, err

@@ -55,7 +55,7 @@ func TestDriftCheckExample_PassesOnlyAfterCompleteCleanPlan(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			check := programs.Command(t, "sh", "-c", script)
+			check := programs.Command(t, "sh", "-c", programs.UserUmask+script)
 			check.Dir = t.TempDir()
 			check.Env = append(os.Environ(), "TERRAFORM="+terraform)
 			said, err := check.CombinedOutput()

@@ -88,17 +88,23 @@ func TestExampleWorkflows_ShareTheInstallStep(t *testing.T) {
 func TestAccGitHubActionsExample_InstallsOnlyTheVerifiedRelease(t *testing.T) {
 	t.Parallel()
 	release := serveRelease(t)
-	run := func(status int, script string, variables ...string) string {
+	run := func(t *testing.T, status int, script string, variables ...string) string {
 		t.Helper()
 		dir := t.TempDir()
 		connecttest.WriteFile(t, dir, "main.tf", acctest.ExampleText(t, "ci/github-actions/main.tf"))
 		return runBash(t, dir, status, script, slices.Concat(release, variables)...)
 	}
-	install := releaseStep(t)
-	harness.Wants(t, run(0, install+"terraform init"), "Installed billetdev/billet v0.1.0")
-	harness.Wants(t, run(1, install, "PROVIDER_SHA256="+strings.Repeat("0", 64)), "FAILED")
-	run(1, install, "PROVIDER_SHA256=REPLACE-WITH-THE-CHECKSUM")
-	harness.Wants(t, run(22, install, "PROVIDER_VERSION=9.9.9"), "404")
+	for program, prelude := range map[string]string{"sha256sum": "", "busybox": `sha256sum() { busybox sha256sum "$@"; }; `} {
+		t.Run(program, func(t *testing.T) {
+			programs.Require(t, program)
+			install := prelude + releaseStep(t)
+			harness.Wants(t, run(t, 0, install+"terraform init"), "Installed billetdev/billet v0.1.0")
+			harness.Wants(t, run(t, 1, install, "PROVIDER_SHA256="+strings.Repeat("0", 64)), "FAILED")
+			run(t, 1, install, "PROVIDER_SHA256=REPLACE-WITH-THE-CHECKSUM")
+			run(t, 1, install, "PROVIDER_SHA256=")
+			harness.Wants(t, run(t, 22, install, "PROVIDER_VERSION=9.9.9"), "404")
+		})
+	}
 }
 
 // A laptop runs the commands in the example's comment, and a runner with a different home directory

@@ -100,7 +100,7 @@ func (d guideDeployment) run(status int, block string) string {
 func (d guideDeployment) play(runner *ansible.Runner, status int, block string) string {
 	d.T.Helper()
 	// The runner passes the path of ansible-playbook to the wrapper.
-	runner.Wrapper = []string{"bash", "-c", `PATH=$PATH:${0%/*}; ansible-playbook() { "$0" "$@"; }; cd ` +
+	runner.Wrapper = []string{"bash", "-c", programs.UserUmask + `PATH=$PATH:${0%/*}; ansible-playbook() { "$0" "$@"; }; cd ` +
 		paste.Quote(d.Path("")) + "\n" + d.script(block)}
 	runner.Environment = slices.Concat(d.environment(), terraformOnPath(d.T),
 		[]string{"TF_CLI_CONFIG_FILE=" + d.Path(".terraform-cli/terraformrc")})

@@ -34,6 +34,7 @@ func TestAccReadme_TrialRepairsTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 	failOn(t, err)
 	t.Cleanup(func() { failOn(t, os.RemoveAll(temporary)) })
 	failOn(t, os.CopyFS(checkout.Path("examples/trial"), os.DirFS(filepath.Join(acctest.Root(), "examples", "trial"))))
+	failOn(t, os.Chmod(checkout.Path("examples/trial"), 0o775)) // as in a clone under umask 002
 	defer harness.Untouched(t, checkout.Path("examples"))()
 	trial := ""
 	run := func(status int, script string) string {
@@ -61,6 +62,16 @@ func TestAccReadme_TrialRepairsTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 	run(0, steps[3])
 	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
 		t.Errorf("the clean-up left %v: %v", left, err)
+	}
+}
+
+func TestAccFileStore_WorksInDirectoryThatIsCreatedAsTheManualSays(t *testing.T) {
+	t.Parallel()
+	s := harness.NewSession(t, acctest.ExampleText(t, "trial/main.tf"), harness.StartedByTerraform)
+	for i, page := range []string{"README.md", "docs/resources/wire_authority.md", "docs/guides/stores.md", "docs/guides/backup.md"} {
+		create := manual.Read(t, page).Find("`(mkdir.*?)`")
+		runInSession(s, 0, create+` $dir && cp main.tf $dir && cd $dir && terraform init && terraform apply`,
+			fmt.Sprintf("dir=%d", i), wirecert.HostRootVariable+"="+t.TempDir())
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 // runBash runs a script with dir as its working and home directory, and checks the exit status.
 func runBash(t *testing.T, dir string, status int, script string, variables ...string) string {
 	t.Helper()
-	command := programs.Command(t, "bash", "-c", script)
+	command := programs.Command(t, "bash", "-c", programs.UserUmask+script)
 	command.Dir = dir
 	command.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir}, variables...)
 	output, err := command.CombinedOutput()

@@ -21,8 +21,8 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/provider"
 )
 
-// Main runs a package's tests and returns the exit code. It hides the user's own configuration from
-// the tests.
+// Main runs a package's tests and returns the exit code. It hides the user's Kubernetes and Terraform
+// configuration from the tests. The package programs hides the AWS settings.
 func Main(m *testing.M) int {
 	kube.Silence() // the tests' own clients run in this process too
 	directory, err := os.MkdirTemp("", "billet-acc-")
@@ -35,13 +35,11 @@ func Main(m *testing.M) int {
 	}
 	for _, variable := range os.Environ() {
 		name, _, _ := strings.Cut(variable, "=")
-		if strings.HasPrefix(name, "KUBE") && name != "KUBEBUILDER_ASSETS" || strings.HasPrefix(name, "AWS_") ||
-			strings.HasPrefix(name, "BILLET_AWS_") {
+		if strings.HasPrefix(name, "KUBE") && name != "KUBEBUILDER_ASSETS" {
 			_ = os.Unsetenv(name)
 		}
 	}
 	_ = os.Setenv("TF_CLI_CONFIG_FILE", empty)
-	_ = os.Setenv("AWS_EC2_METADATA_DISABLED", "true")
 	_ = os.Setenv("CHECKPOINT_DISABLE", "1")
 	code := acctest.Main(m)
 	_ = os.RemoveAll(directory)

@@ -101,7 +101,7 @@ systemctl() { %s "$1"; }
 `, paste.Command(o.provider),
 		paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", h.stateDir, "--store", o.store),
 		cmp.Or(h.systemctl, "true"))
-	command := exec.CommandContext(o.t.Context(), "bash", "-c", functions+o.prelude+script)
+	command := exec.CommandContext(o.t.Context(), "bash", "-c", programs.UserUmask+functions+o.prelude+script)
 	command.Dir, command.Env = o.dir, o.env
 	return command
 }

@@ -46,7 +46,7 @@ func output[T any](s *harness.Session, name string) (value T) {
 // shell runs a script with the arguments as $1, $2 and so on.
 func shell(t *testing.T, dir, script string, arguments ...string) {
 	t.Helper()
-	command := programs.Command(t, "bash", append([]string{"-eo", "pipefail", "-c", script, "bash"}, arguments...)...)
+	command := programs.Command(t, "bash", append([]string{"-eo", "pipefail", "-c", programs.UserUmask + script, "bash"}, arguments...)...)
 	command.Dir = dir
 	if printed, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%s: %v\n%s", script, err, printed)

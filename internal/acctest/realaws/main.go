@@ -24,7 +24,7 @@ import (
 // The variables that pass a run's settings to the tests.
 const (
 	// prefixVariable holds the start of every name. Without the variable, the tests skip.
-	prefixVariable = "REALAWS_PREFIX"
+	prefixVariable = programs.RealAWSVariable
 	// inventoryVariable names the file in which the tests list what they create.
 	inventoryVariable = "REALAWS_INVENTORY"
 	// keysVariable holds the ARNs of two KMS keys, separated by a space.

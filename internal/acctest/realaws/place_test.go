@@ -13,6 +13,7 @@ import (
 	"github.com/aws/smithy-go/middleware"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/storetest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -28,11 +29,11 @@ var tested account
 func TestMain(m *testing.M) {
 	if os.Getenv(prefixVariable) != "" {
 		var err error
-		// harness.Main removes the AWS variables, so the account must be opened first.
 		if tested, err = openAccount(context.Background()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
+		programs.ClearAWSVariables()
 	}
 	os.Exit(harness.Main(m))
 }

@@ -302,7 +302,7 @@ func (w *authorityWorld) shell(in authorityInputs, script string) (output string
 	if w.kind != "file" {
 		flags = append(flags, "--region", in.region)
 	}
-	shell := programs.Command(w.t, "bash", "-c", fmt.Sprintf(`terraform-provider-billet() { %s "$@"; }
+	shell := programs.Command(w.t, "bash", "-c", programs.UserUmask+fmt.Sprintf(`terraform-provider-billet() { %s "$@"; }
 authority() { terraform-provider-billet "$@" %s; }
 %s`, paste.Quote(harness.Binary(w.t)), paste.Command(flags...), script))
 	shell.Dir = w.t.TempDir()

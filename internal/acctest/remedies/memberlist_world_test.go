@@ -269,7 +269,7 @@ func (w *gossipWorld) paste(lines string) {
 			w.Run(0, words[1:]...)
 			w.in.state = w.State()
 		default:
-			shell := programs.Command(w.T, "bash", "-c", "gpg() { cat "+backupName+"; }; "+line)
+			shell := programs.Command(w.T, "bash", "-c", programs.UserUmask+"gpg() { cat "+backupName+"; }; "+line)
 			shell.Dir = w.Path(".")
 			shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.Path("."), "KUBECONFIG=" + w.kubeconfigs[w.in.cluster]}
 			if output, err := shell.CombinedOutput(); err != nil {

@@ -43,7 +43,7 @@ func runPasted(t *testing.T, endpoint, script string) string {
 	mirror, err := harness.BuiltProvider()
 	prepare(t, err)
 	// Older versions of the AWS CLI ignore AWS_ENDPOINT_URL.
-	shell := programs.Command(t, "bash", "-c", fmt.Sprintf(`
+	shell := programs.Command(t, "bash", "-c", programs.UserUmask+fmt.Sprintf(`
 terraform-provider-billet() { %s "$@"; }
 aws() { command aws --endpoint-url "$AWS_ENDPOINT_URL" "$@"; }
 %s`, paste.Quote(acctest.ProviderBinary(mirror)), script))

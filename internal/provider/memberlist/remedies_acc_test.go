@@ -63,7 +63,7 @@ func newOperator(t *testing.T, arguments string) (operator, *harness.Environment
 // shell returns what the command printed, and its exit status.
 func (o operator) shell(command string) (string, int) {
 	o.T.Helper()
-	shell := exec.CommandContext(o.T.Context(), "sh", "-c", command)
+	shell := exec.CommandContext(o.T.Context(), "sh", "-c", programs.UserUmask+command)
 	shell.Dir = o.Path(".")
 	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.Path("."), "KUBECONFIG=" + o.env.Kubeconfig}
 	printed, err := shell.CombinedOutput()

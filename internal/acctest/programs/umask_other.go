@@ -1,0 +1,6 @@
+//go:build !unix
+
+package programs
+
+// resetUmask does nothing, because this platform has no umask.
+func resetUmask() {}
