@@ -26,6 +26,9 @@
       Check authority_store and authority_region, and that authority_fingerprint is not from another
       deployment. After a rotation or its undo, move the pin in Terraform (the module's fingerprint), run
       "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run this playbook again.
+    # No later run repeats the warning about a new previous authority. The tasks that show that warning
+    # count as changed, because display_ok_hosts = false would hide them.
+    _authority_may_need_repair: "{{ '#repair-the-authority' in _authority_adoption.advice | join }}"
   tasks:
     - name: Check the variables
       billetdev.authority.check_variables:
@@ -54,6 +57,7 @@
     - name: Show the command's advice
       ansible.builtin.debug:
         msg: "{{ _authority_adoption.advice }}"
+      changed_when: _authority_may_need_repair | bool
       when: not ansible_check_mode and _authority_adoption.advice | length > 0
 
     - name: Predict the adoption
@@ -64,7 +68,8 @@
       ansible.builtin.debug:
         msg:
           - >-
-            {{ inventory_hostname }} has adopted the authority.
+            {{ inventory_hostname }} has adopted the authority.{{ ' Before any of these steps, resolve the warning above
+            about the previous authority.' if _authority_may_need_repair | bool else '' }}
             If billet's role manages this host, start billet once before the next converge, or the role refuses the
             host. A standby and billet v0.3.24 do not need that start.
           - >-
@@ -73,4 +78,5 @@
           - >-
             Otherwise start billet: {{ _authority_guides }}{{ 'controllers.md#with-a-ledger-volume'
             if billet_ledger_volume_id | default('', true) else 'controllers.md#4-start-billet' }}
+      changed_when: _authority_may_need_repair | bool
       when: not ansible_check_mode and not _authority_host.found.identity

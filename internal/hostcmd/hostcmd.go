@@ -208,15 +208,19 @@ func (c *invocation) transfer(ctx context.Context, store wireshare.Store) (repor
 		r.Kept = keptPlace{result.Kept.Copy, result.Kept.Version}
 	}
 	r.Changed = result.Writes.MayHaveWritten()
-	r.StoreCreated = err == nil && slices.ContainsFunc(result.Decision.Warnings,
-		func(w wireshare.Warning) bool { return w.Kind == wireshare.WarnStoreEmpty })
+	warns := func(kind wireshare.WarningKind) bool {
+		return slices.ContainsFunc(result.Decision.Warnings, func(w wireshare.Warning) bool { return w.Kind == kind })
+	}
+	r.StoreCreated = err == nil && warns(wireshare.WarnStoreEmpty)
 	switch {
 	case r.StoreCreated && c.inAWS():
 		r.Message = messageStoreCreated + messageCreatedInAWS
 	case r.StoreCreated:
 		r.Message = messageStoreCreated
+	case err == nil && warns(wireshare.WarnPreviousUnchecked):
+		r.Message = "Resolve the warning about the previous authority first. " + messageAdopted
 	case err == nil && r.Changed && c.command == adopt:
-		r.Message = "Restart billet-server on this host if it is running."
+		r.Message = messageAdopted
 	case err == nil && r.Outcome == wireshare.OutcomePublished:
 		r.Message = messagePublished
 	}

@@ -22,6 +22,7 @@ const (
 		"new copy, because it holds the private keys."
 	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
 		"store's KMS key, description and tags."
+	messageAdopted   = "Restart billet-server on this host if it is running."
 	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
 		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
 		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
@@ -142,6 +143,11 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return detail
 	case wireshare.WarnNotYetValid:
 		return fmt.Sprintf("%s is not valid until %s. Check this host's clock.", w.Fingerprint, date)
+	case wireshare.WarnPreviousUnchecked: // the adopt playbook recognizes this warning by its link
+		return "The adoption includes the previous authority " + w.Fingerprint + ", which this host did not hold " +
+			"and which no pin covers. Unless a rotation from that authority is under way, repair the authority " +
+			"before billet starts or restarts. Repairing only the store leaves the previous authority on this " +
+			"host, and no later run repeats this warning. Steps: " + situation.Repair.String()
 	case wireshare.WarnLeftovers:
 		return "Leftover files may hold private keys. Check each before removing it: " + names
 	case wireshare.WarnCopySkipped:

@@ -21,7 +21,7 @@ func TestMessages_MatchGoldenFile(t *testing.T) {
 	var diags diag.Diagnostics
 	for _, w := range []wireshare.Warning{
 		{Kind: wireshare.WarnExpired}, {Kind: wireshare.WarnExpiresSoon},
-		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent},
+		{Kind: wireshare.WarnNotYetValid}, {Kind: wireshare.WarnStandingConsent}, {Kind: wireshare.WarnPreviousUnchecked},
 		{Kind: wireshare.WarnCertificateKept, Other: wireshare.PlaceStore},
 		{Kind: wireshare.WarnCertificateKept, Other: wireshare.PlaceBackup},
 		{Kind: wireshare.WarnLeftovers, Names: []string{"ca.crt.new"}},

@@ -8,12 +8,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/safefile"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 	"github.com/billetdev/terraform-provider-billet/internal/wireshare/filestore"
@@ -89,6 +91,32 @@ func TestPublish_RecoversFromFailureAtAnyStep(t *testing.T) {
 		}
 	})
 	t.Logf("%d steps in all", all.Load())
+}
+
+func TestAdopt_WarnsOfThePreviousAuthorityDespiteFailureAtAnyStep(t *testing.T) {
+	t.Parallel()
+	old, store := newPair(t, wirecerttest.Options{}), &memory{}
+	store.set(encode(t, newAuthority(t, wirecerttest.Options{}, &old)))
+	for at := 1; ; at++ {
+		dir, steps := t.TempDir(), 0
+		failing := safefile.WithStep(t.Context(), func(string) error {
+			if steps++; steps == at {
+				return fs.ErrPermission
+			}
+			return nil
+		})
+		first, failed := wireshare.Adopt(failing, store, dir, wirecerttest.Deployment, wireshare.Command{})
+		second, err := wireshare.Adopt(t.Context(), store, dir, wirecerttest.Deployment, wireshare.Command{})
+		must(t, err)
+		if !slices.ContainsFunc(slices.Concat(first.Decision.Warnings, second.Decision.Warnings), func(w wireshare.Warning) bool {
+			return w.Kind == wireshare.WarnPreviousUnchecked && w.Fingerprint == old.Fingerprint
+		}) {
+			t.Errorf("neither run warned after a failure at step %d: %v", at, failed)
+		}
+		if steps < at {
+			break
+		}
+	}
 }
 
 // failAtStep fails step number at in every failure mode, and reports whether that step exists.

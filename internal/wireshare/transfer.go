@@ -101,7 +101,7 @@ func (t *transfer) withLock(ctx context.Context, locked func() (Result, error)) 
 // converge observes, decides and writes, and starts again if another writer changed the store. A
 // decision that differs from the reviewed plan is refused; see review for the exceptions.
 func (t *transfer) converge(ctx context.Context, write writeFunc) (Result, error) {
-	plan, _ := t.request.(Plan)
+	plan, isPlan := t.request.(Plan)
 	reviewed := plan.Reviewed
 	for round := 1; ; round++ {
 		found, err := t.observe(ctx)
@@ -120,6 +120,10 @@ func (t *transfer) converge(ctx context.Context, write writeFunc) (Result, error
 			return Result{Observation: found.Observation, Decision: d}, err
 		}
 		result, err := write(ctx, found, d)
+		// A failed write warns too, because the repeated command may find the files in place.
+		if !isPlan && t.writes.MayHaveWritten() {
+			d.Warnings = append(d.Warnings, uncheckedPreviousWarnings(found.Observation, d)...)
+		}
 		result.Decision = d
 		if err == nil || !t.replacedNothing(found, d, err) {
 			result.Spent = d.Spends

@@ -34,8 +34,11 @@ const (
 	WarnRotated WarningKind = "rotated"
 	// WarnPreviousRetired: in store-only mode, Fingerprint is now published without Other.
 	WarnPreviousRetired WarningKind = "previous_retired"
-	// WarnPreviousBack: in store-only mode, Fingerprint is published with the retired Other again.
+	// WarnPreviousBack: in store-only mode, Fingerprint is published with the previous authority Other,
+	// and had no previous authority. Other may be retired, or unrelated.
 	WarnPreviousBack WarningKind = "previous_back"
+	// WarnPreviousUnchecked: a command adopts the previous authority Fingerprint, which the host did not hold.
+	WarnPreviousUnchecked WarningKind = "previous_unchecked"
 	// WarnExpired: Fingerprint expired at Time. If Other is set, Fingerprint is the previous
 	// authority of Other.
 	WarnExpired WarningKind = "expired"
@@ -178,6 +181,16 @@ func replacementWarnings(o Observation, d Decision) []Warning {
 			Renamed: o.Reissue().Renamed})
 	}
 	return list
+}
+
+// uncheckedPreviousWarnings warns if an adoption brings a previous authority that the host did not hold.
+// Command.Expected pins only the current authority, so whoever writes the store chooses the previous authority.
+func uncheckedPreviousWarnings(o Observation, d Decision) []Warning {
+	previous, held := o.Published.Info.PreviousFingerprint, o.Local.Info
+	if d.Action != ActionAdopt || previous == "" || previous == held.Fingerprint || previous == held.PreviousFingerprint {
+		return nil
+	}
+	return []Warning{{Kind: WarnPreviousUnchecked, Fingerprint: previous}}
 }
 
 // standingConsentWarnings warns of an unspent consent that names an authority in use, because that

@@ -91,7 +91,11 @@ def run_host_command(module: AnsibleModule, command: str, flags: Sequence[str] =
         reason = name_variables(stderr.strip()) or f"The exit status was {status}."
         raise CommandFailed(f"{describe_failed(target, command)} {reason}", report or {})
     if "inaccessible" in report:
-        raise Refusal(f"{target['host']} was not restarted. {report['inaccessible']['remedy']}")
+        remedy = report["inaccessible"]["remedy"]
+        # The next run changes nothing, and so would not repeat the warnings about this run's change.
+        warnings = report.get("warnings", []) if report.get("changed") else []
+        kept = "".join(f"Warning: {warning}\n\n" for warning in warnings if warning != remedy)
+        raise Refusal(f"{target['host']} was not restarted. {kept}{remedy}")
     if status != 0 and "message" in report:
         report["message"] = name_variables(report["message"])
     return report

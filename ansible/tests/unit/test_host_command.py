@@ -36,6 +36,12 @@ def test_files_that_billet_cannot_read_are_refused(command, status):
         run_host_command(module('{"inaccessible": {"remedy": "chown"}}', status=status), command)
 
 
+def test_a_refusal_after_a_write_keeps_the_warnings_and_ends_with_the_command():
+    report = '{"changed": true, "warnings": ["Printed once.", "chown"], "inaccessible": {"remedy": "chown"}}'
+    with pytest.raises(Refusal, match=r"restarted\. Warning: Printed once\.\n\nchown$"):
+        run_host_command(module(report, status=0), "adopt")
+
+
 @pytest.mark.parametrize("command", ["adopt", "publish"])
 def test_a_command_that_writes_does_not_run_in_check_mode(command):
     with pytest.raises(Refusal, match="check mode"):

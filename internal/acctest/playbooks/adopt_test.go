@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
@@ -47,6 +48,30 @@ func TestAdopt_FinishesAfterAnInterruptionAtEachChange(t *testing.T) {
 	f.systemd.serve("a")
 	f.addNode("linux", "n1")
 	harness.WantsNot(t, f.changesNothing("adopt", "--check"), "changed=1")
+}
+
+func TestAdopt_ShowsANewPreviousAuthorityOnceEvenIfOKHostsAreHidden(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "active", "empty", "lost-ca")
+	f.rotateByHand()
+	warning := f.variables.Fingerprint + ", which this host did not hold"
+	f.variables.Fingerprint = harness.NewFleet(t).Local(f.controllers[0].stateDir)
+	must(t, os.RemoveAll(f.controllers[1].stateDir))
+	must(t, os.RemoveAll(filepath.Join(f.controllers[2].stateDir, "ca")))
+	f.ansible.Environment = append(f.ansible.Environment, "ANSIBLE_DISPLAY_OK_HOSTS=false")
+
+	// -v would print the warning as a part of the module's result.
+	output := f.succeeded(f.ansible.Play(f.arguments("adopt")[1:]...))
+	advice, closing, _ := strings.Cut(output, "Show the next step")
+	for _, text := range []string{warning, "ca-repair.md#repair-the-authority", "Resolve the warning"} {
+		if strings.Count(advice, text) != 2 {
+			t.Errorf("want %q once for each host that has adopted:\n%s", text, output)
+		}
+	}
+	harness.Wants(t, closing, "resolve the warning", startGuide)
+	output = f.changesNothing("adopt")
+	harness.WantsNot(t, output, warning)
+	harness.WantsNot(t, output, "changed: ")
 }
 
 const lfsPointer = "version https://git-lfs.github.com/spec/v1\noid sha256:4d7a2146\nsize 52428800\n"
