@@ -1,6 +1,7 @@
 package acctest
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
+	"github.com/billetdev/terraform-provider-billet/internal/wireshare"
 )
 
 // repository matches the prefix of an absolute link to a file in this project. Pages on a registry
@@ -100,6 +102,23 @@ func TestReleasedLinks_StillLeadToTheirSteps(t *testing.T) {
 				t.Errorf("the linked text lacks %q", step)
 			}
 		})
+	}
+}
+
+// retireLink matches a link whose text tells the reader to retire an authority.
+var retireLink = regexp.MustCompile(`(?i)\[retire(?: again| OLD| by hand| the previous authority)?\]\(([\w-]+\.md)?#([\w-]+)\)`)
+
+func TestRetireLinks_BeginAtTheCheckOfTheNodes(t *testing.T) {
+	texts := pages(t)
+	_, printed, _ := strings.Cut(wireshare.HowToRetire, advice.Guides)
+	texts["HowToRetire"] = "[retire](" + printed + ")"
+	for page, text := range texts {
+		for _, link := range retireLink.FindAllStringSubmatch(text, -1) {
+			target := manual.Read(t, "docs/guides/"+cmp.Or(link[1], path.Base(page))).At(link[2])
+			if step := target.Find(`\*\*\d+\. .*?\*\*`); !strings.Contains(step, "every node") {
+				t.Errorf("%s: %s begins with %s", page, link[0], step)
+			}
+		}
 	}
 }
 

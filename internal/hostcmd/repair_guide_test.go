@@ -132,12 +132,16 @@ func TestRepairGuide_AdoptsAfterAnEarlyStartAndKeepsTheFiles(t *testing.T) {
 	s.fleet.Mint(s.controller, wirecerttest.Options{Deployment: generated})
 	writeDeploymentID(t, s.controller, generated+"\n")
 	s.omitDeployment = true
-	repair := printed.Parse(exitsWith(t, 1, s.command("status", s.controller))).Section(t).CodeWith("authority adopt")
+	section := printed.Parse(exitsWith(t, 1, s.command("status", s.controller))).Section(t)
+	moveAside := section.CodeWith("superseded-early")
+	repair := moveAside + section.CodeWith("authority adopt")
+	// A rebuilt host stops here, because billet restores its archive only on a host without an identity.
+	s.do(moveAside + "test ! -e deployment-id")
 
 	must(t, os.Rename(s.fleet.Store, s.fleet.Store+".away"))
 	exitsWith(t, 1, s.shell(repair))
 	must(t, os.Rename(s.fleet.Store+".away", s.fleet.Store))
-	s.do(repair)
+	harness.Wants(t, s.do(repair), section.Find("`(Outcome: .*?)`"))
 	s.do("authority status --fingerprint " + s.first + " && ls /var/lib/billet/server/ca.superseded-early-*/server/ca/ca.key")
 }
 

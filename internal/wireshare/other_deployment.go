@@ -5,7 +5,7 @@ import (
 )
 
 // ErrOtherDeployment says that the caller has the deployment's authority, and that the store holds
-// a valid authority of a different deployment. No consent overrides it.
+// a valid authority of a different deployment. Only Restore has a consent that overrides it.
 var ErrOtherDeployment = errors.New("the store holds another deployment's authority")
 
 // OtherAuthority identifies an authority of a different deployment. A host may have an ID and no authority.

@@ -18,7 +18,7 @@ const TrustedController = "a controller whose authority signed the nodes' certif
 
 // HowToRetire ends any advice to retire a previous authority. billet ca retire deletes the key without
 // checking the nodes.
-const HowToRetire = "To check the nodes and then retire: " + advice.Guides + "ca-rotation.md#rotate"
+const HowToRetire = "To check the nodes and then retire: " + advice.Guides + "ca-rotation.md#retire"
 
 // Reasons for a *Refusal, to match with errors.Is. Package situation turns a refusal into a message.
 var (

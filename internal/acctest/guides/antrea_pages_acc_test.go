@@ -68,11 +68,14 @@ func (j antreaJourney) addArguments(lines string) {
 	j.edit(antreaResource, antreaResource.FindString(j.shell(0, "cat main.tf"))+lines)
 }
 
-// rotate follows the rotation guide for the pinned key, and returns the new key's fingerprint.
+// rotate follows "Rotate" as a reader who arrives by a link, with the set-up guide's configuration. It
+// returns the new key's fingerprint.
 func (j antreaJourney) rotate(old string) string {
 	t := j.T
 	t.Helper()
-	steps := readSteps(t, "key-rotation", "Prepare once", "Rotate")
+	guide := manual.Guide(t, "key-rotation")
+	precondition := guide.At(guide.Section("Rotate").Find(`\A.*\n\n.*rotate_when_changed.*?\]\(#(.*?)\)`))
+	steps := readSteps(t, "key-rotation", precondition.Find(`\A#+ (.*)`), "Rotate")
 	before := j.env.Secret()
 	j.Write("main.tf", strings.Replace(steps.next("required_providers"), "FINGERPRINT", old, 1))
 	j.shell(0, steps.next("terraform apply"))
@@ -85,7 +88,7 @@ func (j antreaJourney) rotate(old string) string {
 	j.edit(generationLine, steps.next("generation"))
 	printed := j.shell(0, steps.next("terraform apply"))
 	_, held := gossipKeys(t, j.env)
-	if len(held) != 2 || held[1] != old {
+	if len(held) != 2 || held[0] == old || held[1] != old {
 		t.Fatalf("the Secret holds %v, want a new key and then %s", held, old)
 	}
 	steps.next("Key will be rotated")

@@ -60,7 +60,7 @@ func TestAccRepairGuide_UpdateOfTerraformEndsWithoutDrift(t *testing.T) {
 	m.call(pinTo(kept))
 	refusal := m.Plan(harness.Refused)
 	harness.Wants(t, refusal, page.Find(`fails with "(.+?)"`))
-	m.call(pinTo(kept), strings.Replace(page.CodeWith("UNUSED"), "UNUSED", printed.Parse(refusal).Fact(t, "Accepted"), 1))
+	m.call(pinTo(kept), strings.Replace(page.CodeWith("ACCEPTED"), "ACCEPTED", printed.Parse(refusal).Fact(t, "Accepted"), 1))
 	harness.Wants(t, runInSession(m.Session, 0, page.CodeWith(">authority.json")+"grep fingerprint authority.json"), kept)
 
 	m.call(pinTo(kept))

@@ -200,7 +200,7 @@ func (j journey) undo(old, version string) {
 	search := keySearch{store: "secrets_manager=" + j.cloud.Name, name: j.cloud.Name, id: j.id, current: old, previous: previous}
 	withConsent(t, j.run, localController+search.fromVersion(t, "aws secretsmanager", version))
 
-	setInput(j.Session, "main.tf", strings.Replace(strings.TrimSpace(page.CodeWith("UNUSED")), "UNUSED", rotated, 1))
+	setInput(j.Session, "main.tf", strings.Replace(strings.TrimSpace(page.CodeWith("ACCEPTED")), "ACCEPTED", rotated, 1))
 	harness.Wants(t, j.Apply(harness.Refused), modulePinRefusal)
 	setInput(j.Session, "main.tf", pinTo(old))
 	j.run(0, page.CodeWith(">authority.json"))
@@ -325,8 +325,9 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	j.wantOnly(rotated)
 	j.backUp()
 
-	j.wantShown(j.play(runner, 0, rotation("authority.retire\n")), rotation("only NEW remains"), names...)
-	j.wantShown(j.Apply(0), rotation("Warning: Previous"), names...)
+	retirement := func(text string) string { return printedBlock(t, "ca-rotation", "Retire", text) }
+	j.wantShown(j.play(runner, 0, retirement("authority.retire\n")), retirement("only NEW remains"), names...)
+	j.wantShown(j.Apply(0), retirement("Warning: Previous"), names...)
 	j.wantOnly(rotated)
 	j.backUp()
 	keys = append(keys, harness.KeyOf(t, j.stateDir)...)

@@ -94,14 +94,15 @@ func TestAccControllersGuide_SetsUpAndRotatesWithStateDir(t *testing.T) {
 		b.run(0, "terraform apply")
 	}
 
-	a.runWithBillet(rotation.CodeWith("ca retire"), cloud.Retire)
+	retirement := guide.Section("Retire with state_dir")
+	a.runWithBillet(retirement.CodeWith("ca retire"), cloud.Retire)
 	cloud.Proxy.Forget()
-	harness.Wants(t, b.run(harness.Refused, check), rotation.Find(`B's plan refuses with "(.+?)"`))
+	harness.Wants(t, b.run(harness.Refused, check), retirement.Find(`B's plan refuses with "(.+?)"`))
 	bundle, _ := a.session.Attributes("billet_wire_authority.this")["trust_bundle_pem"].(string)
 	if count := strings.Count(bundle, "BEGIN CERTIFICATE"); count != 1 {
 		t.Errorf("before the restart, A's bundle has %d certificates, and the guide says that it has only one", count)
 	}
-	b.runWithBillet(rotation.CodeWith("ca retire"), cloud.Retire)
+	b.runWithBillet(retirement.CodeWith("ca retire"), cloud.Retire)
 	cloud.WroteNothing(cloud.Secret())
 	if got := agreed(); got != rotated {
 		t.Errorf("the rotation ended with %s, want %s", got, rotated)

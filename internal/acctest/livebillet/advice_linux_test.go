@@ -27,7 +27,7 @@ func (s *site) startOverlap(nodes ...*Node) (progress string) {
 	s.useAnsible(nodes...)
 	s.env = append(s.env, "TF_CLI_ARGS_apply=-auto-approve")
 	s.rotateByHand()
-	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Rotate", "retire --check"))
+	return strings.TrimSpace(blockOf(s.t, "ca-rotation", "Retire", "retire --check"))
 }
 
 func TestRetire_PrintsBilletCommandsThatRunAsPrinted(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 
 const (
 	manualHeading = "Rotate by hand"
+	retireHeading = "Retire by hand"
 	enrollHeading = "Enroll a node again"
 )
 
@@ -83,10 +84,10 @@ func (s *site) wantCutOff(n *Node) {
 	}
 }
 
-func (s *site) restartByHand(connected ...*Node) {
+func (s *site) restartByHand(heading string, connected ...*Node) {
 	s.t.Helper()
 	for _, h := range slices.Backward(s.hosts) {
-		s.run(h, s.rotationBlock(manualHeading, "systemctl"))
+		s.run(h, s.rotationBlock(heading, "systemctl"))
 		s.wantConnected(connected...)
 	}
 }
@@ -102,7 +103,7 @@ func (s *site) rotateByHand(connected ...*Node) {
 		s.run(h, s.rotationBlock(manualHeading, "authority adopt"))
 		s.wantConnected(connected...)
 	}
-	s.restartByHand(connected...)
+	s.restartByHand(manualHeading, connected...)
 }
 
 // retireByHand retires the previous authority manually, and checks the nodes' connections after
@@ -110,11 +111,11 @@ func (s *site) rotateByHand(connected ...*Node) {
 func (s *site) retireByHand(connected ...*Node) {
 	s.t.Helper()
 	for _, h := range s.hosts {
-		s.run(h, s.rotationBlock(manualHeading, "ca retire"))
+		s.run(h, s.rotationBlock(retireHeading, "ca retire"))
 		s.wantConnected(connected...)
 	}
-	s.run(s.hosts[0], s.rotationBlock(manualHeading, "--allow-replacing-published"))
-	s.restartByHand(connected...)
+	s.run(s.hosts[0], s.rotationBlock(retireHeading, "--allow-replacing-published"))
+	s.restartByHand(retireHeading, connected...)
 }
 
 // issueByGuide gives the node a new bundle from the active controller.
@@ -149,7 +150,7 @@ func TestManualRotation_DisconnectsOnlyUnrenewedNode(t *testing.T) {
 			s.wantConnectedToEach(renewed, idle)
 
 			s.copyNewCertificate()
-			check := s.rotationBlock(manualHeading, "openssl verify")
+			check := s.rotationBlock(retireHeading, "openssl verify")
 			s.run(renewed.host(), check)
 			s.wantFailure(idle.host(), check)
 
@@ -186,7 +187,7 @@ func TestManualRotation_NewNodesJoinOnlyAfterControllerRestart(t *testing.T) {
 	s.issueByGuide(issued)
 	s.wantCutOff(issued)
 
-	s.restartByHand()
+	s.restartByHand(manualHeading)
 	enrolled := s.deployment.AddNode("enrolled")
 	must(t, enrolled.Enroll(next))
 	s.wantConnected(enrolled, issued)

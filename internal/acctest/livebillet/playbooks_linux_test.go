@@ -138,7 +138,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	s.wantConnected(nodes...)
 	s.pin("NEW")
 	s.wantPrinted(s.rotationBlock("Rotate", "terraform apply"), "Warning: Published")
-	progress := s.rotationBlock("Rotate", "retire --check")
+	progress := s.rotationBlock("Retire", "retire --check")
 	for i, n := range nodes {
 		if i == len(nodes)-1 {
 			s.wantFailure(host{}, progress)
@@ -147,7 +147,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		s.wantConnected(nodes...)
 	}
 	s.wantPrinted(progress, "nodes are ready")
-	s.wantPrinted(s.rotationBlock("Rotate", "billetdev.authority.retire\n"), "only NEW remains")
+	s.wantPrinted(s.rotationBlock("Retire", "billetdev.authority.retire\n"), "only NEW remains")
 	s.wantConnected(nodes...)
 	s.wantCutOff(stolen)
 
@@ -183,7 +183,7 @@ func TestDeny_ClearsANodeFromTheWarningOfRetire(t *testing.T) {
 	s.issueByGuide(kept)
 
 	const unseen = "1 of 1 nodes are ready. billet has admitted nodes for which no host showed a certificate (1): gone."
-	progress := blockOf(t, "ca-rotation", "Rotate", "retire --check")
+	progress := blockOf(t, "ca-rotation", "Retire", "retire --check")
 	if output := s.run(host{}, progress); !strings.Contains(output, unseen) {
 		t.Fatalf("the count does not name the node that is gone:\n%s", output)
 	}

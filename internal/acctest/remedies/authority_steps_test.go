@@ -127,8 +127,8 @@ func asksNode(w *authorityWorld, message printed.Advice) {
 	kept := w.signer(message.Section(w.t))
 	w.restoreEverywhere(w.restoreCommand(message, kept, "none"))
 	if !w.onController && w.given.command == "" && message.Fact(w.t, "Accepted") != kept {
-		consent := w.linked(message, "ca-repair", "update-terraform").CodeWith("UNUSED")
-		w.pinAndApply(w.fill(consent, "UNUSED", message.Fact(w.t, "Accepted")))
+		consent := w.linked(message, "ca-repair", "update-terraform").CodeWith("ACCEPTED")
+		w.pinAndApply(w.fill(consent, "ACCEPTED", message.Fact(w.t, "Accepted")))
 	}
 }
 
@@ -215,7 +215,9 @@ func convertsKey(w *authorityWorld, message printed.Advice) {
 }
 
 func clearsEarlyStart(w *authorityWorld, message printed.Advice) {
-	w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith("superseded-early")))
+	for _, block := range []string{"superseded-early", "authority adopt"} {
+		w.mustRun(w.production, w.fill(message.Section(w.t).CodeWith(block)))
+	}
 }
 
 // trySlip makes the slip in a plan with the state, in a plan without the state, and in each host command.

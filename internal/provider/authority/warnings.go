@@ -114,10 +114,11 @@ func warningText(
 			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still "+
 			"uses the predecessor: %s", w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnPreviousBack:
-		return "Retired authority is published again", fmt.Sprintf("%s is published with its retired "+
-			"predecessor %s again. Applying puts the predecessor back in trust_bundle_pem, and a "+
-			"controller that adopts trusts the predecessor again. If its key has leaked, neither is "+
-			"safe. Unless you brought the predecessor back on purpose, repair the store: %s",
+		return "Retired authority is published again", fmt.Sprintf("%s is now published with the "+
+			"previous authority %s, which may be a retired authority or an unrelated CA. Applying puts "+
+			"that authority in trust_bundle_pem, and a controller that adopts trusts that authority. "+
+			"If someone else has its key, neither is safe. Unless you published that authority on "+
+			"purpose, repair the store and the controllers: %s",
 			w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnMint:
 		if !m.managesStoreOnly() {

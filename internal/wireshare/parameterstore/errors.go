@@ -42,8 +42,8 @@ type TypeError struct{ Subject, Type string }
 func (e *TypeError) Error() string {
 	return fmt.Sprintf("%s is of type %s, not SecureString, and was not changed. %s.\n\n"+
 		"Only if the parameter holds this deployment's authority, delete the parameter, because it "+
-		"stores the keys unencrypted, also in its history. Then publish from %s. If no host holds the "+
-		"authority, save the value before you delete it",
+		"stores the keys unencrypted, also in its history. Wait 30 seconds, and then publish from %s. "+
+		"If no host holds the authority, save the value before you delete it",
 		e.Subject, e.Type, awscall.CheckLocation, wireshare.TrustedController)
 }
 
