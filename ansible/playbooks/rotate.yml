@@ -79,6 +79,7 @@
           - "Accept the rotation:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
+          - "Back up the new authority: {{ _authority_guides }}backup.md#back-up-the-authority"
           - "Then follow the nodes' renewals:"
           # Ansible's YAML output folds a text that has no line break, which would cut the variables off the command.
           - "\n    ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED=true ANSIBLE_DISPLAY_OK_HOSTS=true
