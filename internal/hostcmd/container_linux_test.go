@@ -56,12 +56,19 @@ func TestRootlessContainer_InstallsNoKeyForUnmappedOwner(t *testing.T) {
 	f.Publisher()
 	shellIn(t, dir, "chown 4711 .; chmod 770 .")
 	h := &hosts{t: t, store: "file=" + f.Store}
-	for range 2 { // the first run leaves the lock file
-		harness.Wants(t, exitsWith(t, 1, inUserNamespace(t, 0, h.command("adopt", dir))), "owner is not mapped")
-	}
+	adopt := func() string { return exitsWith(t, 1, inUserNamespace(t, 0, h.command("adopt", dir))) }
+	harness.Wants(t, adopt(), "ca.lock", "owner is not mapped", "give this file to that owner")
+	harness.Wants(t, adopt(), "owner is not mapped")
 	if _, err := os.Stat(wirecert.Path(dir, wirecert.KeyName)); !os.IsNotExist(err) {
 		t.Errorf("a key that the directory's owner cannot read was installed: %v", err)
 	}
+
+	h.store, h.stdin = "file=-", document(t, f)
+	owner := h.command("adopt", dir)
+	shellIn(t, dir, "chown 4711 ca.lock; chmod 755 ..; install -m 755 "+paste.Quote(owner.Path)+" ../provider")
+	owner.Path = filepath.Join(filepath.Dir(dir), "provider")
+	owner.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: billetID, Gid: billetID}}
+	exitsWith(t, 0, owner)
 }
 
 func TestWritableStoreDirectory_SaysWhoCanRunChmod(t *testing.T) {
@@ -77,7 +84,7 @@ func TestWritableStoreDirectory_SaysWhoCanRunChmod(t *testing.T) {
 
 	shellIn(t, share, "chown 4712 .")
 	output := status(1)
-	harness.Wants(t, output, "owner or root must run")
+	harness.Wants(t, output, "owner or root must run", "only they can write")
 	shellIn(t, share, harness.Pasted(t, output, "chmod"))
 	harness.WantsNot(t, exitsWith(t, 0, h.command("adopt", t.TempDir())), "chmod")
 }

@@ -26,8 +26,8 @@ func openDir(path string) (*os.File, error) {
 	return openNoFollow(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
 }
 
-var errUnmappedOwner = errors.New("the directory's owner is not mapped in this container or on this share, " +
-	"so the file cannot be given to that owner; run as the directory's owner")
+var errUnmappedOwner = errors.New("the directory's owner is not mapped in this container; " +
+	"from outside the container, give this file to that owner, and then run as that owner")
 
 // inheritOwner gives a file that root has just created the owner and group of its directory. Other
 // users cannot change a file's owner, and keep the files that they create.

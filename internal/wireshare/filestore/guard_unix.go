@@ -56,7 +56,8 @@ func ownerSentence(info fs.FileInfo) string {
 	if owner, ok := info.Sys().(*syscall.Stat_t); !ok || int(owner.Uid) == os.Geteuid() {
 		return ""
 	}
-	return "The path belongs to a different user, so its owner or root must run the command below. "
+	return "The path belongs to a different user, so its owner or root must run the command below, " +
+		"after which only they can write there. "
 }
 
 // trusted reports whether only root, this user or the directory's owner can have created the file.
