@@ -146,7 +146,7 @@ func TestExpiredAuthority_NodesConnectAgainAfterTheRetirement(t *testing.T) {
 	s.find("retire at once", s.run(host{}, s.rotationBlock("Rotate", "billetdev.authority.rotate")))
 	s.issueWith(s.rotationBlock("Shorten the overlap", "ca issue"), node)
 	s.wantCutOff(node)
-	s.run(host{}, s.rotationBlock("Rotate", "billetdev.authority.retire\n"))
+	s.run(host{}, s.rotationBlock("Retire", "billetdev.authority.retire\n"))
 	s.wantConnected(node)
 }
 
