@@ -89,8 +89,9 @@ func refusedCluster(own types.Object, err *kube.RefusedError) diag.Diagnostic {
 }
 
 // Denied explains an RBAC denial. outcome says whether anything was written, and role is one or
-// more blocks from RequestError.Role.
-func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
+// more blocks from RequestError.RoleManifest. roleWrites says that role is the managed resource's,
+// and so includes create and update, which no plan needs.
+func Denied(request *kube.RequestError, outcome, role string, roleWrites bool) diag.Diagnostic {
 	object := "Secret " + request.Namespace + "/" + request.Name
 	if request.Namespace == "" {
 		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
@@ -104,6 +105,10 @@ func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	if remedy := IdentityRemedy(request); remedy != "" {
 		return diag.NewErrorDiagnostic("Kubernetes impersonation denied",
 			capitalize(request.Identity)+" "+finding+remedy)
+	}
+	if roleWrites {
+		role += "Of these permissions, a plan needs only get, which reveals the key. Before you grant " +
+			"create, read: " + advice.Guides + "permissions.md#kubernetes\n"
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
 		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+

@@ -145,7 +145,9 @@ func TestAccMemberlistSecretData_DeniedWaitFailsImmediately(t *testing.T) {
 	w.Reader("get")
 	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, `wait_for = "5m"`))
 	began := time.Now()
-	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes access denied", "may not list Secret "+w.Namespace, "verbs: [get, list, watch]")
+	denial := s.Plan(harness.Refused)
+	harness.Wants(t, denial, "Kubernetes access denied", "may not list Secret "+w.Namespace, "verbs: [get, list, watch]")
+	harness.WantsNot(t, denial, "needs only get")
 	if took := time.Since(began); took > time.Minute {
 		t.Errorf("it took %s", took)
 	}

@@ -97,7 +97,8 @@ func failureDiagnostic(msgCtx messageContext, err error) diag.Diagnostic {
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
 			return clusterUIDDeniedDiagnostic(msgCtx, request)
 		}
-		return connection.Denied(request, writeOutcomeSentence(err), msgCtx.roleManifest(request))
+		return connection.Denied(request, writeOutcomeSentence(err), msgCtx.roleManifest(request),
+			slices.Contains(msgCtx.requiredVerbs, "create"))
 	case requested:
 		return requestFailedDiagnostic(msgCtx, err, request)
 	case errors.Is(err, errWaitInterrupted):

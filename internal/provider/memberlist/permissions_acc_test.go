@@ -47,6 +47,29 @@ func TestAccMemberlistSecret_NamesMissingPermission(t *testing.T) {
 		"may not create Secret "+w.Namespace, "cannot create resource", "kind: Role", `resourceNames: ["antrea-memberlist-keys"]`)
 }
 
+// The colleague starts like a user of Kubernetes' view role, which omits Secrets.
+func TestAccMemberlistSecret_DeniedPlanSaysThatGetIsEnough(t *testing.T) {
+	t.Parallel()
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, w.Config(""))
+	s.Apply(0)
+
+	w.Kubeconfig = w.Cluster.Limited(t, "viewer-"+w.Namespace, w.Namespace, rbacv1.PolicyRule{
+		APIGroups: []string{""}, Resources: []string{"configmaps", "pods"}, Verbs: []string{"get", "list", "watch"},
+	})
+	s.Configure(w.Config(""))
+	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes access denied", "may not get Secret "+w.Namespace,
+		"verbs: [get, update]", "verbs: [create]", "a plan needs only get, which reveals the key", "permissions.md#kubernetes")
+
+	w.Kubeconfig = w.Cluster.Limited(t, "planner-"+w.Namespace, w.Namespace, rbacv1.PolicyRule{
+		APIGroups: []string{""}, Resources: []string{"secrets"},
+		ResourceNames: []string{keys.DefaultName}, Verbs: []string{"get"},
+	})
+	s.Configure(w.Config(""))
+	s.Plan(harness.Empty)
+}
+
 func TestAccMemberlistSecret_NamesMissingNamespace(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
