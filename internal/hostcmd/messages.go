@@ -145,9 +145,9 @@ func warningText(w wireshare.Warning, stateDir string) string {
 		return fmt.Sprintf("%s is not valid until %s. Check this host's clock.", w.Fingerprint, date)
 	case wireshare.WarnPreviousUnchecked: // the adopt playbook recognizes this warning by its link
 		return "The adoption includes the previous authority " + w.Fingerprint + ", which this host did not hold " +
-			"and which no pin covers. Unless a rotation from that authority is under way, repair the authority " +
-			"before billet starts or restarts. Repairing only the store leaves the previous authority on this " +
-			"host, and no later run repeats this warning. Steps: " + situation.Repair.String()
+			"and which no pin covers. Unless you rotated from that authority and have not yet retired it, " +
+			"repair the authority before billet starts or restarts. Repairing only the store leaves the previous " +
+			"authority on this host, and no later run repeats this warning. Steps: " + situation.Repair.String()
 	case wireshare.WarnLeftovers:
 		return "Leftover files may hold private keys. Check each before removing it: " + names
 	case wireshare.WarnCopySkipped:
