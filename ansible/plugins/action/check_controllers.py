@@ -7,9 +7,18 @@ from ..module_utils.manual import GUIDES
 from ..plugin_utils.action import Check
 from ..plugin_utils.controllers import Controller, require_a_server, require_distinct
 from ..plugin_utils.listeners import require_signer
-from ..plugin_utils.plans import CheckedPlan, must_answer, order_restarts, plan_retirement, plan_rotation
+from ..plugin_utils.plans import CheckedPlan, Plan, must_answer, order_restarts, plan_retirement, plan_rotation
 
 PLANNERS = {"rotate": plan_rotation, "retire": plan_retirement}
+
+
+def begun_rotation_warnings(plan: Plan) -> list[str]:
+    """An outdated authority_fingerprint looks like an interrupted run, but its user expects a new key."""
+    warning = (
+        f"The rotation to {plan.new} had already begun, so this run makes no new key. If {plan.new} has leaked, "
+        f"replace that authority with these steps: {GUIDES}ca-rotation.md#rotate-quickly-after-a-leak"
+    )
+    return [warning] if plan.new else []
 
 
 class ActionModule(Check):
@@ -32,7 +41,7 @@ class ActionModule(Check):
             for controller in controllers:
                 if controller.presented:
                     require_signer(controller, controller.presented, plan.signer, plan.signer_certificate)
-        warnings = self.pool_warnings(hosts) if playbook == "rotate" else []
+        warnings = begun_rotation_warnings(plan) + self.pool_warnings(hosts) if playbook == "rotate" else []
         for warning in warnings:
             Display().warning(warning)
         checked = CheckedPlan(

@@ -156,6 +156,19 @@ def test_rotate_warns_of_a_pool_in_the_file_or_the_inventory(a, inventory, warns
     assert ("server.pool is set on a." in str(check_rotation(a, {}, **inventory)["reminders"])) is warns
 
 
+@pytest.mark.parametrize(
+    ("a", "b", "warns"),
+    [
+        pytest.param({}, {}, False, id="no key was made"),
+        pytest.param({"local": ROTATED}, {}, True, id="interrupted before the publish"),
+        pytest.param({}, {"local": ROTATED}, True, id="begun on the standby"),
+        pytest.param(FINISHED, FINISHED, True, id="finished"),
+    ],
+)
+def test_rotate_warns_that_it_makes_no_new_key_if_the_rotation_has_begun(a, b, warns):
+    assert ("makes no new key. If new has leaked" in str(check_rotation(a, b)["reminders"])) is warns
+
+
 @pytest.fixture
 def inspect(monkeypatch):
     """Runs the module controller_info on a state directory, for which the status command reports the given sides."""

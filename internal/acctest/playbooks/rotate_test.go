@@ -3,6 +3,7 @@ package playbooks_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
@@ -43,9 +44,26 @@ func TestRotate_ContinuesTheRotationOfAFormerlyActiveController(t *testing.T) {
 	f.addNode("linux", "n1")
 	f.controllers[1].ca("rotate")
 	rotated := hostsim.Judge(f.controllers[1].stateDir).Fingerprint
-	f.play("rotate")
+	harness.Wants(t, f.play("rotate"), "this run makes no new key", "terraform apply")
 	f.wantAuthority(rotated, f.variables.Fingerprint)
 	f.wantRestarts("b", "a")
+}
+
+// The variables still name the old authority, like the authority.json of a colleague who missed the rotation.
+func TestRotate_SaysThatARepeatedRunMakesNoNewKey(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newStandIn(t, laterStandIn), "a")
+	const noNewKey = "this run makes no new key"
+	old := f.variables.Fingerprint
+	harness.WantsNot(t, f.changesNothing("rotate", "--check"), noNewKey)
+	harness.WantsNot(t, f.play("rotate"), noNewKey)
+	f.wantRestarts("a")
+	rotated := hostsim.Judge(f.controllers[0].stateDir).Fingerprint
+
+	harness.Wants(t, f.changesNothing("rotate", "--check"), noNewKey, "changed=0")
+	_, closing, _ := strings.Cut(f.changesNothing("rotate"), "Show the next steps")
+	harness.Wants(t, closing, noNewKey, "If "+rotated+" has leaked", "ca-rotation.md#rotate-quickly-after-a-leak",
+		"The authority was rotated from "+old+" to "+rotated, "terraform apply", "changed=0")
 }
 
 func TestRotate_RefusesToRunBesideASecondRun(t *testing.T) {
