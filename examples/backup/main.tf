@@ -1,5 +1,7 @@
 # Writes an encrypted backup whenever the published authority changes. The private keys never
 # enter the state or a plan. ops.asc must hold the recipient's public key.
+# The backup must leave the machine that applies, so let the variable "encrypt" upload the file.
+# Otherwise every other clone plans "No changes" while its own file holds the old authority.
 # To write a backup although nothing has changed, apply with -replace=terraform_data.backup.
 terraform {
   required_version = ">= 1.10"
@@ -27,6 +29,9 @@ locals {
 }
 
 # Do not name the recipient by address: gpg may encrypt to a key that it finds on the network.
+# To upload each backup, append this to the default, with your bucket and deployment ID:
+#   && aws s3 cp node-wire-authority.gpg s3://BUCKET/ID/$(date -u +%Y%m%dT%H%M%SZ).gpg
+# Do not pipe gpg into the upload: if gpg failed, the apply would upload an empty file and succeed.
 variable "encrypt" {
   description = "Command that encrypts its standard input and saves the result as node-wire-authority.gpg."
   type        = string
@@ -51,13 +56,15 @@ resource "terraform_data" "backup" {
   triggers_replace = data.billet_wire_authority.published.trust_bundle_pem
 
   provisioner "local-exec" {
-    # Undoing a rotation may need the previous backup.
-    command = <<-SHELL
+    # Undoing a rotation may need the previous backup. The shell cannot run the carriage returns
+    # of a checkout with CRLF line endings.
+    command = replace(<<-SHELL
       umask 077
       file=node-wire-authority.gpg
       [ ! -e $file ] || cp -p $file "$(mktemp "$file.$(date -u +%Y%m%dT%H%M%SZ).XXXXXX")" || exit
       printf '%s' "$DOCUMENT" | ${var.encrypt}
     SHELL
+    , "\r", "")
 
     environment = {
       DOCUMENT = jsonencode({

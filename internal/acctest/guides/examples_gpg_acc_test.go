@@ -44,11 +44,13 @@ type recipient struct {
 	publicKey string
 }
 
+// withoutPassphrase is a line of shell after which gpg generates a key without a prompt.
+const withoutPassphrase = `gpg() { command gpg --batch --passphrase '' "$@"; }` + "\n"
+
 func newRecipient(t *testing.T) recipient {
 	t.Helper()
 	keyring, dir := newKeyring(t), t.TempDir()
-	const withoutPrompts = `gpg() { command gpg --batch --passphrase '' "$@"; }` + "\n"
-	runBash(t, dir, 0, withoutPrompts+guideRecipe(t, "backup", "Make the backup key"), keyring)
+	runBash(t, dir, 0, withoutPassphrase+guideRecipe(t, "backup", "Make the backup key"), keyring)
 	return recipient{keyring, runBash(t, dir, 0, "cat ops.asc", keyring)}
 }
 
