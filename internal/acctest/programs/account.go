@@ -25,6 +25,8 @@ func init() {
 		return
 	}
 	resetUmask()
+	// Under sudo, the AWS errors gain advice. SUDO_UID stays, because git otherwise refuses the user's checkout.
+	_ = os.Unsetenv("SUDO_USER")
 	if os.Getenv(RealAWSVariable) == "" {
 		HideAWSSettings()
 	}
