@@ -6,6 +6,8 @@
 #   release.sh --snapshot    builds any commit, as version SNAPSHOT_VERSION if that variable is set
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+# Otherwise each scan asks syft's server for a newer version.
+export SYFT_CHECK_FOR_APP_UPDATE=false
 mkdir -p .cache/bin
 goreleaser=$(go run ./internal/acctest/programs/provide goreleaser)
 syft=$(go run ./internal/acctest/programs/provide syft)
