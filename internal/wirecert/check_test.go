@@ -162,7 +162,7 @@ func TestCheckFiles_RefusesNonSEC1KeyAndNamesItsFormat(t *testing.T) {
 				t.Errorf("%v does not say %q", err, c.says)
 			}
 			if strings.Contains(c.says, "EC ") && !strings.Contains(err.Error(),
-				"openssl ec -in "+place("ca.key")+" -out") {
+				"(umask 077 && openssl ec -in "+place("ca.key")+" -out") {
 				t.Errorf("%v does not name the command", err)
 			}
 		})

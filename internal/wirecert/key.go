@@ -97,11 +97,11 @@ func describeDER(der []byte) (detail string, repair Step) {
 }
 
 // conversionAdvice returns the remedy for a key in the wrong format: a command that writes a SEC1 copy
-// beside the file.
+// beside the file. LibreSSL gives the copy the umask's mode, and the subshell keeps the user's own umask.
 func conversionAdvice(place string) string {
 	if !filepath.IsAbs(place) {
 		place = KeyName
 	}
 	return ". Convert the key, then replace the file with the result, keeping its owner:" +
-		paste.Block(paste.Command("openssl", "ec", "-in", place, "-out", place+".sec1"))
+		paste.Block("(umask 077 && "+paste.Command("openssl", "ec", "-in", place, "-out", place+".sec1")+")")
 }
