@@ -2,6 +2,7 @@ package kube
 
 import (
 	"context"
+	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"net/http"
@@ -69,18 +70,15 @@ func (c *Cluster) awaited(x *exchange) string {
 
 // trustNote names the setting behind a failed TLS handshake. The errors of crypto/tls name none.
 func (c *Cluster) trustNote(err error) string {
-	var (
-		authority x509.UnknownAuthorityError
-		name      x509.HostnameError
-	)
 	const checkCA = "Check cluster_ca_certificate, or certificate-authority-data in the kubeconfig"
 	switch {
-	case errors.As(err, &authority) && c.usesSystemCAs:
-		return joinSentences(checkCA, failure.InstallSystemCAs)
-	case errors.As(err, &authority):
-		return checkCA
-	case errors.As(err, &name):
+	case errors.As(err, new(x509.HostnameError)):
 		return "If the address is correct, set tls_server_name to a name in the certificate"
+	case c.usesSystemCAs && errors.As(err, new(*tls.CertificateVerificationError)):
+		// On macOS the keychain verifies the certificate, and most of the keychain's errors have no type.
+		return joinSentences(checkCA, failure.InstallSystemCAs)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return checkCA
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return "The server uses plain HTTP: check the scheme and port of the address"
 	}

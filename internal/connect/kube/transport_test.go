@@ -17,6 +17,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
+	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 func TestTransport_ConfiguredProxyOverridesEnvironment(t *testing.T) {
@@ -89,6 +90,8 @@ func TestTransport_VerifiesServerCertificate(t *testing.T) {
 		var want x509.HostnameError
 		return errors.As(err, &want)
 	}
+	// The system's verifier chooses the error's type, which differs on macOS.
+	untrusted := func(err error) bool { return failure.CauseOf(err) == failure.Untrusted }
 	fine := func(err error) bool { return err == nil }
 	for title, test := range map[string]struct {
 		change func(*kubeconfig.Settings)
@@ -106,7 +109,7 @@ func TestTransport_VerifiesServerCertificate(t *testing.T) {
 		"the system's authorities": {func(k *kubeconfig.Settings) {
 			k.ClusterCACertificate,
 				k.TLSServerName = "", inside
-		}, unknown, "cluster_ca_certificate"},
+		}, untrusted, "cluster_ca_certificate"},
 		"two authorities, CR LF": {func(k *kubeconfig.Settings) {
 			k.ClusterCACertificate = connecttest.CRLF(other.PEM + k.ClusterCACertificate)
 			k.TLSServerName = inside

@@ -23,20 +23,26 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 )
 
-// validFrom says how far from now a server's certificate and its CA become valid, each for two days.
-type validFrom struct{ server, ca time.Duration }
+// serverCertificate describes a server's certificate and its CA, which are each valid for two days.
+type serverCertificate struct {
+	// serverFrom and caFrom say how far from now each certificate becomes valid.
+	serverFrom, caFrom time.Duration
+	// extensions are added to the server's certificate.
+	extensions []pkix.Extension
+}
 
 // serve returns the URL of a server that has such a certificate, and the CA as PEM.
-func (v validFrom) serve(t *testing.T) (url, ca string) {
+func (c serverCertificate) serve(t *testing.T) (url, ca string) {
 	template := func(name string, from time.Duration) *x509.Certificate {
 		return &x509.Certificate{Subject: pkix.Name{CommonName: name}, IsCA: name == "ca", BasicConstraintsValid: true,
 			NotBefore: time.Now().Add(from), NotAfter: time.Now().Add(from + 48*time.Hour),
 			IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}}
 	}
 	public, private, keyErr := ed25519.GenerateKey(nil)
-	issuer := template("ca", v.ca)
+	issuer, subject := template("ca", c.caFrom), template("server", c.serverFrom)
+	subject.ExtraExtensions = c.extensions
 	root, rootErr := x509.CreateCertificate(rand.Reader, issuer, issuer, public, private)
-	leaf, leafErr := x509.CreateCertificate(rand.Reader, template("server", v.server), issuer, public, private)
+	leaf, leafErr := x509.CreateCertificate(rand.Reader, subject, issuer, public, private)
 	if err := errors.Join(keyErr, rootErr, leafErr); err != nil {
 		t.Fatal(err)
 	}
@@ -57,12 +63,12 @@ func TestAccTLS_CertificateOutsideItsDatesNamesTheClock(t *testing.T) {
 	t.Parallel()
 	// Each case makes a different AWS request the first to meet the certificate.
 	for name, test := range map[string]struct {
-		dates validFrom
+		dates serverCertificate
 		aws   string
 	}{
-		"expired":       {validFrom{server: -72 * time.Hour}, ""},
-		"not yet valid": {validFrom{server: time.Hour}, "skip_credentials_validation = true, skip_requesting_account_id = true"},
-		"expired CA":    {validFrom{ca: -72 * time.Hour}, `assume_role = [{ role_arn = "arn:aws:iam::222222222222:role/r" }]`},
+		"expired":       {serverCertificate{serverFrom: -72 * time.Hour}, ""},
+		"not yet valid": {serverCertificate{serverFrom: time.Hour}, "skip_credentials_validation = true, skip_requesting_account_id = true"},
+		"expired CA":    {serverCertificate{caFrom: -72 * time.Hour}, `assume_role = [{ role_arn = "arn:aws:iam::222222222222:role/r" }]`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			url, ca := test.dates.serve(t)
@@ -91,6 +97,17 @@ func TestAccKubernetes_NamesSystemCertificatesOnlyWithoutConfiguredCA(t *testing
 	harness.Wants(t, s.Plan(harness.Refused), "cluster_ca_certificate", "install ca-certificates")
 	s.Configure(secretAt(url, fmt.Sprintf("cluster_ca_certificate = %q", connecttest.NewAuthority(t).PEM)))
 	harness.WantsNot(t, s.Plan(harness.Refused), "ca-certificates")
+}
+
+// The keychain of macOS rejects a cluster's certificate with an error that is no x509.UnknownAuthorityError.
+// An unknown critical extension has that effect on every system.
+func TestAccKubernetes_AnyUntrustedCertificateNamesTheMissingCA(t *testing.T) {
+	t.Parallel()
+	url, ca := serverCertificate{extensions: []pkix.Extension{{Id: []int{1, 2, 3}, Critical: true}}}.serve(t)
+	s := harness.NewSession(t, secretAt(url, ""))
+	harness.Wants(t, s.Plan(harness.Refused), "cluster_ca_certificate")
+	s.Configure(secretAt(url, fmt.Sprintf("cluster_ca_certificate = %q", ca)))
+	harness.WantsNot(t, s.Plan(harness.Refused), "Check cluster_ca_certificate")
 }
 
 func TestAccKubernetes_PluginWithoutInterpreterIsNotCalledMissing(t *testing.T) {
