@@ -1,6 +1,7 @@
 package guides_test
 
 import (
+	"encoding/base64"
 	"errors"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 )
@@ -40,6 +42,33 @@ func TestAccJourney_TakesOverARunningCluster(t *testing.T) {
 	harness.Wants(t, j.checkDrift(harness.Refused), "Pin: "+fingerprint)
 	j.restore(j.pin(fingerprint))
 	j.wantKeys(harness.Fingerprint("a"), harness.Fingerprint("b"))
+}
+
+func TestAccTakeOver_PrintsNoFingerprintOfAnInvalidKey(t *testing.T) {
+	t.Parallel()
+	// Apple's base64 reports no error for a key without padding.
+	const lenientBase64 = `base64() { command base64 "$@" 2>/dev/null; return 0; }` + "\n"
+	key := strings.TrimSpace(harness.KeyLine("a"))
+	short := base64.StdEncoding.EncodeToString([]byte("sixteen bytes..."))
+	for _, shell := range []string{"bash", "zsh"} {
+		t.Run(shell, func(t *testing.T) {
+			programs.Require(t, shell, "kubectl", "openssl")
+			cluster := harness.NewEnvironment(t)
+			block := strings.ReplaceAll(printedBlock(t, "take-over", "Antrea", "openssl"), "kube-system", cluster.Namespace)
+			script := paste.Command(shell, "-c", lenientBase64+withAliases(block))
+			for _, value := range []string{
+				key, short, key[:32], "\n \t" + key + " \r\n" + short, key[:9] + "\r" + key[9:],
+				key[:43], short[:22], short[:23], key[:43] + "\n" + short, key[:40], key + " " + short, key + "=", "\n",
+			} {
+				cluster.Put(value)
+				status, want := 1, "No key was read"
+				if parsed, err := keys.ParseKeys([]byte(value)); err == nil {
+					status, want = 0, keys.Fingerprint(parsed[0])
+				}
+				harness.Wants(t, runBash(t, t.TempDir(), status, script, "KUBECONFIG="+cluster.Kubeconfig), want)
+			}
+		})
+	}
 }
 
 // takeOver follows the billet section of the take-over guide, and reads no other page.
