@@ -11,6 +11,15 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
+// selfSign begins a command that writes a self-signed certificate, whatever the system's openssl.cnf says.
+// LibreSSL needs the section for the name even with -subj.
+const selfSign = `printf '[req]\ndistinguished_name=name\nstring_mask=utf8only\n[name]\n' |
+  openssl req -x509 -config /dev/stdin `
+
+// newP256Key holds the options of openssl req for a new key. By default LibreSSL spells out the curve's
+// parameters, which Go cannot parse.
+const newP256Key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve "
+
 // OpenSSL encodes a name as UTF8String, and Go encodes the same name as PrintableString.
 func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument(t *testing.T) {
 	programs.Require(t, "openssl")
@@ -23,7 +32,7 @@ func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument
 			h.run(changed, "publish", dir)
 			before, standby := document(t, f), t.TempDir()
 			h.run(changed, "adopt", standby)
-			shellIn(t, dir, "openssl req -x509 -new -config /dev/null -key ca/"+pair+".key -out ca/"+pair+".crt -days 999 "+
+			shellIn(t, dir, selfSign+"-new -key ca/"+pair+".key -out ca/"+pair+".crt -days 999 "+
 				"-subj '/O="+wirecerttest.Deployment+"/CN=billet node wire CA' "+
 				"-addext basicConstraints=critical,CA:TRUE,pathlen:0")
 
@@ -54,8 +63,8 @@ func TestReissue_WithAChangedSubjectOffersTheOlderCertificateAndKeepsTheDocument
 
 func TestOwnCA_IsNamedInTheFirstError(t *testing.T) {
 	programs.Require(t, "openssl")
-	const request = "openssl req -x509 -nodes -config /dev/null -keyout ca/ca.key -out ca/ca.crt "
-	const p256 = request + "-newkey ec -pkeyopt ec_paramgen_curve:P-256 "
+	const request = selfSign + "-nodes -keyout ca/ca.key -out ca/ca.crt "
+	const p256 = request + newP256Key
 	for name, script := range map[string]string{
 		"RSA":             request + "-newkey rsa:2048 -subj /O=Example/CN=Root",
 		"no organization": p256 + "-subj /CN=Root",
@@ -65,7 +74,7 @@ func TestOwnCA_IsNamedInTheFirstError(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			shellIn(t, dir, "mkdir ca; "+script)
+			shellIn(t, dir, "umask 077; mkdir ca; "+script)
 			h := &hosts{t: t, store: "file=" + filepath.Join(t.TempDir(), "ca.json")}
 			message := h.run(failed, "publish", dir)
 			harness.Wants(t, message, "this is not a billet authority", "move ca/ out of the directory")

@@ -5,6 +5,7 @@ package hostcmd_test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -29,7 +31,6 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	t.Parallel()
-	programs.Require(t, "openssl")
 	s := &site{fleet: harness.NewFleet(t), node: t.TempDir()}
 	s.hosts = &hosts{t: t, store: "file=" + s.fleet.Store}
 	s.controller, s.first = s.fleet.Publisher()
@@ -57,7 +58,7 @@ func (s *site) do(script string, placeholders ...string) string {
 // issue gives the node a certificate from the controller's current authority. As after billet's renewal,
 // the bundle keeps the former authorities, which all have one subject.
 func (s *site) issue() {
-	s.do(`openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout node.key -subj /CN=node |
+	s.do(`openssl req -new ` + newP256Key + `-nodes -keyout node.key -subj /CN=node |
   openssl x509 -req -CA /var/lib/billet/server/ca/ca.crt -CAkey /var/lib/billet/server/ca/ca.key -set_serial 1 -out node.crt &&
   cat /var/lib/billet/server/ca/ca*.crt >>ca.crt`)
 }
@@ -67,6 +68,7 @@ func (s *site) nodeCommand() string {
 }
 
 func TestRepairGuide_NodeCommandPrintsOnlyTheSigner(t *testing.T) {
+	programs.RequireOpenSSL(t)
 	s := newSite(t)
 	wantSigner := func(when, want string) {
 		if got := s.do(s.nodeCommand()); got != want {
@@ -81,7 +83,10 @@ func TestRepairGuide_NodeCommandPrintsOnlyTheSigner(t *testing.T) {
 	s.do("cp old.crt ca.crt")
 	s.issue()
 	wantSigner("after the renewal", next)
-	s.do(`sed -i -e 's/$/\r/' -e '1i# bundle' ca.crt`)
+	bundle := filepath.Join(s.node, "ca.crt")
+	text, err := os.ReadFile(bundle)
+	must(t, err)
+	must(t, os.WriteFile(bundle, []byte("# bundle\n"+connecttest.CRLF(string(text))), 0o644))
 	wantSigner("a comment and CRLF", next)
 	s.do("openssl x509 -in /var/lib/billet/server/ca/ca.crt -trustout | cat old.crt - >ca.crt")
 	wantSigner("a TRUSTED CERTIFICATE block", next)
@@ -96,6 +101,7 @@ func TestRepairGuide_NodeCommandPrintsOnlyTheSigner(t *testing.T) {
 }
 
 func TestRepairGuide_KeepsTheAuthorityThatSignedTheNode(t *testing.T) {
+	programs.RequireOpenSSL(t)
 	for name, damage := range map[string]func(*site){
 		"controller restored from a snapshot": func(s *site) {
 			s.do("rm -r /var/lib/billet/server && cp -a snapshot /var/lib/billet/server")

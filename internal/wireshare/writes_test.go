@@ -52,30 +52,37 @@ func TestPublish_ReportsWriteOutcomes(t *testing.T) {
 // An adoption that fails before it has replaced the authority leaves the consent unspent.
 func TestPublish_SpendsLocalConsentOnlyIfAuthorityWasReplaced(t *testing.T) {
 	old, next := newAuthority(t, wirecerttest.Options{}, nil), newAuthority(t, wirecerttest.Options{}, nil)
-	spent := map[bool]int{}
-	for at := 1; ; at++ {
-		dir, count := install(t, old), 0
-		ctx := safefile.WithStep(t.Context(), func(string) error {
-			if count++; count >= at {
-				return errors.New("the disk is full")
+	// macOS and some file systems cannot exchange two names, so ca/ is absent between two renames.
+	for mode, exchangeErr := range map[string]error{"exchange": nil, "renames": errors.ErrUnsupported} {
+		t.Run(mode, func(t *testing.T) {
+			spent := map[bool]int{}
+			for at := 1; ; at++ {
+				dir, count := install(t, old), 0
+				ctx := safefile.WithStep(t.Context(), func(step string) error {
+					if count++; count >= at {
+						return errors.New("the disk is full")
+					}
+					if step == "exchange ca" {
+						return exchangeErr
+					}
+					return nil
+				})
+				res, err := wireshare.Publish(ctx, &memory{body: encode(t, next)}, dir, deployment,
+					wireshare.Plan{Settings: settings{AllowReplacingLocal: old.Info().Fingerprint}})
+				held := local(t, dir)
+				replaced := held != nil && held.Info().Fingerprint != old.Info().Fingerprint
+				if (res.Spent != nil) != replaced {
+					t.Errorf("step %d: replaced %v, spent %v", at, replaced, res.Spent)
+				}
+				spent[replaced]++
+				if err == nil {
+					break
+				}
 			}
-			return nil
+			if spent[true] < 2 || spent[false] < 5 {
+				t.Errorf("%v: not every case was tried", spent)
+			}
 		})
-		res, err := wireshare.Publish(ctx, &memory{body: encode(t, next)}, dir, deployment,
-			wireshare.Plan{
-				Settings: settings{AllowReplacingLocal: old.Info().Fingerprint},
-			})
-		gone := local(t, dir).Info().Fingerprint != old.Info().Fingerprint
-		if (res.Spent != nil) != gone {
-			t.Errorf("step %d: gone %v, spent %v", at, gone, res.Spent)
-		}
-		spent[gone]++
-		if err == nil {
-			break
-		}
-	}
-	if spent[true] < 2 || spent[false] < 5 {
-		t.Errorf("%v: not every case was tried", spent)
 	}
 }
 

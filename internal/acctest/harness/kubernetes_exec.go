@@ -50,7 +50,9 @@ now=$(date +%%s)
   case $KUBERNETES_EXEC_INFO in *'"apiVersion":"%[1]s"'*'"interactive":false'*) ;; *) printf ' info' ;; esac
   printf '\n'
 } >>'%[2]s'
-expiry=$(date -u -d "@$((now + %[3]d))" +%%Y-%%m-%%dT%%H:%%M:%%SZ)
+end=$((now + %[3]d)) format=+%%Y-%%m-%%dT%%H:%%M:%%SZ
+# BSD's date takes the seconds with -r, and GNU's date with -d.
+expiry=$(date -u -r "$end" "$format" 2>/dev/null || date -u -d "@$end" "$format")
 printf '{"kind":"ExecCredential","apiVersion":"%[1]s","status":{"token":"%[4]s%%s","expirationTimestamp":"%%s"}}' \
   "$now" "$expiry"
 `, ExecVersion, i.log, seconds, ShortLived)

@@ -37,6 +37,19 @@ func Require(t testing.TB, names ...string) {
 	}
 }
 
+// RequireOpenSSL calls Missing unless openssl is OpenSSL. A Mac's openssl is LibreSSL, which lacks some options.
+func RequireOpenSSL(t testing.TB) {
+	t.Helper()
+	Require(t, "openssl")
+	version, err := Command(t, "openssl", "version").Output()
+	if err != nil {
+		t.Fatalf("openssl version: %v", err)
+	}
+	if !strings.HasPrefix(string(version), "OpenSSL ") {
+		Missing(t, "OpenSSL as the openssl on PATH, not %s", version)
+	}
+}
+
 // RequireRoot calls Missing unless the test runs as root.
 func RequireRoot(t testing.TB) {
 	t.Helper()
