@@ -88,10 +88,13 @@ func refusedCluster(own types.Object, err *kube.RefusedError) diag.Diagnostic {
 	return diag.NewErrorDiagnostic(summary, detail("the provider"))
 }
 
+// PlanNeedsOnlyGet follows the managed resource's Role, which also grants the writes of an apply.
+const PlanNeedsOnlyGet = "Of these permissions, a plan needs only get, which reveals the key. Before you grant " +
+	"create, read: " + advice.Guides + "permissions.md#kubernetes\n"
+
 // Denied explains an RBAC denial. outcome says whether anything was written, and role is one or
-// more blocks from RequestError.RoleManifest. roleWrites says that role is the managed resource's,
-// and so includes create and update, which no plan needs.
-func Denied(request *kube.RequestError, outcome, role string, roleWrites bool) diag.Diagnostic {
+// more blocks from RequestError.RoleManifest, which PlanNeedsOnlyGet may follow.
+func Denied(request *kube.RequestError, outcome, role string) diag.Diagnostic {
 	object := "Secret " + request.Namespace + "/" + request.Name
 	if request.Namespace == "" {
 		object = "namespace " + request.Name + " (for allowed_cluster_uids)"
@@ -105,10 +108,6 @@ func Denied(request *kube.RequestError, outcome, role string, roleWrites bool) d
 	if remedy := IdentityRemedy(request); remedy != "" {
 		return diag.NewErrorDiagnostic("Kubernetes impersonation denied",
 			capitalize(request.Identity)+" "+finding+remedy)
-	}
-	if roleWrites {
-		role += "Of these permissions, a plan needs only get, which reveals the key. Before you grant " +
-			"create, read: " + advice.Guides + "permissions.md#kubernetes\n"
 	}
 	return diag.NewErrorDiagnostic("Kubernetes access denied",
 		capitalize(request.Identity)+" "+finding+"Grant these permissions:"+role+

@@ -89,7 +89,8 @@ func TestGoldenKubernetes_DiagnosticsMatch(t *testing.T) {
 			`" cannot `+action)); !errors.As(err, &request) {
 			t.Fatal(err)
 		}
-		diags.Append(connection.Denied(request, failure.NothingWritten, request.RoleManifest("create", "update"), true))
+		diags.Append(connection.Denied(request, failure.NothingWritten,
+			request.RoleManifest("create", "update")+connection.PlanNeedsOnlyGet))
 	}
 	deny(settings{Host: host, Token: token}, "ci", `get resource "secrets"`)
 	deny(settings{Host: host, Token: token}, "ci", `impersonate resource "users"`)

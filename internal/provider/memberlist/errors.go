@@ -97,8 +97,12 @@ func failureDiagnostic(msgCtx messageContext, err error) diag.Diagnostic {
 		if errors.Is(err, errClusterUnidentified) && connection.IdentityRemedy(request) == "" {
 			return clusterUIDDeniedDiagnostic(msgCtx, request)
 		}
-		return connection.Denied(request, writeOutcomeSentence(err), msgCtx.roleManifest(request),
-			slices.Contains(msgCtx.requiredVerbs, "create"))
+		role := msgCtx.roleManifest(request)
+		// A data source writes nothing, and needs its whole Role for a plan.
+		if slices.Contains(msgCtx.requiredVerbs, "create") {
+			role += connection.PlanNeedsOnlyGet
+		}
+		return connection.Denied(request, writeOutcomeSentence(err), role)
 	case requested:
 		return requestFailedDiagnostic(msgCtx, err, request)
 	case errors.Is(err, errWaitInterrupted):
