@@ -352,9 +352,12 @@ def test_other_processes_are_no_nodes():
 @pytest.mark.parametrize("proc", ["/proc", "missing"], ids=["Linux", "ps"])
 def test_a_real_process_is_found(proc, monkeypatch):
     monkeypatch.setattr(node_sources, "PROC", proc)
-    Path("node").write_text("read line")
+    Path("node").write_text("echo; read line")
     config = str(Path("my node.yaml").absolute())
-    with subprocess.Popen(["billet", "node", "--config", config], executable="sh", stdin=subprocess.PIPE):
+    command = ["billet", "node", "--config", config]
+    with subprocess.Popen(command, executable="sh", stdin=subprocess.PIPE, stdout=subprocess.PIPE) as node:
+        # Popen can return before the kernel shows the new program's arguments.
+        node.stdout.readline()
         assert config in [source.config for source in node_sources.running_nodes(Module({}), "")]
 
 
