@@ -29,7 +29,8 @@ locals {
 }
 
 # Do not name the recipient by address: gpg may encrypt to a key that it finds on the network.
-# To upload each backup, append this to the default, with your bucket and deployment ID:
+# To upload each backup, append this to the default, with your bucket and deployment ID, and
+# apply once with -replace=terraform_data.backup:
 #   && aws s3 cp node-wire-authority.gpg s3://BUCKET/ID/$(date -u +%Y%m%dT%H%M%SZ).gpg
 # Do not pipe gpg into the upload: if gpg failed, the apply would upload an empty file and succeed.
 variable "encrypt" {
