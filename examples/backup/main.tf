@@ -31,8 +31,9 @@ locals {
 # Do not name the recipient by address: gpg may encrypt to a key that it finds on the network.
 # To upload each backup, append this to the default, with your bucket and deployment ID, and
 # apply once with -replace=terraform_data.backup:
-#   && aws s3 cp node-wire-authority.gpg s3://BUCKET/ID/$(date -u +%Y%m%dT%H%M%SZ).gpg
+#   && aws s3api put-object --bucket BUCKET --key ID/$(date -u +%Y%m%dT%H%M%SZ).gpg --body node-wire-authority.gpg
 # Do not pipe gpg into the upload: if gpg failed, the apply would upload an empty file and succeed.
+# Do not use "aws s3 cp", which in AWS CLI 2.36.47 exits with 0 after a lost connection.
 variable "encrypt" {
   description = "Command that encrypts its standard input and saves the result as node-wire-authority.gpg."
   type        = string

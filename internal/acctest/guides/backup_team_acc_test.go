@@ -56,7 +56,7 @@ func TestAccBackupExample_UploadsAndRepeatsFailedUpload(t *testing.T) {
 	programs.Require(t, "aws")
 	key, c := newRecipient(t), harness.NewCloud(t)
 	host, old := c.Publisher()
-	upload := manual.Guide(t, "backup").Find("`(&& aws s3 [^`]+)`")
+	upload := manual.Guide(t, "backup").Find("`(&& aws [^`]+)`")
 	harness.Wants(t, acctest.ExampleText(t, "backup/main.tf"), upload)
 	bucket := harness.DeploymentFor(c.Name)
 	// Older AWS CLIs ignore AWS_ENDPOINT_URL.
@@ -73,7 +73,7 @@ func TestAccBackupExample_UploadsAndRepeatsFailedUpload(t *testing.T) {
 	harness.Wants(t, s.Apply(1), "local-exec provisioner error", "NoSuchBucket")
 	keeper(aws + " s3 mb s3://" + bucket)
 	c.Proxy.Inject(moto.LoseRequest("", 0))
-	harness.Wants(t, s.Apply(1), "local-exec provisioner error", "upload failed")
+	harness.Wants(t, s.Apply(1), "local-exec provisioner error", "Connection was closed")
 	c.Proxy.Heal()
 	harness.Wants(t, s.Plan(harness.Changes), "tainted")
 	s.Apply(0)
