@@ -354,11 +354,12 @@ def test_a_real_process_is_found(proc, monkeypatch):
     monkeypatch.setattr(node_sources, "PROC", proc)
     Path("node").write_text("echo; read line")
     config = str(Path("my node.yaml").absolute())
-    command = ["billet", "node", "--config", config]
+    # The playbook tests run at the same time, and would take a process whose name begins with billet for their node.
+    command = ["stand-in", "node", "--config", config]
     with subprocess.Popen(command, executable="sh", stdin=subprocess.PIPE, stdout=subprocess.PIPE) as node:
         # Popen can return before the kernel shows the new program's arguments.
         node.stdout.readline()
-        assert config in [source.config for source in node_sources.running_nodes(Module({}), "")]
+        assert config in [source.config for source in node_sources.running_nodes(Module({}), "stand-in")]
 
 
 KEYED = {"node": {"tls": NODE["node"]["tls"] | {"key": "secret.pem"}}}
