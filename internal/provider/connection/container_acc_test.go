@@ -120,8 +120,10 @@ func TestAccKubernetes_PluginWithoutInterpreterIsNotCalledMissing(t *testing.T) 
 		t.Fatal(err)
 	}
 	const exists = "the file exists, but its interpreter is missing"
+	// The paths are relative, because the test's name with its random suffix can look like a gossip key.
+	// The redactor would then remove the name's words from the message too.
 	for command, want := range map[string]string{
-		"login": exists, s.Path("saved-on-windows"): exists, s.Path("dangling"): "executable not found",
+		"login": exists, "./saved-on-windows": exists, "./dangling": "executable not found",
 	} {
 		s.Configure(secretAt(url, fmt.Sprintf("exec = { api_version = %q, command = %q }", harness.ExecVersion, command)))
 		harness.Wants(t, s.Plan(harness.Refused), want)
