@@ -38,9 +38,10 @@ func (r *Redactor) AddSecretData(data []byte) {
 // encodedGossipKey matches a key in base64, and the API's base64 of that text.
 var encodedGossipKey = regexp.MustCompile(`[A-Za-z0-9+/]{22,}={0,2}`)
 
-// AddQuotedGossipKeys registers a key that an API server's error quotes before the Secret was read.
-// A fingerprint is excluded by its length, because it has no padding. IDs and paths are excluded
-// because they lack digits or one case of letters.
+// AddQuotedGossipKeys registers a key that a request's error quotes before the Secret was read.
+// A fingerprint is excluded by its length, because it has no padding. Most IDs and paths are excluded
+// because they lack digits or one case of letters. The others, such as /Users/alice/k8s/bin/aws, are
+// redacted too, because a key can contain slashes.
 func (r *Redactor) AddQuotedGossipKeys(text string) {
 	for _, word := range encodedGossipKey.FindAllString(text, -1) {
 		if len(word)%4 == 0 && strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != word &&

@@ -83,6 +83,17 @@ func TestAccRedaction_CoversCredentialsInPluginStderr(t *testing.T) {
 	}
 }
 
+// The command is not exempt as the user's own text, because it may be a whole command line.
+func TestAccRedaction_CoversUnnamedKeyInPluginCommand(t *testing.T) {
+	t.Parallel()
+	const key = "8Qm3TzVbK5rYh7NpXw2L4sAb"
+	s := harness.NewSession(t, secretAt(untrustedServer(t, http.NotFoundHandler()).URL,
+		fmt.Sprintf("exec = { api_version = %q, command = %q }", harness.ExecVersion, "login "+key)))
+	printed := s.Plan(harness.Refused)
+	harness.Wants(t, printed, "login "+redact.Placeholder, "executable not found")
+	leaktest.WantNone(t, printed, key)
+}
+
 // The account ID and the UID each share eight hexadecimal digits with the key.
 func TestAccRedaction_KeepsPublicIDsBesideAQuotedKey(t *testing.T) {
 	t.Parallel()
