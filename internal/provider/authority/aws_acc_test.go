@@ -79,7 +79,8 @@ func TestAccWireAuthority_DestroyWorksWhileAWSIsUnreachable(t *testing.T) {
 		before, published := harness.Tree(t, dir), c.PublishedDocument(p)
 		c.Proxy.Inject(moto.LoseRequest("", 0))
 		c.Proxy.Forget()
-		harness.Wants(t, s.Run(0, "destroy", "-auto-approve", "-refresh=false"), "The authority is not deleted", dir, "1 destroyed")
+		harness.Wants(t, s.Run(0, "destroy", "-auto-approve", "-refresh=false"), "The authority is not deleted", dir,
+			"in the store "+p.Kind, "in region "+harness.TestRegion, "1 destroyed")
 		c.Asked()
 		if harness.Tree(t, dir) != before || c.PublishedDocument(p) != published {
 			t.Error("destroy touched the host or the store")

@@ -213,7 +213,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		diag.Diagnostics{
 			replacementWarning("deployment", plannedDestroy{deleting, inAccount}, staging,
 				previewOfCreate{candidates: mint, destination: publishDestination{storeID: inAccount}}),
-			replacementWarning("state_dir", plannedDestroy{state: host}, otherHost, previewOfCreate{destination: publishDestination{storeID: file},
+			replacementWarning("state_dir", plannedDestroy{host, file}, otherHost, previewOfCreate{destination: publishDestination{storeID: file},
 				candidates: []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
 			sharedAuthorityWarning(storeOnly.Deployment.ValueString()),
 			consentNeedsStateDirWarning(), destroyWarning(storeOnly, inAccount),

@@ -339,7 +339,7 @@ func (op *operation) registerDestroy(
 	case op.state.destroyDeletesPublished() && op.state.storeHoldsUnacceptedAuthority():
 		return nil, refusalError{deleteUnacceptedAuthorityDiagnostic(op.state)}
 	}
-	var id storeID // a destroy that deletes nothing must send no request
+	id := op.state.storeID() // a destroy that deletes nothing must send no request
 	if op.state.destroyDeletesPublished() {
 		id = resolveStoreID(ctx, op.connections, op.state.store())
 		opened := openStoreIgnoringMetadataOnly(ctx, op.connections, op.storeInState(),

@@ -280,8 +280,7 @@ func notRefreshedWarnings(
 	return diags
 }
 
-// plannedDestroy describes the destroy of an instance. storeID is its store, if the deletion policy
-// applies.
+// plannedDestroy describes the destroy of an instance. storeID is the instance's store.
 type plannedDestroy struct {
 	state   model
 	storeID storeID
@@ -313,12 +312,23 @@ func (d plannedDestroy) describeEffect() string {
 		rest += fmt.Sprintf(" deletion_policy = %q does not apply, because outcome is %s.",
 			deletionPolicyDeletePublished, state.Outcome.ValueString())
 	}
-	if state.managesStoreOnly() && !state.PublishedFingerprint.IsNull() {
-		rest += fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
-			"store, that copy is deleted.", state.store())
+	return fmt.Sprintf("The authority of deployment %s is only removed from state.%s%s",
+		deployment, rest, d.retainedStoreSentence())
+}
+
+// retainedStoreSentence names the store that the destroy leaves, unless the last refresh found that
+// store empty. The teardown's commands need the region and the account.
+func (d plannedDestroy) retainedStoreSentence() string {
+	switch state := d.state; {
+	case state.destroyDeletesPublished(),
+		state.PublishedFingerprint.IsNull() && state.RefreshFailedAt.IsNull():
+		return ""
+	case state.managesStoreOnly():
+		return fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
+			"store, that copy is deleted.", d.storeID)
+	default:
+		return fmt.Sprintf(" This resource also leaves any copy of the keys in the store %s.", d.storeID)
 	}
-	return fmt.Sprintf("The authority of deployment %s is only removed from state.%s",
-		deployment, rest)
 }
 
 func destroyWarning(state model, id storeID) diag.Diagnostic {

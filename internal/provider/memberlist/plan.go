@@ -269,5 +269,8 @@ func (op *operation) registerDestroy() (diag.Diagnostic, error) {
 	case state.livePrimaryKey() != claim.AcceptedFingerprint:
 		return nil, changedBeforeDestroyError(state, op.observationFromState())
 	}
-	return destroyWarning(state, op.connections.Target(state.Kubernetes)), nil
+	destroyed := op.instance // a destroy has no configuration, and so uses the connection in state
+	destroyed.clusterAddress = op.connections.Address(state.Kubernetes)
+	_, lastServer := destroyed.compareLocationWithLastApply()
+	return destroyWarning(state, op.connections.Target(state.Kubernetes), lastServer), nil
 }

@@ -175,9 +175,7 @@ func externalKeyChangeWarning(
 			"(UID %s, not %s). First check the context, the workspace and the variables.",
 			live.UID, input.Prior.AcceptedUID)
 	}
-	if msgCtx.lastAppliedServer != "" {
-		found += " The last apply reached " + msgCtx.lastAppliedServer + " instead."
-	}
+	found += lastAppliedServerSentence(msgCtx.lastAppliedServer)
 	next := howToRefuse
 	switch {
 	case input.Settings.Rotate:
@@ -261,9 +259,19 @@ func unplannedRestoreWarning(msgCtx messageContext, primary string) diag.Diagnos
 		removeBackupAdvice)
 }
 
-// destroyWarning says what becomes of the Secret in state. clusterDescription describes its
-// cluster.
-func destroyWarning(state model, clusterDescription string) diag.Diagnostic {
+// lastAppliedServerSentence follows the name of a cluster. server is "" unless the last apply reached
+// a different API server.
+func lastAppliedServerSentence(server string) string {
+	if server == "" {
+		return ""
+	}
+	return " The last apply reached " + server + " instead."
+}
+
+// destroyWarning says what becomes of the Secret in state. clusterDescription describes the cluster
+// that this run reaches. The reader deletes a retained Secret there, so the warning also says if the
+// last apply reached a different server.
+func destroyWarning(state model, clusterDescription, lastAppliedServer string) diag.Diagnostic {
 	namespace, name := state.namespaceAndName()
 	msgCtx := messageContext{namespace: namespace, name: name, clusterDescription: clusterDescription}
 	if destroyDeletesSecret(state) {
@@ -283,7 +291,8 @@ func destroyWarning(state model, clusterDescription string) diag.Diagnostic {
 			deletionPolicyDelete, state.Origin.ValueString())
 	}
 	return warningf("Secret is retained",
-		"Terraform removes %s from state and deletes nothing.%s", msgCtx, why)
+		"Terraform removes %s from state and deletes nothing.%s%s", msgCtx.secretAndCluster(),
+		lastAppliedServerSentence(lastAppliedServer), why)
 }
 
 func clusterUnknownWarning(unknown []string) diag.Diagnostic {
