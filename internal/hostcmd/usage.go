@@ -165,7 +165,8 @@ do damaged host files that have no legible fingerprint need a consent.`,
 status prints the fingerprint, the expiry date and the stage:
   steady      One authority. No rotation is in progress.
   rotating    A new authority, and the previous authority, which is not retired yet.
-  absent      No authority.`,
+  absent      No authority.
+  unreadable  The files or the store are damaged, or could not be read.`,
 		flags: []flagSpec{
 			stateDirFlag, readStoreFlag,
 			{name: "deployment", value: "ID",

@@ -89,7 +89,8 @@ func refusedCluster(own types.Object, err *kube.RefusedError) diag.Diagnostic {
 }
 
 // PlanNeedsOnlyGet follows the managed resource's Role, which also grants the writes of an apply.
-const PlanNeedsOnlyGet = "Of these permissions, a plan needs only get, which reveals the key. " +
+const PlanNeedsOnlyGet = "A plan needs only get, which reveals the key. " +
+	"If you trim the Role, rename it, or it replaces Terraform's Role. " +
 	"Before you grant create, read: " + advice.Guides + "permissions.md#kubernetes\n"
 
 // Denied explains an RBAC denial. outcome says whether anything was written, and role is one or

@@ -60,7 +60,8 @@ func TestAccMemberlistSecret_DeniedPlanSaysThatGetIsEnough(t *testing.T) {
 	})
 	s.Configure(w.Config(""))
 	harness.Wants(t, s.Plan(harness.Refused), "Kubernetes access denied", "may not get Secret "+w.Namespace,
-		"verbs: [get, update]", "verbs: [create]", "a plan needs only get, which reveals the key", "permissions.md#kubernetes")
+		"verbs: [get, update]", "verbs: [create]", "A plan needs only get, which reveals the key", "If you trim the Role, rename it",
+		"permissions.md#kubernetes")
 
 	w.Kubeconfig = w.Cluster.Limited(t, "planner-"+w.Namespace, w.Namespace, rbacv1.PolicyRule{
 		APIGroups: []string{""}, Resources: []string{"secrets"},

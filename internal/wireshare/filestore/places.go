@@ -32,5 +32,5 @@ func PathWarning(path string) string {
 	}
 	return fmt.Sprintf("The store's path is written like a directory, but %s itself is used as the "+
 		"file that holds the private keys. Remove the trailing slash to keep that file, or add a "+
-		"file name such as authority.json.", filepath.Clean(path))
+		"file name such as store.json.", filepath.Clean(path))
 }
