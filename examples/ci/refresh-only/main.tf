@@ -43,4 +43,12 @@ check "authority" {
     ), false)
     error_message = "The accepted authority was not found in the store. Run an ordinary plan, which names the remedies."
   }
+
+  assert {
+    condition = billet_wire_authority.this.state_dir == null || try(provider::billet::same_fingerprint(
+      billet_wire_authority.this.local_fingerprint,
+      billet_wire_authority.this.fingerprint,
+    ), false)
+    error_message = "The accepted authority was not found on this host. Run an ordinary plan, which names the remedies."
+  }
 }

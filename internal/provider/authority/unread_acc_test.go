@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 func TestAccRefresh_ShowsNoValuesOfAnUnreadableSide(t *testing.T) {
@@ -78,4 +79,38 @@ func TestAccGuideCheck_PassesOnlyForTheAcceptedAuthority(t *testing.T) {
 		s.Apply(0, "-refresh-only")
 		harness.Wants(t, s.Run(0, "plan", "-refresh-only"), "Check block assertion failed", incident.want)
 	}
+}
+
+func TestAccGuideCheck_FailsForAReplacedOrEmptiedHost(t *testing.T) {
+	t.Parallel()
+	const notOnHost = "accepted authority was not found on this host"
+	f := harness.NewFleet(t)
+	host, _ := f.Publisher()
+	s := harness.NewSession(t, f.Config(host, "")+strings.ReplaceAll(
+		harness.GuideCheck(t, "authority"), "billet_wire_authority.this", harness.Authority))
+	s.Apply(0)
+	harness.WantsNot(t, s.Run(0, "plan", "-refresh-only"), "Warning")
+	for _, incident := range []func(){
+		func() { prepare(t, os.RemoveAll(host)); f.Mint(host, wirecerttest.Options{}) },
+		func() { prepare(t, os.RemoveAll(host), os.Mkdir(host, 0o700)) },
+	} {
+		incident()
+		s.Apply(0, "-refresh-only")
+		harness.Wants(t, s.Run(0, "plan", "-refresh-only"), "Check block assertion failed", notOnHost)
+	}
+}
+
+func TestAccDestroy_NamesAnUnreadableStoreButNotAnEmptyStore(t *testing.T) {
+	t.Parallel()
+	const mayHold = "may hold the only copy"
+	f := harness.NewFleet(t)
+	f.Publisher()
+	s := harness.NewSession(t, omitStateDir(f.Config("", "")))
+	s.Apply(0)
+	prepare(t, os.WriteFile(f.Store, []byte("damaged"), 0o600))
+	s.Apply(0, "-refresh-only")
+	harness.Wants(t, s.Plan(harness.Changes, "-destroy", "-refresh=false"), mayHold)
+	prepare(t, os.Remove(f.Store))
+	s.Apply(0, "-refresh-only")
+	harness.WantsNot(t, s.Plan(harness.Changes, "-destroy", "-refresh=false"), mayHold)
 }
