@@ -104,9 +104,7 @@ func (m *backupMachine) paste(status int, blocks string) string {
 	blocks = regexp.MustCompile(`\bID\b`).ReplaceAllLiteralString(blocks, m.id)
 	blocks = strings.NewReplacer("PREFIX", m.cloud.Prefix, "STORE_FILE", m.cloud.Store, "FINGERPRINT", m.fingerprint,
 		"CHECKOUT", m.checkout, "ARCH", runtime.GOARCH).Replace(blocks)
-	// Older AWS CLIs ignore AWS_ENDPOINT_URL.
-	script := `aws() { command aws --endpoint-url "$AWS_ENDPOINT_URL" "$@"; }
-ssh() { sh "$SSH" "$@"; }
+	script := awsAtEndpoint + `ssh() { sh "$SSH" "$@"; }
 ` + blocks + "\nresult=$?; echo 'The shell is open.'; exit $result"
 	output := runBash(m.t, m.dir, status, m.shell+` -c "$SCRIPT"`, slices.Concat(m.variables, []string{"SCRIPT=" + script})...)
 	harness.Wants(m.t, output, "The shell is open.")

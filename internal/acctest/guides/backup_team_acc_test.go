@@ -123,3 +123,16 @@ func TestAccAuthorityRestore_ShowsStoreAfterRefusingOutdatedBackup(t *testing.T)
 	failOn(t, os.Remove(c.Store))
 	harness.Wants(t, m.paste(2, restoreStep(t, "status")), "Published: absent")
 }
+
+func TestAccBackupWithoutGPG_NeedsNoPasswordBesideTheBackup(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "openssl")
+	encrypt := manual.Guide(t, "backup").Section("If you have no gpg").Find("`(openssl enc .*?)`")
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		script := "echo password >~/backup.pass && mkdir terraform && cd terraform && echo document | " +
+			encrypt + " >backup && " + encrypt + " -d <backup && ls"
+		if got := runBash(t, t.TempDir(), 0, in(script)); got != "document\nbackup\n" {
+			t.Errorf("the round trip printed %q, want the document and the backup's name", got)
+		}
+	})
+}

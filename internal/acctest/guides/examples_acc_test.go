@@ -154,7 +154,7 @@ func TestAccDriftCheckExample_RunsAsItsReadmePrints(t *testing.T) {
 	w.Put(harness.KeyLine("a"))
 	s := harness.Example(t, "nightly-drift-check/antrea", "", nil, "kube-system", w.Namespace)
 	script := strings.NewReplacer("cd examples/nightly-drift-check/antrea", "", "kube-system", w.Namespace,
-		"SHA256:...", harness.Fingerprint("a"),
+		"SHA256:...", harness.Fingerprint("a"), "CONTEXT", "test",
 		"../check.sh", paste.Quote(filepath.Join(acctest.Root(), "examples/nightly-drift-check/check.sh")),
 	).Replace(manual.Read(t, "examples/nightly-drift-check/README.md").CodeWith("check.sh"))
 	harness.Wants(t, runInSession(s, 0, script, "KUBECONFIG="+w.Kubeconfig), "no drift")

@@ -276,10 +276,10 @@ func (j journey) tearDown() {
 	if len(j.secrets()) != 1 || j.fingerprint() == "" {
 		t.Fatal("the destroy deleted the store or the controller's authority")
 	}
-	j.run(0, printedBlock(t, "teardown", "Delete the authority", "delete-secret"))
-	j.run(0, strings.Replace(printedBlock(t, "teardown", "Delete the authority", "find "),
+	j.run(0, secretTeardown(t, j.cloud.Name))
+	j.run(0, strings.Replace(printedBlock(t, "teardown", "Empty the hosts", "find "),
 		"/usr/local/bin/terraform-provider-billet", paste.Quote(j.binary), 1))
-	j.run(0, printedBlock(t, "teardown", "Delete the backups", "find "))
+	j.run(0, printedBlock(t, "teardown", "Delete the backups", authorityBackup))
 
 	left := slices.Concat(j.secrets(), j.backupFiles(), strings.Fields(j.run(0, "terraform state list")))
 	for _, dir := range []string{j.stateDir, filepath.Dir(j.binary)} {

@@ -77,7 +77,7 @@ func (j antreaJourney) addCluster(name string) *harness.Environment {
 	antreaAddContext(t, j.Path(antreaAdminKubeconfig), name, cluster.Kubeconfig(t))
 	antreaAddContext(t, j.Path(antreaTerraformKubeconfig), name, cluster.Limited(t, "terraform", "default"))
 	for _, grant := range []string{"-f role.yaml", "clusterrole billet-cluster-uid"} {
-		j.paste(0, "permissions", "Kubernetes", grant)
+		j.shell(0, "set -e\n"+strings.ReplaceAll(printedBlock(t, "permissions", "Kubernetes", grant), "CONTEXT", name))
 	}
 	return harness.EnvironmentAt(t, cluster, "kube-system")
 }
@@ -119,9 +119,10 @@ func (j antreaJourney) wantShown(printed, guide, heading string, fingerprints ..
 	harness.Wants(j.T, printed, strings.Split(shown, "\n...\n")...)
 }
 
+// shell runs a script in which CONTEXT stands for the first cluster.
 func (j antreaJourney) shell(status int, script string) string {
 	j.T.Helper()
-	printed := runInSession(j.Session, status, script, j.variables...)
+	printed := runInSession(j.Session, status, strings.ReplaceAll(script, "CONTEXT", "prod"), j.variables...)
 	if j.T.Failed() {
 		j.T.FailNow()
 	}
@@ -205,8 +206,8 @@ func (j antreaJourney) tearDown() {
 	j.shell(0, "export TF_CLI_ARGS_destroy=-auto-approve\n"+printedBlock(j.T, "teardown", "Destroy", "terraform"))
 	j.Write("access.yaml", acctest.ExampleText(j.T, "nightly-drift-check/antrea/access.yaml"))
 	j.shell(0, "kubectl apply -f access.yaml")
-	j.paste(0, "teardown", "Delete the gossip key", "kubectl")
-	j.paste(0, "teardown", "Delete the backups", "find ")
+	j.shell(0, "set -e\n"+gossipTeardown(j.T))
+	j.paste(0, "teardown", "Delete the backups", "antrea-memberlist-keys")
 	left := j.shell(0, "kubectl get -A -o name secrets,serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings && ls")
 	for _, name := range []string{"billet-", "antrea-memberlist-keys", "keys.backup"} {
 		harness.WantsNot(j.T, left, name)

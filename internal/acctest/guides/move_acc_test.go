@@ -33,11 +33,15 @@ func moveBlock(t *testing.T, text string) string {
 // guideMove holds the values of the placeholders in the guide's move. A file has no newRegion.
 type guideMove struct{ newStore, newRegion, oldRegion string }
 
-// block is moveBlock with the placeholders filled in. The later steps run in the shell of step 3,
-// which has defined the check.
+// block is moveBlock with the placeholders filled in.
 func (m guideMove) block(t *testing.T, text string) string {
 	t.Helper()
-	block := moveBlock(t, text)
+	return m.fill(t, moveBlock(t, text))
+}
+
+// fill fills in the placeholders. The later steps run in the shell of step 3, which has defined the check.
+func (m guideMove) fill(t *testing.T, block string) string {
+	t.Helper()
 	if strings.HasPrefix(block, "moved &&") {
 		check, _, _ := strings.Cut(moveBlock(t, "moved()"), "terraform apply")
 		block = check + block
@@ -46,7 +50,8 @@ func (m guideMove) block(t *testing.T, text string) string {
 		block = regexp.MustCompile(` --region NEW_REGION|\|\s+grep -F '.*NEW_REGION"'`).ReplaceAllString(block, "")
 	}
 	return strings.NewReplacer("--store NEW_STORE", "--store "+paste.Quote(m.newStore), "NEW_STORE", m.newStore,
-		"NEW_REGION", m.newRegion, "OLD_REGION", m.oldRegion, "KEY_ARN", "alias/own").Replace(block)
+		"NEW_REGION", m.newRegion, "OLD_REGION", m.oldRegion, "KEY_ARN", "alias/own",
+		"OLD_ACCOUNT", ownAccount, "OLD_SECRET_ID", defaultSecret).Replace(block)
 }
 
 // pageBlock returns the only block under a page's heading that contains text.
@@ -273,7 +278,8 @@ func TestAccControllersExample_VariablesFollowEveryKindOfStore(t *testing.T) {
 	move("--store secrets_manager="+arn, fmt.Sprintf("secrets_manager = { secret_id = %q }", arn))
 	d.wantVariables(map[string]string{"authority_store": "secrets_manager=" + arn, "authority_region": "us-east-2"})
 	toARN := guideMove{newStore: "secrets_manager=" + arn, newRegion: "us-east-2"}
-	d.run(0, strings.Replace(toARN.block(t, "rm OLD_PATH"), "OLD_PATH", paste.Quote(file), 1))
+	deletion := toARN.fill(t, manual.Guide(t, "stores").Find("`(moved && rm OLD_PATH)`"))
+	d.run(0, strings.Replace(deletion, "OLD_PATH", paste.Quote(file), 1))
 	harness.Wants(t, d.status(2, "file="+paste.Quote(file)), "absent")
 
 	move("--store ssm_parameter=/billet/ID --region us-west-2",

@@ -13,6 +13,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
@@ -27,6 +28,18 @@ func runBash(t *testing.T, dir string, status int, script string, variables ...s
 		t.Errorf("%s\nerror %v, want exit status %d:\n%s", script, err, status, output)
 	}
 	return string(output)
+}
+
+// inBashAndZsh runs the test once for each shell. in turns a script into a command for runBash.
+func inBashAndZsh(t *testing.T, test func(t *testing.T, in func(script string) string)) {
+	t.Helper()
+	for _, shell := range []string{"bash", "zsh"} {
+		t.Run(shell, func(t *testing.T) {
+			t.Parallel()
+			programs.Require(t, shell)
+			test(t, func(script string) string { return shell + " -c " + paste.Quote(script) })
+		})
+	}
 }
 
 // guideRecipe returns the first shell block under a guide's heading.
@@ -48,10 +61,9 @@ func TestAccGuideRecipes_RestoreOnlyBackupOfKeyInUse(t *testing.T) {
 	w := harness.NewEnvironment(t)
 	both := harness.KeyLine("a") + harness.KeyLine("b")
 	w.Put("\n" + both) // Antrea skips blank lines.
-	config := strings.Replace(guideBlock(t, "key-repair", variableHeading, "terraform"),
-		"  keys_wo", fmt.Sprintf("  namespace = %q\n  keys_wo", w.Namespace), 1)
+	variable, line := keysVariable(t)
 	pinning := func(letter string) string {
-		return w.Kube() + strings.Replace(config, "FINGERPRINT", harness.Fingerprint(letter), 1)
+		return variable + w.Config(fmt.Sprintf("primary_key_fingerprint = %q\n%s", harness.Fingerprint(letter), line))
 	}
 	s := harness.NewSession(t, pinning("a"), harness.StartedByTerraform)
 	s.Apply(0)

@@ -17,6 +17,12 @@ const (
 	variableHeading = "Restore from CI with a variable"
 )
 
+// keysVariable returns the variable that supplies a backup, and the resource's line that uses the variable.
+func keysVariable(t *testing.T) (variable, line string) {
+	t.Helper()
+	return printedBlock(t, "key-repair", variableHeading, "variable "), printedBlock(t, "key-repair", variableHeading, "keys_wo")
+}
+
 // lostKey is a cluster whose Secret was applied, backed up as in the guide, and deleted.
 type lostKey struct {
 	*harness.Session
@@ -52,7 +58,7 @@ func (l lostKey) writeManifests() {
 
 func (l lostKey) shell(status int, script string) string {
 	l.T.Helper()
-	printed := runInSession(l.Session, status, strings.ReplaceAll(script, "kube-system", l.env.Namespace),
+	printed := runInSession(l.Session, status, strings.NewReplacer("kube-system", l.env.Namespace, "CONTEXT", "test").Replace(script),
 		"KUBECONFIG="+l.env.Kubeconfig, l.keyring)
 	l.wantsNoKeyIn(printed)
 	return printed
@@ -210,9 +216,7 @@ func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {
 	t.Parallel()
 	w := harness.NewEnvironment(t)
 	w.Put(harness.KeyLine("a"))
-	// The test rotates the key, which a pin would refuse.
-	block := strings.Replace(guideBlock(t, "key-repair", variableHeading, "terraform"), `"FINGERPRINT"`, "null", 1)
-	variable, _, _ := strings.Cut(block, "resource ")
+	variable, line := keysVariable(t)
 	root := func(arguments string) string {
 		return w.Kube() + variable + "module \"child\" {\n  source = \"./child\"\n  " + arguments + "\n}\n"
 	}
@@ -222,8 +226,10 @@ func TestAccRestoreGuide_VariableHasTheListedTraps(t *testing.T) {
 	}
 	writeChild := func(generation int) {
 		s.Write("child/main.tf", "terraform {\n  required_providers {\n    billet = { source = \"billetdev/billet\" }\n  }\n}\n"+
-			strings.Replace(block, "  keys_wo", fmt.Sprintf(
-				"  namespace = %q\n  rotate_when_changed = { at = %d }\n  keys_wo", w.Namespace, generation), 1))
+			variable+fmt.Sprintf(`resource "billet_memberlist_secret" "antrea" {
+  namespace           = %q
+  rotate_when_changed = { at = %d }
+  %s}`, w.Namespace, generation, line))
 	}
 	set := func() { s.SetEnv(harness.StartedByTerraform, "TF_VAR_keys="+harness.KeyLine("a")) }
 	writeChild(1)

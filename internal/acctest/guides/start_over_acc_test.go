@@ -40,8 +40,7 @@ module "billet" {
 output "ansible_vars" { value = module.billet.ansible_vars }`, wirecerttest.Deployment, store.Object, input))
 			}
 			backUp := strings.ReplaceAll(backUpScript(t, harness.InSecretsManager), "billet/ID/node-wire-authority", c.Name)
-			deleteStore := "aws secretsmanager delete-secret --region eu-west-1 --secret-id " + c.Name + " " +
-				page.Find("`(--force[^`]+)`")
+			harness.Wants(t, page.Text, "teardown.md#delete-the-authority")
 			adopt := fmt.Sprintf(`%s="$PWD" "$BINARY" adopt --deployment ID --state-dir %s --store secrets_manager=%s --region eu-west-1`,
 				wirecert.HostRootVariable, paste.Quote(host), c.Name)
 
@@ -59,7 +58,7 @@ output "ansible_vars" { value = module.billet.ansible_vars }`, wirecerttest.Depl
 			} else {
 				failOn(t, os.Remove(filepath.Join(host, "ca", "ca.key")))
 			}
-			m.paste(0, deleteStore)
+			m.paste(0, secretTeardown(t, c.Name))
 			s.Plan(harness.Refused)
 
 			aside := t.TempDir()
@@ -107,8 +106,7 @@ resource "billet_wire_authority" "test" {
 	harness.Wants(t, s.Plan(harness.Refused), "scheduled for deletion", "#a-deleted-secret")
 
 	harness.Wants(t, manual.Guide(t, "ca-repair").Section("A deleted secret").Text, "teardown.md#delete-the-authority")
-	deletion := manual.Guide(t, "teardown").Section("Delete the authority").CodeWith("delete-secret")
-	runInSession(s, 0, strings.ReplaceAll(deletion, "billet/ID/node-wire-authority", c.Name), motoEnvironment(c)...)
+	runInSession(s, 0, awsAtEndpoint+secretTeardown(t, c.Name), motoEnvironment(c)...)
 	s.Apply(0)
 	if c.PublishedFingerprint(c.Secret()) == old {
 		t.Error("the store holds the destroyed authority")

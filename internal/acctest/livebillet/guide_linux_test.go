@@ -42,7 +42,7 @@ billet() { [ "$1" = node ] && as_service %[3]s "$@"; }
 sudo() {
   case "$1 $2 $3" in
     "-u billet billet") shift 3 && as_service %[3]s "$@" ;;
-    "-u %[4]s "*) shift 2 && as_service "$@" ;;
+    "-u billet grep" | "-u %[4]s "*) shift 2 && as_service "$@" ;;
     "billet "* | "systemctl "*) "$@" ;;
     *) false ;;
   esac

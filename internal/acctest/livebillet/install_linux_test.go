@@ -12,6 +12,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
+	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 const (
@@ -70,7 +71,11 @@ func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
 	s.enrollByGuide(node)
 
 	// billet asks for the organization's name.
-	s.find("deleted scale set", s.run(s.hosts[0], "echo acme | "+blockOf(t, "teardown", "Destroy", "billet teardown")))
+	teardown := "echo acme | " + blockOf(t, "teardown", "Destroy", "billet teardown")
+	for _, other := range []string{"ID", strings.Repeat("f", 32)} {
+		s.find(`\AStop: .*\n\z`, s.wantFailure(s.hosts[0], strings.Replace(teardown, "ID", other, 1)))
+	}
+	s.find("deleted scale set", s.run(s.hosts[0], strings.Replace(teardown, "ID", wirecerttest.Deployment, 1)))
 }
 
 func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {

@@ -328,7 +328,8 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.set(rotationToB() + shortWait)
 	followGuide := func(marker, node string) {
 		t.Helper()
-		command := strings.NewReplacer("NODE", node, "kube-system", f.env.Namespace).Replace(fromRotationGuide(t, marker))
+		command := strings.NewReplacer("NODE", node, "kube-system", f.env.Namespace, "CONTEXT", "test").
+			Replace(fromRotationGuide(t, marker))
 		if printed, status := user.shell(command); status != 0 {
 			t.Fatalf("%s\nexit status %d\n%s", command, status, printed)
 		}
@@ -338,7 +339,7 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	harness.Wants(t, user.paste(0, f.Plan(harness.Refused), "kubectl"), "node/broken", "/cut-off")
 	output := f.Plan(harness.Refused)
 	harness.Wants(t, output, "2 of 3 gossiping agents: broken, cut-off")
-	followGuide("kubectl patch", "broken")
+	followGuide("patch antreaagentinfo", "broken")
 	harness.Wants(t, f.Apply(harness.Refused), "1 of 2 gossiping agents: cut-off")
 	f.env.Unchanged(before)
 
@@ -347,7 +348,7 @@ func printedCommandsAffectOnlySilentAgents(t *testing.T) {
 	f.beat("cut-off")
 	output = f.Plan(harness.Refused)
 	harness.Wants(t, output, "1 of 3 gossiping agents: broken")
-	followGuide("kubectl patch", "broken")
+	followGuide("patch antreaagentinfo", "broken")
 
 	f.duringWait(func(int) { f.beat("healthy") })
 	output = f.Apply(harness.Refused)
