@@ -259,8 +259,8 @@ func unplannedRestoreWarning(msgCtx messageContext, primary string) diag.Diagnos
 		removeBackupAdvice)
 }
 
-// lastAppliedServerSentence follows the name of a cluster. server is "" unless the last apply reached
-// a different API server.
+// lastAppliedServerSentence follows the name of a cluster. server is "" unless the last apply
+// reached a different API server.
 func lastAppliedServerSentence(server string) string {
 	if server == "" {
 		return ""
@@ -269,8 +269,8 @@ func lastAppliedServerSentence(server string) string {
 }
 
 // destroyWarning says what becomes of the Secret in state. clusterDescription describes the cluster
-// that this run reaches. The reader deletes a retained Secret there, so the warning also says if the
-// last apply reached a different server.
+// that this run reaches. The reader deletes a retained Secret there, so the warning also says if
+// the last apply reached a different server.
 func destroyWarning(state model, clusterDescription, lastAppliedServer string) diag.Diagnostic {
 	namespace, name := state.namespaceAndName()
 	msgCtx := messageContext{namespace: namespace, name: name, clusterDescription: clusterDescription}
