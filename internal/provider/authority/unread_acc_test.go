@@ -99,18 +99,3 @@ func TestAccGuideCheck_FailsForAReplacedOrEmptiedHost(t *testing.T) {
 		harness.Wants(t, s.Run(0, "plan", "-refresh-only"), "Check block assertion failed", notOnHost)
 	}
 }
-
-func TestAccDestroy_NamesAnUnreadableStoreButNotAnEmptyStore(t *testing.T) {
-	t.Parallel()
-	const mayHold = "may hold the only copy"
-	f := harness.NewFleet(t)
-	f.Publisher()
-	s := harness.NewSession(t, omitStateDir(f.Config("", "")))
-	s.Apply(0)
-	prepare(t, os.WriteFile(f.Store, []byte("damaged"), 0o600))
-	s.Apply(0, "-refresh-only")
-	harness.Wants(t, s.Plan(harness.Changes, "-destroy", "-refresh=false"), mayHold)
-	prepare(t, os.Remove(f.Store))
-	s.Apply(0, "-refresh-only")
-	harness.WantsNot(t, s.Plan(harness.Changes, "-destroy", "-refresh=false"), mayHold)
-}

@@ -316,12 +316,11 @@ func (d plannedDestroy) describeEffect() string {
 		deployment, rest, d.retainedStoreSentence())
 }
 
-// retainedStoreSentence names the store that the destroy leaves, unless the last refresh found that
-// store empty. The teardown's commands need the region and the account.
+// retainedStoreSentence names the store that the destroy leaves, unless the last successful read
+// found that store empty. The teardown's commands need the region and the account.
 func (d plannedDestroy) retainedStoreSentence() string {
 	switch state := d.state; {
-	case state.destroyDeletesPublished(),
-		state.PublishedFingerprint.IsNull() && state.RefreshFailedAt.IsNull():
+	case state.destroyDeletesPublished(), state.PublishedFingerprint.IsNull():
 		return ""
 	case state.managesStoreOnly():
 		return fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
