@@ -166,7 +166,8 @@ status prints the fingerprint, the expiry date and the stage:
   steady      One authority. No rotation is in progress.
   rotating    A new authority, and the previous authority, which is not retired yet.
   absent      No authority.
-  unreadable  The files or the store are damaged, or could not be read.`,
+  unreadable  The files or the store are damaged, or could not be read. Only
+              --json shows this stage; otherwise status prints the error.`,
 		flags: []flagSpec{
 			stateDirFlag, readStoreFlag,
 			{name: "deployment", value: "ID",
