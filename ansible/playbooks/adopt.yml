@@ -26,6 +26,7 @@
       Check authority_store and authority_region, and that authority_fingerprint is not from another
       deployment. After a rotation or its undo, move the pin in Terraform (the module's fingerprint), run
       "terraform apply" and then "terraform output -json ansible_vars >authority.json", and run this playbook again.
+      Without that output, edit authority.json instead.
     # No later run repeats the warning about a new previous authority. The tasks that show that warning
     # count as changed, because display_ok_hosts = false would hide them.
     _authority_may_need_repair: "{{ '#repair-the-authority' in _authority_adoption.advice | join }}"

@@ -76,7 +76,7 @@
           - "The authority was rotated from {{ _authority_plan.old }} to {{ _authority_new }}. Before you retire, move the pin in
             the call of Terraform's authority module, if you use that module:"
           - '    fingerprint = "{{ _authority_new }}"'
-          - "Accept the rotation:"
+          - "Accept the rotation. Without the output ansible_vars, edit authority.json instead of exporting it:"
           - "    terraform apply"
           - "    terraform output -json ansible_vars >authority.json"
           - "Back up the new authority: {{ _authority_guides }}backup.md#back-up-the-authority"

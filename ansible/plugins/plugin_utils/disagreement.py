@@ -37,7 +37,8 @@ def suspect_input(controllers: Sequence[Controller], fingerprint: str) -> str | 
         return (
             "authority_fingerprint matches no controller and not the store. Check that authority.json belongs to "
             "this deployment. If that file predates a rotation or an undo, move the pin in Terraform, run "
-            '"terraform apply" and then "terraform output -json ansible_vars >authority.json".'
+            '"terraform apply" and then "terraform output -json ansible_vars >authority.json". '
+            "Without that output, edit authority.json instead."
         )
     names = ", ".join(c.name for c in unrelated)
     if all(fingerprint in c.published.fingerprints() for c in controllers):

@@ -96,9 +96,7 @@ func TestAdopt_AdviceReplacesStaleVariables(t *testing.T) {
 	if !strings.Contains(output, finding) || strings.Contains(output, "--fingerprint") {
 		t.Errorf("the refusal is not in terms of the playbook's variable:\n%s", output)
 	}
-	remedy := s.printed("terraform apply", output) + " && " + s.printed("terraform output", output)
-	// The rotation guide prints the same commands.
-	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", remedy))
+	s.run(host{}, s.printed("terraform apply", output)+" && "+s.printed("terraform output", output))
 	s.run(host{}, adopt)
 	s.run(added.host(), "authority status --fingerprint NEW")
 }

@@ -31,7 +31,8 @@ func TestAdopt_NamesEachHostsWrongInputAndOffersNoOverwrite(t *testing.T) {
 		"deployment": {"authority_deployment", strings.Repeat("f", 32), []string{"authority_deployment"}},
 		"store":      {"authority_store", staging.variables.Store, []string{"authority_store"}},
 		"fingerprint": {"authority_fingerprint", staging.variables.Fingerprint, []string{
-			"authority_fingerprint is " + staging.variables.Fingerprint, "terraform output -json ansible_vars >authority.json"}},
+			"authority_fingerprint is " + staging.variables.Fingerprint, "terraform output -json ansible_vars >authority.json",
+			"edit authority.json instead"}},
 		// adopt sees a wrong inventory in the same way.
 		"directory": {"authority_dir", staging.controllers[0].stateDir, []string{"hold different authorities", "authority_dir"}},
 		"damaged":   {refusal: []string{"run the command restore", "ca-repair.md#repair-the-authority"}},
