@@ -320,7 +320,7 @@ func TestAccJourney_KeepsOneAuthorityFromSetUpToTeardown(t *testing.T) {
 	j.Plan(harness.Changes) // the old pin passes the overlap
 	moved := strings.Replace(manual.Guide(t, "ca-rotation").Find("`(fingerprint = .*?)`"), "NEW", rotated, 1)
 	harness.Wants(t, played, strings.ReplaceAll(moved, `"`, `\"`)) // Ansible prints JSON
-	harness.Wants(t, played, "backup.md#back-up-the-authority", "edit authority.json instead")
+	harness.Wants(t, played, "edit authority.json instead", "backup.md#back-up-the-authority")
 	setInput(j.Session, "main.tf", moved)
 	j.wantShown(j.run(0, rotation("terraform apply")), rotation("Warning: Published"), names...)
 	j.wantOnly(rotated)
