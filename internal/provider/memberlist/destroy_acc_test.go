@@ -3,6 +3,7 @@ package memberlist_test
 import (
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -140,6 +142,60 @@ func TestAccMemberlistSecret_DestroyReportsAlreadyDeletedSecret(t *testing.T) {
 	text := s.Run(0, "destroy", "-auto-approve", "-refresh=false")
 	harness.Wants(t, text, "was already deleted")
 	harness.WantsNot(t, text, "Secret is retained")
+	harness.WantsNot(t, text, "may remain")
+}
+
+func TestAccMemberlistSecret_RemovalThroughWrongClusterSaysWhereSecretMayRemain(t *testing.T) {
+	t.Parallel()
+	programs.SkipUnlessAcceptance(t)
+	wrong, err := acctest.StartCluster()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := wrong.Stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	// With a refresh the plan warns, and without a refresh the delete warns.
+	for name, test := range map[string]struct {
+		policy, refresh string
+		ownConnection   bool
+	}{
+		"retain":                           {policy: "retain", refresh: "-refresh=true"},
+		"delete":                           {policy: "delete", refresh: "-refresh=true"},
+		"delete without a refresh":         {policy: "delete", refresh: "-refresh=false"},
+		"own connection":                   {policy: "delete", refresh: "-refresh=true", ownConnection: true},
+		"own connection without a refresh": {policy: "delete", refresh: "-refresh=false", ownConnection: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, s := harness.NewEnvironment(t), harness.NewSession(t, "")
+			switchTo := func(cluster *acctest.Cluster) (server string) {
+				kubeconfig, err := os.ReadFile(cluster.Kubeconfig(t))
+				if err != nil {
+					t.Fatal(err)
+				}
+				s.Write("kubeconfig", string(kubeconfig))
+				return strings.TrimSuffix(cluster.Config.Host, "/")
+			}
+			const connection = "kubernetes = { config_path = %q }\n"
+			inProvider, inResource := fmt.Sprintf(connection, s.Path("kubeconfig")), ""
+			if test.ownConnection {
+				inProvider, inResource = fmt.Sprintf(connection, w.Kubeconfig), inProvider
+			}
+			provider := "provider \"billet\" {\n" + inProvider + "}\n"
+			applied := switchTo(w.Cluster)
+			s.Configure(provider + w.TestResource(inResource+fmt.Sprintf("deletion_policy = %q", test.policy)))
+			s.Apply(0)
+			secret := w.Secret()
+
+			reached := switchTo(wrong)
+			s.Configure(provider)
+			_, warning, _ := strings.Cut(s.Apply(0, test.refresh), "Secret was already deleted")
+			harness.Wants(t, warning, reached, "The last apply reached "+applied+" instead. The Secret may remain there.")
+			w.Unchanged(secret)
+		})
+	}
 }
 
 // If the Secret disappears long after a failed destroy, the loss must not be attributed to that

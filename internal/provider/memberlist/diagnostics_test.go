@@ -180,6 +180,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 	deleting, renamed, promotes := state, state, inst
 	promotes.config.PromoteKey = types.StringValue(newKey)
 	deleting.DeletionPolicy, renamed.Namespace = types.StringValue(deletionPolicyDelete), types.StringValue("antrea")
+	misdirected := msgCtx
+	misdirected.lastAppliedServer = "https://staging.example:6443"
 	moves := inst
 	moves.plan = renamed
 	movesAndDeletes := moves
@@ -235,8 +237,8 @@ func TestWarnings_MatchGoldenFile(t *testing.T) {
 			failedWatch(t, deny("list", "secrets"))),
 		eventDuringHoldWarning(msgCtx, failedWatch(t, proxyDenial)),
 		eventDuringHoldWarning(msgCtx, failedRead(t, unauthorized)), waitExpiredWarning(msgCtx.namespacedName(), "2m", whySecretIsInvalid(keys.Observation{}, nil), keys.Observation{}),
-		destroyWarning(state, msgCtx.clusterDescription, ""), destroyWarning(deleting, msgCtx.clusterDescription, ""),
-		destroyWarning(state, msgCtx.clusterDescription, "https://staging.example:6443"),
+		destroyWarning(msgCtx, state), destroyWarning(msgCtx, deleting),
+		destroyWarning(misdirected, state), alreadyDeletedWarning(misdirected),
 		moves.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{live: rotated}}, msgCtx.clusterDescription),
 		movesAndDeletes.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{}}, msgCtx.clusterDescription), moves.replacementWarning(replacementTarget{}, msgCtx.clusterDescription),
 		movesPinned.replacementWarning(replacementTarget{newSecretRead: &secretReadResult{}}, msgCtx.clusterDescription),

@@ -269,8 +269,5 @@ func (op *operation) registerDestroy() (diag.Diagnostic, error) {
 	case state.livePrimaryKey() != claim.AcceptedFingerprint:
 		return nil, changedBeforeDestroyError(state, op.observationFromState())
 	}
-	destroyed := op.instance // a destroy has no configuration, and so uses the connection in state
-	destroyed.clusterAddress = op.connections.Address(state.Kubernetes)
-	_, lastServer := destroyed.compareLocationWithLastApply()
-	return destroyWarning(state, op.connections.Target(state.Kubernetes), lastServer), nil
+	return destroyWarning(op.messageContext(), state), nil
 }

@@ -268,12 +268,9 @@ func lastAppliedServerSentence(server string) string {
 	return " The last apply reached " + server + " instead."
 }
 
-// destroyWarning says what becomes of the Secret in state. clusterDescription describes the cluster
-// that this run reaches. The reader deletes a retained Secret there, so the warning also says if
-// the last apply reached a different server.
-func destroyWarning(state model, clusterDescription, lastAppliedServer string) diag.Diagnostic {
-	namespace, name := state.namespaceAndName()
-	msgCtx := messageContext{namespace: namespace, name: name, clusterDescription: clusterDescription}
+// destroyWarning says what becomes of the Secret in state. The reader deletes a retained Secret in
+// the named cluster, so the warning also says if the last apply reached a different server.
+func destroyWarning(msgCtx messageContext, state model) diag.Diagnostic {
 	if destroyDeletesSecret(state) {
 		return warningf("Secret will be deleted",
 			"The last applied deletion_policy deletes %s. A running antrea-controller restores "+
@@ -283,7 +280,7 @@ func destroyWarning(state model, clusterDescription, lastAppliedServer string) d
 				"moved block.", msgCtx.secretAndCluster())
 	}
 	if state.wasMissingAtLastRead() {
-		return alreadyDeletedWarning(msgCtx.String())
+		return alreadyDeletedWarning(msgCtx)
 	}
 	why := ""
 	if state.DeletionPolicy.ValueString() == deletionPolicyDelete {
@@ -292,7 +289,7 @@ func destroyWarning(state model, clusterDescription, lastAppliedServer string) d
 	}
 	return warningf("Secret is retained",
 		"Terraform removes %s from state and deletes nothing.%s%s", msgCtx.secretAndCluster(),
-		lastAppliedServerSentence(lastAppliedServer), why)
+		lastAppliedServerSentence(msgCtx.lastAppliedServer), why)
 }
 
 func clusterUnknownWarning(unknown []string) diag.Diagnostic {
@@ -385,7 +382,7 @@ func deletionWarnings(msgCtx messageContext, deleted keys.Deleted) diag.Diagnost
 			"%s was deleted, and another writer, such as antrea-controller, recreated it with UID %s. "+
 				"Terraform does not manage the new Secret.", msgCtx, deleted.Successor))
 	case deleted.Outcome == keys.WasGone:
-		return report.One(alreadyDeletedWarning(msgCtx.secretAndCluster()))
+		return report.One(alreadyDeletedWarning(msgCtx))
 	case deleted.Outcome == keys.Deleting:
 		return report.One(warningf("Secret deletion is waiting for finalizers",
 			"%s was marked for deletion at %s (finalizers: %s). Agents can still read its key. Terraform "+
@@ -395,9 +392,15 @@ func deletionWarnings(msgCtx messageContext, deleted keys.Deleted) diag.Diagnost
 	return nil
 }
 
-func alreadyDeletedWarning(label string) diag.Diagnostic {
+// alreadyDeletedWarning names the cluster, because a wrong cluster lacks the Secret too.
+func alreadyDeletedWarning(msgCtx messageContext) diag.Diagnostic {
+	elsewhere := lastAppliedServerSentence(msgCtx.lastAppliedServer)
+	if elsewhere != "" {
+		elsewhere += " The Secret may remain there."
+	}
 	return warningf("Secret was already deleted",
-		"%s did not exist when last read. Terraform removes it from state.", label)
+		"%s did not exist when last read. Terraform removes it from state.%s",
+		msgCtx.secretAndCluster(), elsewhere)
 }
 
 func restoredAfterDeleteWarning(msgCtx messageContext, result keys.Result) diag.Diagnostic {
