@@ -2,6 +2,7 @@ package guides_test
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,6 +50,21 @@ func TestAccBackupKey_PastedWithNewNameEncryptsToNewKeyAlone(t *testing.T) {
 			harness.Wants(t, runBash(t, m.dir, 0, decryptOld, leaver), fingerprint)
 		})
 	}
+}
+
+func TestAccBackupKey_FailedExportIsRepeatedWithoutANewKey(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "gpg")
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		dir, keyring, block := t.TempDir(), newKeyring(t), guideRecipe(t, "backup", "Make the backup key")
+		runBash(t, dir, 1, in(strings.Replace(withoutPassphrase, "{ ", `{ [ "$2" != --export ] && `, 1)+block), keyring)
+		harness.Wants(t, runBash(t, dir, 2, in(withoutPassphrase+block), keyring), "already exists")
+
+		manual.Guide(t, "backup").Find("repeat the block without the line that generates the key")
+		runBash(t, dir, 0, in(regexp.MustCompile(`.*generate-key.*\n`).ReplaceAllString(block, "")), keyring)
+		harness.Wants(t, runBash(t, dir, 0,
+			"echo document | gpg --batch --recipient-file ops.asc --encrypt | gpg --decrypt", keyring), "document")
+	})
 }
 
 func TestAccBackupExample_UploadsAndRepeatsFailedUpload(t *testing.T) {

@@ -323,3 +323,27 @@ func TestAccRotationGuide_StagesKeepAPin(t *testing.T) {
 	stage(appended, appended)
 	stage(old+"#2", old)
 }
+
+func TestAccRotationGuide_DropsEveryLeakedKey(t *testing.T) {
+	t.Parallel()
+	const keep = "keep_previous_key = true"
+	w := harness.NewEnvironment(t)
+	w.Put(harness.KeyLine("a"))
+	s := harness.NewSession(t, "")
+	apply := func(generation int, arguments string) []string {
+		t.Helper()
+		s.Configure(w.Config(fmt.Sprintf("rotate_when_changed = { generation = %d }\n%s", generation, arguments)))
+		s.Apply(0)
+		_, fingerprints := gossipKeys(t, w)
+		return fingerprints
+	}
+	apply(1, keep)
+	leaked := apply(2, keep)
+
+	rotated := apply(3, manual.Guide(t, "key-rotation").Section("Rotate").Find("After a leak, also set `(.*?)`"))
+	pinned := apply(3, fmt.Sprintf("%s\nprimary_key_fingerprint = %q", keep, rotated[0]))
+	if len(pinned) != 1 || slices.Contains(leaked, pinned[0]) {
+		t.Errorf("the Secret holds %v, want one key that is not in %v", pinned, leaked)
+	}
+	s.Plan(harness.Empty)
+}

@@ -41,6 +41,25 @@ func TestAccStoresGuide_MoveToAnotherAccountDeletesOnlyTheOldSecret(t *testing.T
 	})
 }
 
+func TestAccStoresGuide_MoveStopsWhileThePlaybooksNameTheOldStore(t *testing.T) {
+	t.Parallel()
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		d := newGuideDeployment(t)
+		d.run(0, printedBlock(t, "controllers", "3. Adopt the authority", ">authority.json"))
+		move := guideMove{newStore: "secrets_manager=" + defaultSecret, newRegion: "us-east-2"}
+		d.run(0, move.block(t, " publish "))
+		setInput(d.Session, "main.tf", `region = "us-east-2"`)
+		// Pushing errored.tfstate after a failed save also leaves the new state without an export.
+		d.Apply(0)
+
+		// The real playbook would pass, because the old store still holds the authority.
+		check := in("ansible-playbook() { echo playbook ran; }\n" + moveBlock(t, "--check"))
+		harness.Wants(t, d.run(1, check), "authority.json differ")
+		d.run(0, move.block(t, "terraform apply"))
+		harness.Wants(t, d.run(0, check), "playbook ran")
+	})
+}
+
 func TestAccStoresGuide_MoveOfABareResourceDeletesOnlyTheOldParameter(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "aws")
@@ -52,6 +71,9 @@ func TestAccStoresGuide_MoveOfABareResourceDeletesOnlyTheOldParameter(t *testing
 	page := manual.Guide(t, "stores").Section("Move to a different store")
 	harness.Wants(t, runInSession(s, 0, page.Find("no such output, so only run `(.*?)`")), "Store will change",
 		c.Prefix+"/node-wire-authority in region eu-west-1 of account "+ownAccount)
+	harness.WantsNot(t, s.Apply(0), "Store will change")
+	harness.Wants(t, runInSession(s, 0, page.Find("Without the warning, `(.*?)`")),
+		"secrets_manager "+c.Name+" in region eu-west-1 of account "+ownAccount)
 
 	deletion := awsAtEndpoint + strings.NewReplacer(page.Find("leave out `(.*?)`"), "", "OLD_PREFIX", c.Prefix,
 		"OLD_REGION", "eu-west-1", "OLD_ACCOUNT", ownAccount).Replace(moveBlock(t, "delete-parameter"))

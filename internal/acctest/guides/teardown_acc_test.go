@@ -112,6 +112,12 @@ resource "billet_wire_authority" "test" {
 				refuse(inOtherAccount+block, wrongAccount)
 				refuse(strings.ReplaceAll(block, "REGION", harness.TestRegion), store.missing)
 				refuse(strings.ReplaceAll(block, "ACCOUNT", "UNFILLED"), wrongAccount)
+				for _, placeholder := range []string{"SECRET_ID", "PREFIX", "REGION"} {
+					// The reader mistypes only the last occurrence. The typo is valid as a name and as a region.
+					if at := strings.LastIndex(block, placeholder); at >= 0 {
+						refuse(block[:at]+"us-west-2"+block[at+len(placeholder):], store.missing)
+					}
+				}
 				run(0, store.read)
 
 				harness.Wants(t, destroyed, "The authority is not deleted", "in region "+region+" of account "+ownAccount)
@@ -121,6 +127,34 @@ resource "billet_wire_authority" "test" {
 			})
 		})
 	}
+}
+
+func TestAccTeardown_FailsForAMissingFileAndStillDeletesItsCopies(t *testing.T) {
+	t.Parallel()
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		const all = "store store.lock store.superseded-1 store.superseded-2"
+		for name, test := range map[string]struct {
+			files, typed, left string
+			status             int
+		}{
+			"with copies":            {files: all, typed: "store"},
+			"without copies":         {files: "store", typed: "~/store"},
+			"special characters":     {files: "'o* $x' 'o* $x.superseded-1'", typed: "'o* $x'"},
+			"after delete_published": {files: "store.lock store.superseded-1", typed: "store", status: 1},
+			"misspelt":               {files: all, typed: "stor", status: 1, left: all},
+			"unfilled":               {files: all, typed: "STORE_FILE", status: 1, left: all},
+		} {
+			t.Run(name, func(t *testing.T) {
+				dir := t.TempDir()
+				runBash(t, dir, 0, "touch other "+test.files)
+				block := printedBlock(t, "teardown", "Delete the authority", "STORE_FILE")
+				runBash(t, dir, test.status, in(strings.ReplaceAll(block, "STORE_FILE", test.typed)))
+				if got, want := runBash(t, dir, 0, "echo *"), strings.TrimSpace("other "+test.left)+"\n"; got != want {
+					t.Errorf("the directory holds %q, want %q", got, want)
+				}
+			})
+		}
+	})
 }
 
 func TestAccTeardown_EmptiesOnlyAControllerOfTheNamedDeployment(t *testing.T) {

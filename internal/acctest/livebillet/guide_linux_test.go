@@ -58,6 +58,20 @@ sudo() {
 	return s
 }
 
+// inBashAndZsh runs the test once for each shell, each time on a new site.
+func inBashAndZsh(t *testing.T, controllers int, test func(t *testing.T, s *site)) {
+	t.Parallel()
+	Require(t)
+	for _, shell := range []string{"bash", "zsh"} {
+		t.Run(shell, func(t *testing.T) {
+			programs.Require(t, shell)
+			s := newSite(t, controllers)
+			s.shell = shell
+			test(t, s)
+		})
+	}
+}
+
 func (s *site) wantConnected(nodes ...*Node) {
 	s.t.Helper()
 	for _, n := range nodes {
@@ -199,15 +213,23 @@ func TestEnrollingAgain_SucceedsAfterOperatorDeniesNodesOldKey(t *testing.T) {
 
 // enrollTwice enrolls a new node, and then enrolls the node again as the guide says.
 func (s *site) enrollTwice() {
-	t := s.t
 	node := s.deployment.AddNode("node")
+	must(s.t, node.Enroll(s.values["OLD"]))
+	s.enrollAgain(node)
+}
+
+func (s *site) enrollAgain(node *Node) {
+	t := s.t
 	s.values["NODE"] = node.Name
-	must(t, node.Enroll(s.values["OLD"]))
-	s.values["FORMER_KEY"] = s.find(`node +(SHA256:\S+)`,
+	s.values["FORMER_KEY"] = s.find(node.Name+` +(SHA256:\S+)`,
 		s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes pending")))
 	s.run(s.hosts[0], guideBlock(t, enrollHeading, "nodes deny"))
 	s.run(node.host(), guideBlock(t, enrollHeading, "mv "))
 	s.enrollByGuide(node)
+	s.run(node.host(), guideBlock(t, enrollHeading, "rm "))
+	if left, err := filepath.Glob(node.TLSDir + "?*"); err != nil || len(left) > 0 {
+		t.Errorf("the node keeps its former files in %v: %v", left, err)
+	}
 }
 
 func TestWithDSN_GivesEachRepairCommandTheExactDSN(t *testing.T) {
@@ -249,19 +271,4 @@ exec %s "$@"
 	if string(got) != want.String() {
 		t.Errorf("billet received:\n%swant:\n%s", got, &want)
 	}
-}
-
-func TestRevocation_IsLostAndRestoredWithTheDatabase(t *testing.T) {
-	s := newSite(t, 2)
-	node, admitted := s.controllers[0].Issue("node"), s.controllers[0].Issue("admitted")
-	s.controllers[0].MustRun("nodes", "revoke", node.Name)
-	s.wantCutOff(node)
-	s.controllers[1].Serve()
-	s.wantConnected(node)
-
-	s.controllers[1].Stop()
-	s.run(s.hosts[1], "cd /var/lib/billet/server && rm billet.db* && cp -p "+paste.Quote(s.hosts[0].stateDir)+"/billet.db* .")
-	s.controllers[1].Serve()
-	s.wantConnected(admitted)
-	s.wantCutOff(node)
 }

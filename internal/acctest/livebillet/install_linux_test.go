@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
-	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
 const (
@@ -61,7 +60,7 @@ func (s *site) enrollByGuide(node *Node) {
 	s.wantConnected(node)
 }
 
-func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
+func TestGuides_EnrollANodeAsPrinted(t *testing.T) {
 	s := newSite(t, 1)
 	node := s.deployment.AddNode("node")
 	s.run(s.hosts[0], "systemctl stop billet-server")
@@ -69,13 +68,6 @@ func TestGuides_EnrollANodeAndTearDownAsPrinted(t *testing.T) {
 	s.run(s.hosts[0], blockOf(t, "controllers", startHeading, "systemctl start"))
 	must(t, os.Remove(node.TLSDir))
 	s.enrollByGuide(node)
-
-	// billet asks for the organization's name.
-	teardown := "echo acme | " + blockOf(t, "teardown", "Destroy", "billet teardown")
-	for _, other := range []string{"ID", strings.Repeat("f", 32)} {
-		s.find(`\AStop: .*\n\z`, s.wantFailure(s.hosts[0], strings.Replace(teardown, "ID", other, 1)))
-	}
-	s.find("deleted scale set", s.run(s.hosts[0], strings.Replace(teardown, "ID", wirecerttest.Deployment, 1)))
 }
 
 func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {

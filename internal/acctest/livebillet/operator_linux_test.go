@@ -46,7 +46,7 @@ func blockOf(t *testing.T, guide, heading, text string) string {
 // host is the machine on which a block runs. Its fields replace the guide's paths and systemctl.
 type host struct {
 	stateDir, config, tlsDir string
-	// systemctl is a command that takes the verb. Empty means that no service runs.
+	// systemctl is a command that takes systemctl's arguments. Empty means that no service runs.
 	systemctl string
 }
 
@@ -65,6 +65,7 @@ type operator struct {
 	env    []string
 	// prelude defines the commands that need a live deployment.
 	prelude string
+	shell   string
 }
 
 // newOperator returns an operator with an empty file store in dir.
@@ -75,7 +76,7 @@ func newOperator(t *testing.T, dir string) *operator {
 	storeFile := filepath.Join(dir, "store", "authority.json")
 	must(t, os.Mkdir(filepath.Dir(storeFile), 0o700))
 	return &operator{
-		t: t, dir: dir, provider: acctest.ProviderBinary(mirror), store: "file=" + storeFile,
+		t: t, dir: dir, provider: acctest.ProviderBinary(mirror), store: "file=" + storeFile, shell: "bash",
 		values: map[string]string{"STORE_FILE": storeFile},
 		env: []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "AWS_EC2_METADATA_DISABLED=true",
 			wirecert.HostRootVariable + "=" + t.TempDir()},
@@ -97,11 +98,11 @@ func (o *operator) command(h host, script string) *exec.Cmd {
 	functions := fmt.Sprintf(`
 terraform-provider-billet() { %s "$@"; }
 authority() { terraform-provider-billet "$@" %s; }
-systemctl() { %s "$1"; }
+systemctl() { %s "$@"; }
 `, paste.Command(o.provider),
 		paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", h.stateDir, "--store", o.store),
 		cmp.Or(h.systemctl, "true"))
-	command := exec.CommandContext(o.t.Context(), "bash", "-c", programs.UserUmask+functions+o.prelude+script)
+	command := exec.CommandContext(o.t.Context(), o.shell, "-c", programs.UserUmask+functions+o.prelude+script)
 	command.Dir, command.Env = o.dir, o.env
 	return command
 }

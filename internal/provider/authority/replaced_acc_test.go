@@ -167,7 +167,8 @@ func TestAccDeletePublished_LeavesAndNamesTheCopies(t *testing.T) {
 		t.Errorf("the store was not deleted: %v", err)
 	}
 
-	c.run(strings.ReplaceAll(manual.Guide(t, "teardown").CodeWith("STORE_FILE"), "STORE_FILE", paste.Quote(c.Store)))
+	teardown := strings.ReplaceAll(manual.Guide(t, "teardown").CodeWith("STORE_FILE"), "STORE_FILE", paste.Quote(c.Store))
+	harness.Wants(t, c.run("! "+teardown), "No such file")
 	if left, err := filepath.Glob(c.Store + "*"); err != nil || len(left) > 0 {
 		t.Errorf("the teardown leaves %v: %v", left, err)
 	}
