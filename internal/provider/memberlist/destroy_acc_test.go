@@ -157,7 +157,7 @@ func TestAccMemberlistSecret_RemovalThroughWrongClusterSaysWhereSecretMayRemain(
 			t.Error(err)
 		}
 	})
-	// With a refresh the plan warns, and without a refresh the delete warns.
+	// The plan warns if a refresh has found the Secret missing. Otherwise the delete warns.
 	for name, test := range map[string]struct {
 		policy, refresh string
 		ownConnection   bool
@@ -190,6 +190,10 @@ func TestAccMemberlistSecret_RemovalThroughWrongClusterSaysWhereSecretMayRemain(
 			secret := w.Secret()
 
 			reached := switchTo(wrong)
+			if test.policy == "retain" {
+				// This delete reads nothing, and Terraform 1.9 to 1.11 plan a removal before its refresh.
+				s.Apply(0, "-refresh-only")
+			}
 			s.Configure(provider)
 			_, warning, _ := strings.Cut(s.Apply(0, test.refresh), "Secret was already deleted")
 			harness.Wants(t, warning, reached, "The last apply reached "+applied+" instead. The Secret may remain there.")
