@@ -94,6 +94,22 @@ func SharedCluster(t testing.TB) *Cluster {
 	return shared.cluster
 }
 
+// OwnCluster starts a cluster that no other test uses, and stops that cluster when the test ends.
+func OwnCluster(t testing.TB) *Cluster {
+	t.Helper()
+	programs.SkipUnlessAcceptance(t)
+	cluster, err := StartCluster()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := cluster.Stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return cluster
+}
+
 // SharedMoto returns the test binary's moto server, and starts it on first use.
 func SharedMoto(t testing.TB) *moto.Server {
 	t.Helper()

@@ -177,15 +177,7 @@ var gossipCases = []gossipCase{
 func testGossipCases(t *testing.T) {
 	t.Parallel()
 	programs.Require(t, "bash", "kubectl", "openssl")
-	second, err := acctest.StartCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := second.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+	second := acctest.OwnCluster(t)
 	clusters := [...]*acctest.Cluster{homeCluster: acctest.SharedCluster(t), otherCluster: second}
 	for _, layout := range everyLayout {
 		t.Run(string(layout), func(t *testing.T) {

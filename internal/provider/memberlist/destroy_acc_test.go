@@ -13,7 +13,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -147,16 +146,7 @@ func TestAccMemberlistSecret_DestroyReportsAlreadyDeletedSecret(t *testing.T) {
 
 func TestAccMemberlistSecret_RemovalThroughWrongClusterSaysWhereSecretMayRemain(t *testing.T) {
 	t.Parallel()
-	programs.SkipUnlessAcceptance(t)
-	wrong, err := acctest.StartCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := wrong.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+	wrong := acctest.OwnCluster(t)
 	// The plan warns if a refresh has found the Secret missing. Otherwise the delete warns.
 	for name, test := range map[string]struct {
 		policy, refresh string

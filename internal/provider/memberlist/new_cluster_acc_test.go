@@ -13,7 +13,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
@@ -146,16 +145,7 @@ func (c *twoClusters) wantNewKeyAccepted(t *testing.T, origin string) {
 
 func TestAccMemberlistSecret_HandlesRebuiltCluster(t *testing.T) {
 	t.Parallel()
-	programs.SkipUnlessAcceptance(t)
-	second, err := acctest.StartCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := second.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+	second := acctest.OwnCluster(t)
 	run := func(name string, r rebuild, test func(*testing.T, *twoClusters)) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

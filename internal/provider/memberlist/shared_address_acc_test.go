@@ -19,15 +19,7 @@ import (
 func TestAccMemberlistSecret_TwoClustersAtOneAddressNameTheGuard(t *testing.T) {
 	t.Parallel()
 	first := acctest.SharedCluster(t)
-	second, err := acctest.StartCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := second.Stop(); err != nil {
-			t.Error(err)
-		}
-	})
+	second := acctest.OwnCluster(t)
 	proxy, dir := first.RecordingProxy(t), t.TempDir()
 	routes, uids := map[string]http.Handler{}, map[string]string{}
 	for name, cluster := range map[string]*acctest.Cluster{"a": first, "b": second} {
