@@ -268,34 +268,35 @@ func TestGet_RejectsOversizedResponse(t *testing.T) {
 }
 
 func TestWatch_OutlivesRequestTimeout(t *testing.T) {
-	server := newServer(t, func(w http.ResponseWriter, r *http.Request, _ int) {
-		w.Header().Set("Content-Type", "application/json")
-		w.(http.Flusher).Flush()
-		time.Sleep(3 * time.Second)
-		body := connecttest.JSON(theSecret())
-		_, _ = w.Write([]byte(`{"type":"ADDED","object":` + body + `}` + "\n"))
-		w.(http.Flusher).Flush()
-		<-r.Context().Done()
+	synctest.Test(t, func(t *testing.T) {
+		k := kubeconfig.Settings{RequestTimeout: 2 * time.Second}
+		server := &apiServer{handler: func(w http.ResponseWriter, r *http.Request, _ int) {
+			w.Header().Set("Content-Type", "application/json")
+			w.(http.Flusher).Flush()
+			time.Sleep(2 * k.RequestTimeout)
+			body := connecttest.JSON(theSecret())
+			_, _ = w.Write([]byte(`{"type":"ADDED","object":` + body + `}` + "\n"))
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		}}
+		c := openOverPipes(t, k, connecttest.DialHandler(t, server.serve))
+		events, err := c.Secrets(testNamespace).Watch(t.Context(), metav1.ListOptions{
+			FieldSelector: "metadata.name=" + testName, ResourceVersion: "7",
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		event := <-events.ResultChan()
+		if secret, ok := event.Object.(*corev1.Secret); !ok || event.Type != watch.Added ||
+			string(secret.Data["keys"]) != testKeys {
+			t.Errorf("event %s of %T", event.Type, event.Object)
+		}
+		events.Stop()
+		want := "fieldSelector=metadata.name%3D" + testName + "&resourceVersion=7&watch=true"
+		if got := server.requests()[0].query; got != want {
+			t.Errorf("query %s", got)
+		}
 	})
-	k := server.settings()
-	k.RequestTimeout = 2 * time.Second
-	c := mustOpen(t, k, openerIn(connecttest.Variables{}))
-	events, err := c.Secrets(testNamespace).Watch(t.Context(), metav1.ListOptions{
-		FieldSelector: "metadata.name=" + testName, ResourceVersion: "7",
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	event := <-events.ResultChan()
-	if secret, ok := event.Object.(*corev1.Secret); !ok || event.Type != watch.Added ||
-		string(secret.Data["keys"]) != testKeys {
-		t.Errorf("event %s of %T", event.Type, event.Object)
-	}
-	events.Stop()
-	want := "fieldSelector=metadata.name%3D" + testName + "&resourceVersion=7&watch=true"
-	if got := server.requests()[0].query; got != want {
-		t.Errorf("query %s", got)
-	}
 }
 
 func TestWatch_ReportsFailureToStart(t *testing.T) {
@@ -339,18 +340,18 @@ func TestWatch_ReportsImmediateConnectionLoss(t *testing.T) {
 }
 
 func TestGet_TimeoutErrorNamesRequestTimeout(t *testing.T) {
-	server := newServer(t, func(_ http.ResponseWriter, r *http.Request, _ int) {
-		<-r.Context().Done()
+	synctest.Test(t, func(t *testing.T) {
+		server := &apiServer{handler: func(_ http.ResponseWriter, r *http.Request, _ int) {
+			<-r.Context().Done()
+		}}
+		k := kubeconfig.Settings{RequestTimeout: 200 * time.Millisecond}
+		started := time.Now()
+		_, err := get(t, openOverPipes(t, k, connecttest.DialHandler(t, server.serve)))
+		if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "request_timeout") ||
+			time.Since(started) != k.RequestTimeout || len(server.requests()) != 1 {
+			t.Errorf("%d requests in %s: %v", len(server.requests()), time.Since(started), err)
+		}
 	})
-	k := server.settings()
-	k.RequestTimeout = 200 * time.Millisecond
-	started := time.Now()
-	_, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{})))
-	if !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(),
-		"request_timeout") ||
-		time.Since(started) > 5*time.Second || len(server.requests()) != 1 {
-		t.Errorf("after %s: %v", time.Since(started), err)
-	}
 }
 
 // A write whose response was lost is not retried, and the error says that the outcome is unknown.

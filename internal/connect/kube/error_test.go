@@ -1,8 +1,6 @@
 package kube
 
 import (
-	"context"
-	"errors"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -10,86 +8,46 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 )
 
 func TestSecrets_TimeoutNamesWhatWasAwaited(t *testing.T) {
-	address := connecttest.Silent(t)
-	plain := kubeconfig.Settings{Host: "http://" + address}
-	overTLS := kubeconfig.Settings{Host: "https://" + address}
-	proxied := kubeconfig.Settings{Host: "https://198.51.100.7", ProxyURL: "socks5://" + address}
+	plain := kubeconfig.Settings{Host: "http://" + pipeAddress}
+	overTLS := kubeconfig.Settings{Host: "https://" + pipeAddress}
+	proxied := kubeconfig.Settings{Host: "https://198.51.100.7", ProxyURL: "socks5://" + pipeAddress}
 	for name, c := range map[string]struct {
 		settings kubeconfig.Settings
 		waited   string
 	}{
 		"plain": {plain, "for the API server's response"},
 		"tls":   {overTLS, "for a connection to the API server"},
-		"socks": {proxied, "a connection to the API server (through the proxy " + address + ")"},
+		"socks": {proxied, "a connection to the API server (through the proxy " + pipeAddress + ")"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			c.settings.Token = setting.NewSecret(testToken)
-			c.settings.RequestTimeout = 200 * time.Millisecond
-			s := mustOpen(t, c.settings, openerIn(connecttest.Variables{})).Secrets(testNamespace)
-			start := time.Now()
-			_, ofGet := s.Get(t.Context(), testName, metav1.GetOptions{})
-			_, ofWatch := s.Watch(t.Context(), metav1.ListOptions{})
-			for _, err := range []error{ofGet, ofWatch} {
-				if err == nil || !strings.Contains(err.Error(), "Waited 200ms") ||
-					!strings.Contains(err.Error(), c.waited) || failure.CauseOf(err) != failure.Slow {
-					t.Errorf("%v: %v", failure.CauseOf(err), err)
+			synctest.Test(t, func(t *testing.T) {
+				c.settings.RequestTimeout = 200 * time.Millisecond
+				s := openOverPipes(t, c.settings, connecttest.DialSilent(t)).Secrets(testNamespace)
+				start := time.Now()
+				_, ofGet := s.Get(t.Context(), testName, metav1.GetOptions{})
+				_, ofWatch := s.Watch(t.Context(), metav1.ListOptions{})
+				for _, err := range []error{ofGet, ofWatch} {
+					if err == nil || !strings.Contains(err.Error(), "Waited 200ms") ||
+						!strings.Contains(err.Error(), c.waited) || failure.CauseOf(err) != failure.Slow {
+						t.Errorf("%v: %v", failure.CauseOf(err), err)
+					}
 				}
-			}
-			if took := time.Since(start); took > 5*time.Second {
-				t.Errorf("it took %s", took)
-			}
-		})
-	}
-}
-
-func TestExecPlugin_ShowsStderrAfterTimeoutOrCancellation(t *testing.T) {
-	programs.SkipUnlessAcceptance(t)
-	server := newServer(t, serveSecret)
-	for name, c := range map[string]struct {
-		end     func(context.Context) (context.Context, context.CancelFunc)
-		problem string
-		cause   error
-	}{
-		"time": {func(ctx context.Context) (context.Context, context.CancelFunc) {
-			return context.WithTimeout(ctx, 700*time.Millisecond)
-		}, "no reply before the operation timed out", context.DeadlineExceeded},
-		"interrupt": {func(ctx context.Context) (context.Context, context.CancelFunc) {
-			ctx, cancel := context.WithCancel(ctx)
-			time.AfterFunc(700*time.Millisecond, cancel)
-			return ctx, cancel
-		}, "the run was cancelled", context.Canceled},
-	} {
-		t.Run(name, func(t *testing.T) {
-			k := server.execSettings(&kubeconfig.Exec{
-				APIVersion: testGroup + "v1", Command: "sh",
-				Args: []string{"-c", "echo 'Enter the code:' >&2; sleep 60"},
+				if took := time.Since(start); took != 2*c.settings.RequestTimeout {
+					t.Errorf("the two requests took %s", took)
+				}
 			})
-			ctx, cancel := c.end(t.Context())
-			defer cancel()
-			start := time.Now()
-			_, err := mustOpen(t, k, openerIn(connecttest.Variables{})).Secrets(testNamespace).
-				Get(ctx, testName, metav1.GetOptions{})
-			var failed *credproc.Error
-			if !errors.As(err, &failed) || failed.Stderr != "Enter the code:" ||
-				!strings.Contains(failed.Problem, c.problem) || !errors.Is(err, c.cause) {
-				t.Errorf("error: %v", err)
-			}
-			if took := time.Since(start); took > 2700*time.Millisecond {
-				t.Errorf("it took %s", took)
-			}
 		})
 	}
 }

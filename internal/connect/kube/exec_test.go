@@ -7,14 +7,15 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -67,8 +68,8 @@ func TestExecPlugin_GetsConfiguredVersionAndNoTerminal(t *testing.T) {
 // A token that has expired is not sent.
 func TestExecPlugin_RunsAgainAfterExpiry(t *testing.T) {
 	server := newServer(t, serveSecret)
-	p := &program{Reply: tokenReply("v1", "token-%N%", time.Now().Add(time.Second))}
 	now, o := time.Now(), openerIn(connecttest.Variables{})
+	p := &program{Reply: tokenReply("v1", "token-%N%", now.Add(time.Second))}
 	o.now = func() time.Time { return now }
 	c := mustOpen(t, server.execSettings(p.exec(t, "v1")), o)
 	for _, at := range []time.Duration{0, 0, 2 * time.Second} {
@@ -238,54 +239,136 @@ func TestStderr_IsBoundedPrintableAndRedacted(t *testing.T) {
 	}
 }
 
-func TestExecPlugin_TimeoutKillsChildren(t *testing.T) {
-	server := newServer(t, serveSecret)
-	p := &program{
-		Sleep: time.Minute, Child: true, Hang: true, Stderr: "waiting for a browser",
+// stopLogin gives request a Cluster whose plugin prompts for a login and waits for a child. stopLogin
+// calls stop once the child runs, checks that the child is killed, and returns the plugin's error.
+//
+// Call stopLogin inside synctest.Test. The clock of synctest stands still while the plugin runs, so
+// a stalled machine cannot use up the time that a stopped plugin has to deliver its standard error.
+func stopLogin(t *testing.T, stop func(), request func(*Cluster) error) *credproc.Error {
+	t.Helper()
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
+		t.Fatal(err)
 	}
-	o := openerIn(connecttest.Variables{})
-	o.execTimeout = 3 * time.Second // ten times the start-up time under the race detector
+	// The test's own writer lets the reader open at once, and finish even if the child never starts.
+	writer, writerErr := os.OpenFile(fifo, os.O_RDWR, 0)
+	reader, readerErr := os.Open(fifo)
+	if err := errors.Join(writerErr, readerErr); err != nil {
+		t.Fatal(err)
+	}
+	defer reader.Close()
+	afterStop := make(chan []byte)
+	go func() {
+		_, _ = reader.Read(make([]byte, 1))
+		stop()
+		rest, _ := io.ReadAll(reader) // ends when the child has exited
+		afterStop <- rest
+	}()
+	const script = `echo 'Enter the code:' >&2; (echo; sleep 30; echo survived) >"$0" & wait`
+	e := &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c", script, fifo}}
 	started := time.Now()
-	_, err := get(t, mustOpen(t, server.execSettings(p.exec(t, "v1")), o))
-	var failure *credproc.Error
-	if !errors.As(err, &failure) || !errors.Is(err, context.DeadlineExceeded) ||
-		!strings.Contains(err.Error(), "waiting for a browser") {
-		t.Errorf("error: %v", err)
+	err := request(openOverPipes(t, kubeconfig.Settings{Exec: e}, connecttest.DialSilent(t)))
+	if took := time.Since(started); took > 2*time.Second {
+		t.Errorf("the request took %s", took)
 	}
-	if took := time.Since(started); took > 30*time.Second {
-		t.Errorf("took %s", took)
+	_ = writer.Close()
+	if len(<-afterStop) > 0 {
+		t.Error("the child outlives the plugin")
 	}
-	child := p.runs()[0].Child
-	if child == 0 {
-		t.Fatal("there was no child")
+	failed, ok := errors.AsType[*credproc.Error](err)
+	if !ok || failed.Stderr != "Enter the code:" || !strings.Contains(err.Error(), failed.Stderr) {
+		t.Fatalf("the error lacks the plugin's standard error: %v", err)
 	}
-	for gone := time.Now().Add(5 * time.Second); running(child); {
-		if time.Now().After(gone) {
-			t.Fatal("the child outlives the program")
-		}
-		time.Sleep(10 * time.Millisecond)
+	return failed
+}
+
+// endingContext ends with err when done is closed. A real deadline could pass before the plugin starts.
+type endingContext struct {
+	context.Context
+	done chan struct{}
+	err  error
+}
+
+func (c endingContext) Done() <-chan struct{} { return c.done }
+
+func (c endingContext) Err() error {
+	select {
+	case <-c.done:
+		return c.err
+	default:
+		return nil
 	}
 }
 
-// running is false for a process that has exited, even if the process has not been reaped.
-func running(process int) bool {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", process))
-	if err != nil {
-		return syscall.Kill(process, 0) == nil && runtime.GOOS != "linux"
+func TestExecPlugin_ShowsStderrAfterTimeoutOrCancellation(t *testing.T) {
+	for name, test := range map[string]struct {
+		cause   error
+		problem string
+	}{
+		"time":      {context.DeadlineExceeded, "no reply before the operation timed out"},
+		"interrupt": {context.Canceled, "the run was cancelled"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			programs.SkipUnlessAcceptance(t)
+			synctest.Test(t, func(t *testing.T) {
+				ctx := endingContext{context.Background(), make(chan struct{}), test.cause}
+				failed := stopLogin(t, func() { close(ctx.done) }, func(c *Cluster) error {
+					_, err := c.Secrets(testNamespace).Get(ctx, testName, metav1.GetOptions{})
+					return err
+				})
+				if !strings.Contains(failed.Problem, test.problem) || !errors.Is(failed, test.cause) {
+					t.Errorf("error: %v", failed)
+				}
+			})
+		})
 	}
-	return !strings.Contains(string(stat), ") Z ")
+}
+
+// The test ends the run with the cause that the time limit uses, because a real limit could pass
+// before the child starts. TestExecPlugin_StopsAtItsTimeLimit covers the limit itself.
+func TestExecPlugin_TimeoutKillsChildren(t *testing.T) {
+	programs.SkipUnlessAcceptance(t)
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancelCause(t.Context())
+		failed := stopLogin(t, func() { cancel(errExecTimeout) }, func(c *Cluster) error {
+			_, err := c.source.(*execSource).run(ctx)
+			return err
+		})
+		if !strings.Contains(failed.Problem, "no reply within") || !errors.Is(failed, context.DeadlineExceeded) {
+			t.Errorf("error: %v", failed)
+		}
+	})
+}
+
+// The plugin would succeed if the limit did not stop the plugin.
+func TestExecPlugin_StopsAtItsTimeLimit(t *testing.T) {
+	server := newServer(t, serveSecret)
+	p := &program{Sleep: 30 * time.Second, Reply: tokenReply("v1", "t", time.Time{})}
+	o := openerIn(connecttest.Variables{})
+	o.execTimeout = 100 * time.Millisecond
+	_, err := get(t, mustOpen(t, server.execSettings(p.exec(t, "v1")), o))
+	if !errors.As(err, new(*credproc.Error)) || !errors.Is(err, context.DeadlineExceeded) ||
+		!strings.Contains(err.Error(), "no reply within 100ms") {
+		t.Errorf("error: %v", err)
+	}
 }
 
 func TestExecPlugin_DoesNotCountTowardsRequestTimeout(t *testing.T) {
-	server := newServer(t, serveSecret)
-	p := &program{
-		Sleep: 3 * time.Second, Reply: tokenReply("v1", "t", time.Time{}),
-	}
-	k := server.execSettings(p.exec(t, "v1"))
-	k.RequestTimeout = 2 * time.Second
-	if _, err := get(t, mustOpen(t, k, openerIn(connecttest.Variables{}))); err != nil {
-		t.Error(err)
-	}
+	p := &program{Reply: tokenReply("v1", "t", time.Time{})}
+	k := kubeconfig.Settings{Exec: p.exec(t, "v1"), RequestTimeout: 2 * time.Second}
+	synctest.Test(t, func(t *testing.T) {
+		c := openOverPipes(t, k, connecttest.DialHandler(t, (&apiServer{handler: serveSecret}).serve))
+		// A sleep inside the plugin's process would not advance the clock of synctest.
+		source := c.source.(*execSource)
+		run := source.run
+		source.run = func(ctx context.Context) (*credential, error) {
+			time.Sleep(k.RequestTimeout * 3 / 2)
+			return run(ctx)
+		}
+		if _, err := get(t, c); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func TestExecPlugin_StopsOnCancellation(t *testing.T) {

@@ -2,6 +2,7 @@ package kube
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -136,6 +137,22 @@ func mustOpen(t testing.TB, k kubeconfig.Settings, o opener) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return c
+}
+
+// pipeAddress stands for the peer of openOverPipes. No socket is opened to this address.
+const pipeAddress = "127.0.0.1:1"
+
+// openOverPipes replaces only the dialer of the real transport, so that a test of a timeout can run
+// on the clock of synctest, which a stalled machine does not advance.
+func openOverPipes(t *testing.T, k kubeconfig.Settings, dial connecttest.Dial) *Cluster {
+	t.Helper()
+	k.Host = cmp.Or(k.Host, "http://"+pipeAddress)
+	if k.Exec == nil {
+		k.Token = setting.NewSecret(testToken)
+	}
+	c := mustOpen(t, k, openerIn(connecttest.Variables{}))
+	c.rest.Client.Transport.(*authTransport).base.(*http.Transport).DialContext = dial
 	return c
 }
 

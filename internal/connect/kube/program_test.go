@@ -30,7 +30,6 @@ type program struct {
 	Exit   int
 	Sleep  time.Duration
 	Child  bool // leave a child behind that holds the output open for Sleep
-	Hang   bool // keep running after starting the child
 	Log    string
 }
 
@@ -39,7 +38,6 @@ type programRun struct {
 	Stdin    string
 	Terminal bool
 	Leads    bool // the plugin leads its process group, as a session leader does
-	Child    int  // the process id of the child
 	Args     []string
 }
 
@@ -56,8 +54,8 @@ func runTestProgram(script string) int {
 		_ = terminal.Close()
 	}
 	run.Leads = syscall.Getpgrp() == os.Getpid()
-	if p.Child {
-		run.Child = p.leaveChild()
+	if p.Child && p.leaveChild() != nil {
+		return 97
 	}
 	log, err := os.OpenFile(p.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -66,20 +64,17 @@ func runTestProgram(script string) int {
 	_ = json.NewEncoder(log).Encode(run)
 	_ = log.Close()
 	_, _ = io.WriteString(os.Stderr, p.Stderr)
-	if !p.Child || p.Hang {
+	if !p.Child {
 		time.Sleep(p.Sleep)
 	}
 	_, _ = io.WriteString(os.Stdout, strings.ReplaceAll(p.Reply, "%N%", fmt.Sprint(len(p.runs()))))
 	return p.Exit
 }
 
-func (p program) leaveChild() int {
+func (p program) leaveChild() error {
 	child := exec.Command("sleep", fmt.Sprint(p.Sleep.Seconds()))
 	child.Stdout, child.Stderr = os.Stdout, os.Stderr
-	if child.Start() != nil {
-		return 0
-	}
-	return child.Process.Pid
+	return child.Start()
 }
 
 func (p program) runs() []programRun {
