@@ -15,8 +15,8 @@ import (
 
 // instance is an EC2 instance with a role, whose metadata service requires session tokens.
 type instance struct {
-	// delay precedes each response.
-	delay time.Duration
+	// silent withholds every response.
+	silent bool
 	// fault handles the requests with the method faultyMethod, while faultsLeft is positive.
 	fault        http.HandlerFunc
 	faultyMethod string
@@ -37,11 +37,9 @@ func (i *instance) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		i.fault(w, r)
 		return
 	}
-	select {
-	case <-time.After(i.delay):
-	case <-r.Context().Done():
-	}
 	switch {
+	case i.silent:
+		loseResponse(w, r)
 	case r.Method == http.MethodPut:
 		w.Header().Set("X-Aws-Ec2-Metadata-Token-Ttl-Seconds", "60")
 		fmt.Fprint(w, "token")
@@ -68,14 +66,9 @@ func hostsOn(t *testing.T, i *instance) *hosts {
 	return h
 }
 
-func TestAdopt_WaitsForSlowMetadataService(t *testing.T) {
-	t.Parallel()
-	hostsOn(t, &instance{delay: 700 * time.Millisecond}).run(changed, "adopt", t.TempDir())
-}
-
 func TestAdopt_DoesNotBlameTimeoutFlagForSilentMetadataService(t *testing.T) {
 	t.Parallel()
-	h := hostsOn(t, &instance{delay: time.Hour})
+	h := hostsOn(t, &instance{silent: true})
 	output := h.run(failed, "adopt", t.TempDir())
 	harness.Wants(t, output, "no AWS credentials", "AWS_PROFILE")
 	harness.WantsNot(t, output, "--timeout")

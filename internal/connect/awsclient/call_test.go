@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
@@ -14,7 +15,6 @@ import (
 	smithyhttp "github.com/aws/smithy-go/transport/http"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
-	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -44,22 +44,19 @@ func TestCall_ReportsNotSentWhenEveryConnectionIsRefused(t *testing.T) {
 
 func TestCall_AdvisesLongerTimeoutOnlyWhenCallersDeadlineExpired(t *testing.T) {
 	isolateEnvironment(t)
-	settings := static("http://" + connecttest.Silent(t))
-	settings.SkipCredentialsValidation = true
-	account, err := openWithShortTimeouts(t, settings)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for timeout, want := range map[time.Duration]failure.Cause{
-		50 * time.Millisecond: failure.Slow, time.Hour: failure.Unreachable,
-	} {
-		ctx, cancel := context.WithTimeout(t.Context(), timeout)
-		cause := failure.CauseOf(createSecret(ctx, account))
-		cancel()
-		if cause != want { // only the remedy for Slow is to raise the timeout
-			t.Errorf("with a timeout of %s: %q", timeout, cause)
+	synctest.Test(t, func(t *testing.T) {
+		account := silentAccount(t, static("http://"+pipeAddress))
+		for timeout, want := range map[time.Duration]failure.Cause{
+			shortWaits.response / 2: failure.Slow, time.Hour: failure.Unreachable,
+		} {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			cause := failure.CauseOf(createSecret(ctx, account))
+			cancel()
+			if cause != want { // only the remedy for Slow is to raise the timeout
+				t.Errorf("with a timeout of %s: %q", timeout, cause)
+			}
 		}
-	}
+	})
 }
 
 func TestCauseOf_PrefersTheErrorCodeToTheStatus(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/service/secretsmanager"
@@ -23,76 +24,86 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
-// openWithShortTimeouts opens an Account with short connect and response timeouts.
-func openWithShortTimeouts(t *testing.T, settings Settings) (*Account, error) {
+// pipeAddress stands for an in-memory peer. No socket is opened to this address.
+const pipeAddress = "127.0.0.1:1"
+
+// shortWaits ends a connection attempt before the SDK's own limit for a TLS handshake does.
+var shortWaits = waits{connect: 300 * time.Millisecond, response: 400 * time.Millisecond, whole: 5 * time.Second}
+
+// openSilent opens an Account whose peers never respond. Call openSilent inside synctest.Test, where
+// a stalled machine cannot use up shortWaits.
+func openSilent(t *testing.T, settings Settings) (*Account, error) {
 	t.Helper()
 	return (&opening{
-		settings: settings, env: os.LookupEnv,
-		userAgent: testUserAgent, waits: waits{
-			connect: 300 * time.Millisecond, response: 400 * time.Millisecond, whole: 5 * time.Second,
-		},
+		settings: settings, env: os.LookupEnv, userAgent: testUserAgent, waits: shortWaits,
+		tune: func(transport *http.Transport) { transport.DialContext = connecttest.DialSilent(t) },
 	}).open(t.Context())
+}
+
+// silentAccount is like openSilent, but skips the call to STS, which would fail.
+func silentAccount(t *testing.T, settings Settings) *Account {
+	t.Helper()
+	settings.SkipCredentialsValidation = true
+	account, err := openSilent(t, settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return account
 }
 
 func TestCall_TimeoutNamesWhatWasAwaited(t *testing.T) {
 	isolateEnvironment(t)
-	address := connecttest.Silent(t)
-	proxied := static("http://198.51.100.7")
-	proxied.HTTPProxy = "socks5://" + address
-	tls := static("https://" + address)
+	plain, tls, proxied := static("http://"+pipeAddress), static("https://"+pipeAddress), static("http://198.51.100.7")
+	proxied.HTTPProxy = "socks5://" + pipeAddress
 	for name, c := range map[string]struct {
 		settings Settings
 		waited   string
+		limit    time.Duration
 		outcome  failure.Outcome
 	}{
-		"plain":       {static("http://" + address), "a response from " + address, failure.Unknown},
-		"tls":         {tls, "a connection to " + address, failure.NotSent},
-		"socks proxy": {proxied, "through the proxy " + address, failure.NotSent},
+		"plain":       {plain, "a response from " + pipeAddress, shortWaits.response, failure.Unknown},
+		"tls":         {tls, "a connection to " + pipeAddress, shortWaits.connect, failure.NotSent},
+		"socks proxy": {proxied, "through the proxy " + pipeAddress, shortWaits.connect, failure.NotSent},
 	} {
 		t.Run(name, func(t *testing.T) {
-			start := time.Now()
-			_, err := openWithShortTimeouts(t, c.settings)
-			if err == nil || !strings.Contains(err.Error(), c.waited) ||
-				!strings.Contains(err.Error(), "cannot validate the credentials because STS is ") {
-				t.Errorf("opening: %v", err)
-			}
-			c.settings.SkipCredentialsValidation = true
-			account, err := openWithShortTimeouts(t, c.settings)
-			if err != nil {
-				t.Fatal(err)
-			}
-			name, text := "n", "text"
-			_, err = account.SecretsManager("").CreateSecret(t.Context(),
-				&secretsmanager.CreateSecretInput{Name: &name, SecretString: &text})
-			if err == nil || !strings.Contains(err.Error(), c.waited) || failure.OutcomeOf(err) != c.outcome {
-				t.Errorf("%v: %v", failure.OutcomeOf(err), err)
-			}
-			if failure.CauseOf(err) != failure.Slow && failure.CauseOf(err) != failure.Unreachable {
-				t.Errorf("cause %v", failure.CauseOf(err))
-			}
-			if took := time.Since(start); took > 10*time.Second {
-				t.Errorf("it took %s", took)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				start := time.Now()
+				_, err := openSilent(t, c.settings)
+				if err == nil || !strings.Contains(err.Error(), c.waited) ||
+					!strings.Contains(err.Error(), "cannot validate the credentials because STS is ") {
+					t.Errorf("opening: %v", err)
+				}
+				err = createSecret(t.Context(), silentAccount(t, c.settings))
+				if err == nil || !strings.Contains(err.Error(), c.waited) || failure.OutcomeOf(err) != c.outcome {
+					t.Errorf("%v: %v", failure.OutcomeOf(err), err)
+				}
+				if failure.CauseOf(err) != failure.Slow && failure.CauseOf(err) != failure.Unreachable {
+					t.Errorf("cause %v", failure.CauseOf(err))
+				}
+				if took := time.Since(start); took != 2*c.limit {
+					t.Errorf("the two calls took %s", took)
+				}
+			})
 		})
 	}
 }
 
 func TestCall_CancellationEndsWaitForUnresponsivePeer(t *testing.T) {
 	isolateEnvironment(t)
-	settings := static("http://" + connecttest.Silent(t))
-	settings.SkipCredentialsValidation = true
-	account, _ := mustOpenAWS(t, settings)
-	ctx, cancel := context.WithCancel(t.Context())
-	time.AfterFunc(100*time.Millisecond, cancel)
-	start := time.Now()
-	name := "/p"
-	_, err := account.SSM("").GetParameter(ctx, &ssm.GetParameterInput{Name: &name})
-	if took := time.Since(start); !errors.Is(err, context.Canceled) || took > 2*time.Second {
-		t.Errorf("after %s: %v", took, err)
-	}
-	if failure.CauseOf(err) != failure.Cancelled {
-		t.Errorf("cause %v", failure.CauseOf(err))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		account := silentAccount(t, static("http://"+pipeAddress))
+		ctx, cancel := context.WithCancel(t.Context())
+		untilCancel := shortWaits.response / 2
+		time.AfterFunc(untilCancel, cancel)
+		start := time.Now()
+		_, err := account.SSM("").GetParameter(ctx, &ssm.GetParameterInput{Name: new("/p")})
+		if took := time.Since(start); !errors.Is(err, context.Canceled) || took != untilCancel {
+			t.Errorf("after %s: %v", took, err)
+		}
+		if failure.CauseOf(err) != failure.Cancelled {
+			t.Errorf("cause %v", failure.CauseOf(err))
+		}
+	})
 }
 
 func TestOpen_DistinguishesUnreachableSTSFromRejection(t *testing.T) {
@@ -109,7 +120,7 @@ func TestOpen_DistinguishesUnreachableSTSFromRejection(t *testing.T) {
 		"502": static(gateway.URL), "nothing listens": static(closed.URL), "proxy's 502": proxied,
 	} {
 		settings.MaxRetries = new(int)
-		_, err := openWithShortTimeouts(t, settings)
+		_, _, err := openAWS(t, settings)
 		if err == nil || !strings.Contains(err.Error(), "cannot validate the credentials because STS "+
 			"is not reachable") || strings.Contains(err.Error(), "accept") {
 			t.Errorf("%s: %v", name, err)
@@ -149,7 +160,7 @@ func TestOpen_ProfileErrorsIncludeRemedy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			home := isolateEnvironment(t)
 			sharedFile(t, home, "config", c.config)
-			_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x"})
+			_, _, err := openAWS(t, Settings{Region: "eu-west-1", Profile: "x"})
 			if err == nil || !strings.Contains(err.Error(), c.problem) ||
 				!strings.Contains(err.Error(), c.remedy) {
 				t.Errorf("want %q and %q: %v", c.problem, c.remedy, err)
@@ -216,7 +227,7 @@ func TestOpen_RedactsSourceProfileToken(t *testing.T) {
 			r.Header.Get("X-Amz-Security-Token")+"</Message></Error></ErrorResponse>")
 	}))
 	t.Cleanup(server.Close)
-	_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
+	_, _, err := openAWS(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
 	if err == nil || !strings.Contains(err.Error(), "x-amz-security-token:") || leaktest.Shows(err.Error(), token) {
 		t.Errorf("got %v", err)
 	}

@@ -1,14 +1,18 @@
 package awsclient
 
 import (
+	"context"
 	"errors"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -385,34 +389,78 @@ func TestOpen_UsesConfiguredProxy(t *testing.T) {
 	})
 }
 
-// Covers both an absent metadata service and an unresponsive one.
+// openOnInstance opens an Account that has no credentials but those of the metadata service behind
+// dial. The metadata client replaces the transport's DialContext but keeps DialTLSContext, so the
+// service has an https address. net/http adds no TLS to a connection from DialTLSContext.
+func openOnInstance(t *testing.T, dial connecttest.Dial) error {
+	t.Helper()
+	isolateEnvironment(t)
+	useMetadata(t, "https://"+pipeAddress)
+	_, err := (&opening{
+		settings: Settings{Region: "eu-west-1", SkipCredentialsValidation: true},
+		env:      os.LookupEnv, userAgent: testUserAgent, waits: productionWaits,
+		tune: func(transport *http.Transport) { transport.DialTLSContext = dial },
+	}).open(t.Context())
+	return err
+}
+
 func TestOpen_FailsQuicklyWithoutCredentials(t *testing.T) {
-	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		<-r.Context().Done()
-	}))
-	t.Cleanup(silent.Close)
-	closed := httptest.NewServer(http.NotFoundHandler())
-	closed.Close()
-	for _, address := range []string{closed.URL, silent.URL} {
-		isolateEnvironment(t)
-		useMetadata(t, address)
-		start := time.Now()
-		_, _, err := openAWS(t, Settings{Region: "eu-west-1"})
-		var none *CredentialsError
-		if !errors.As(err, &none) || !strings.Contains(err.Error(), "AWS_PROFILE") {
-			t.Errorf("%s: %v", address, err)
-		}
-		if took := time.Since(start); took > 3*time.Second {
-			t.Errorf("%s: it took %s", address, took)
-		}
+	refused := &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+	for name, dialErr := range map[string]error{"absent service": refused, "silent service": nil} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var requests atomic.Int64 // no connection survives its request
+				start := time.Now()
+				err := openOnInstance(t, func(ctx context.Context, network, address string) (net.Conn, error) {
+					requests.Add(1)
+					if dialErr != nil {
+						return nil, dialErr
+					}
+					return connecttest.DialSilent(t)(ctx, network, address)
+				})
+				if !errors.As(err, new(*CredentialsError)) || !strings.Contains(err.Error(), "AWS_PROFILE") {
+					t.Errorf("got %v", err)
+				}
+				// The SDK asks for a token, and then for the role without a token.
+				if took := time.Since(start); took > 3*time.Second || requests.Load() != 2 {
+					t.Errorf("%d requests in %s", requests.Load(), took)
+				}
+			})
+		})
 	}
 }
 
-// metadata is an instance metadata service that counts its requests.
+// The AWS CLI waits one second for each response, and the SDK only half a second.
+func TestOpen_WaitsForSlowMetadataService(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests atomic.Int64
+		service := metadataHandler(&requests)
+		err := openOnInstance(t, connecttest.DialHandler(t, func(w http.ResponseWriter, r *http.Request) {
+			select {
+			case <-time.After(time.Second):
+				service(w, r)
+			case <-r.Context().Done():
+			}
+		}))
+		// The responses are the token, the role's name and the role's credentials.
+		if err != nil || requests.Load() != 3 {
+			t.Errorf("%d responses: %v", requests.Load(), err)
+		}
+	})
+}
+
+// metadata serves metadataHandler, and returns the address.
 func metadata(t *testing.T, requests *atomic.Int64) string {
 	t.Helper()
+	server := httptest.NewServer(metadataHandler(requests))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// metadataHandler is an instance metadata service that counts its requests.
+func metadataHandler(requests *atomic.Int64) http.HandlerFunc {
 	const role = "/latest/meta-data/iam/security-credentials/"
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return func(w http.ResponseWriter, r *http.Request) {
 		requests.Add(1)
 		switch {
 		case r.Method == http.MethodPut:
@@ -430,9 +478,7 @@ func metadata(t *testing.T, requests *atomic.Int64) string {
 		default:
 			http.NotFound(w, r)
 		}
-	}))
-	t.Cleanup(server.Close)
-	return server.URL
+	}
 }
 
 func TestOpen_UsesMetadataServiceAsLastResort(t *testing.T) {

@@ -54,7 +54,7 @@ func TestOpen_RedactsSSOToken(t *testing.T) {
 	// The cache file is named after the SHA-1 of the session name.
 	connecttest.WriteFile(t, cache, "a0f1490a20d0211c997b44bc357e1972deab8ae3.json",
 		`{"accessToken":"`+token+`","expiresAt":"2099-01-01T00:00:00Z"}`)
-	_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x"})
+	_, _, err := openAWS(t, Settings{Region: "eu-west-1", Profile: "x"})
 	if err == nil || !strings.Contains(err.Error(), "no role for") || leaktest.Shows(err.Error(), token) {
 		t.Errorf("got %v", err)
 	}

@@ -32,7 +32,7 @@ func TestOpen_RedactsSecretKeySwappedWithAccessKey(t *testing.T) {
 				"'</Message></Error></ErrorResponse>")
 		}))
 		t.Cleanup(server.Close)
-		_, err := openWithShortTimeouts(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
+		_, _, err := openAWS(t, Settings{Region: "eu-west-1", Profile: "x", Endpoints: static(server.URL).Endpoints})
 		if err == nil || !strings.Contains(err.Error(), "slash-delimited") {
 			t.Errorf("%s: another error: %v", name, err)
 		} else if leaktest.Shows(err.Error(), secret) {

@@ -38,14 +38,6 @@ func Listen(t *testing.T, connected func(net.Conn)) (address string) {
 	return listener.Addr().String()
 }
 
-// Silent returns the address of a server that accepts connections and never responds.
-func Silent(t *testing.T) (address string) {
-	t.Helper()
-	return Listen(t, func(connection net.Conn) {
-		go func() { _, _ = io.Copy(io.Discard, connection) }()
-	})
-}
-
 // Tunnel is an HTTP proxy that supports only CONNECT, and forwards every tunnel to one address.
 type Tunnel struct {
 	*httptest.Server
