@@ -60,15 +60,15 @@ func (o *opening) credentialsFailure(cause failure.Cause, problem string, err er
 func (o *opening) credentialsError(ctx context.Context, attribute, role string, err error) error {
 	cause, err := causeOf(ctx, err), redactError(o.redactor, err)
 	text := err.Error()
-	if timeout, ok := errors.AsType[*WaitError](err); ok {
+	if process, ok := errors.AsType[*credproc.Error](err); ok {
+		text = processProblem(process)
+	} else if timeout, ok := errors.AsType[*WaitError](err); ok {
 		text = endpointPrefix(err) + timeout.Error() + ". Check the network and proxy settings"
 	} else if remedy, ok := certificateRemedies[cause]; ok {
 		text += ". " + remedy
 	} else if o.ssoProfile != "" && role == "" && needsSSOLogin(cause, err) {
 		text = fmt.Sprintf("the SSO session of profile %q is missing or has expired. Run:",
 			o.ssoProfile) + paste.Block(paste.Command("aws", "sso", "login", "--profile", o.ssoProfile))
-	} else if process, ok := errors.AsType[*credproc.Error](err); ok {
-		text = process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 	} else if token, ok := errors.AsType[*metadataTokenError](err); ok {
 		text = noCredentials + ": " + token.Error() + o.deniedFilesNote()
 	} else if role == "" && o.inheritedRole == "" && cause != failure.ProxyUnusable {
@@ -82,6 +82,11 @@ func (o *opening) credentialsError(ctx context.Context, attribute, role string, 
 		text = "cannot assume role " + o.inheritedRole + ": " + text
 	}
 	return o.credentialsFailure(cause, text, err)
+}
+
+// processProblem adds the remedy to the failure of a credential_process.
+func processProblem(process *credproc.Error) string {
+	return process.Error() + "\n\nRun the command by hand to check whether it needs a login"
 }
 
 // noCredentialsRemedy advises selecting a profile only if none is selected.

@@ -33,6 +33,7 @@ type opening struct {
 	ssoProfile string
 	// inheritedRole is the role that the profile or the environment names, "" if neither does.
 	inheritedRole string
+	processWait   processWait
 	waits         waits
 	tune          func(*http.Transport) // for tests
 }

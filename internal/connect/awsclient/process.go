@@ -54,6 +54,10 @@ type process struct {
 
 // Retrieve implements aws.CredentialsProvider. Its errors are *credproc.Error.
 func (p *process) Retrieve(ctx context.Context) (aws.Credentials, error) {
+	return p.o.processWait.run(ctx, p.run)
+}
+
+func (p *process) run(ctx context.Context) (aws.Credentials, error) {
 	output := new(credproc.Output)
 	found, err := processcreds.NewProviderCommand(processcreds.NewCommandBuilderFunc(
 		func(ctx context.Context) (*exec.Cmd, error) {
@@ -103,7 +107,7 @@ func (p *process) failed(ctx context.Context, err error, output *credproc.Output
 	case over:
 		failure.Problem = "standard output " + errOutputTooLarge.Error()
 	case ctx.Err() != nil:
-		failure.Problem, failure.Err = "interrupted before returning credentials", ctx.Err()
+		failure.Problem, failure.Err = stoppedProblem(context.Cause(ctx)), ctx.Err()
 	case errors.As(err, &exit) && exit.ExitCode() < 0:
 		failure.Problem = "killed by a signal, or timed out after " + processcreds.DefaultTimeout.String()
 	case errors.As(err, &exit) && (exit.ExitCode() == 2 || exit.ExitCode() == 127): // as sh exits
@@ -116,4 +120,15 @@ func (p *process) failed(ctx context.Context, err error, output *credproc.Output
 	}
 	failure.Stderr = output.Stderr(p.o.redactor)
 	return failure
+}
+
+// stoppedProblem says why the callers stopped waiting for the program.
+func stoppedProblem(cause error) string {
+	if timeout, ok := errors.AsType[*WaitError](cause); ok {
+		return "no reply within " + timeout.After.String()
+	}
+	if errors.Is(cause, context.DeadlineExceeded) {
+		return "no reply before the operation timed out"
+	}
+	return "stopped because the run was cancelled"
 }

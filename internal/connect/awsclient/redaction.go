@@ -58,7 +58,7 @@ func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProv
 		return inner
 	}
 	return aws.CredentialsProviderFunc(func(ctx context.Context) (aws.Credentials, error) {
-		found, err := inner.Retrieve(ctx)
+		found, err := o.processWait.retrieve(ctx, inner)
 		o.redactor.AddAWSCredentials(found.SecretAccessKey, found.SessionToken)
 		if err == nil {
 			return found, nil
@@ -66,7 +66,7 @@ func (o *opening) registering(inner aws.CredentialsProvider) aws.CredentialsProv
 		cause, err := causeOf(ctx, err), redactError(o.redactor, err)
 		problem := err.Error()
 		if process, ok := errors.AsType[*credproc.Error](err); ok {
-			problem = process.Error() // without the SDK's prefixes
+			problem = processProblem(process) // without the SDK's prefixes
 		}
 		return found, o.credentialsFailure(cause, problem, err)
 	})

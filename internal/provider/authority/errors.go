@@ -9,6 +9,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/awsclient"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/provider/lifecycle"
@@ -208,7 +209,8 @@ func explainCause(err error) string {
 		strings.HasSuffix(cause, report.SameApplyGrant) {
 		return " " + report.SameApplyGrant // the error names the permission
 	}
-	if awscall.KeyStateOf(err) != awscall.KeyUsable || awscall.RejectsTags(err) {
+	if awscall.KeyStateOf(err) != awscall.KeyUsable || awscall.RejectsTags(err) ||
+		errors.As(err, new(*credproc.Error)) {
 		return "" // the error has the remedy
 	}
 	return cause
