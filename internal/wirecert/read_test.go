@@ -13,7 +13,6 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -413,49 +412,11 @@ func TestObserve_RereadsIfAuthorityIsBrieflyMissing(t *testing.T) {
 }
 
 func TestObserve_IsConsistentDuringConcurrentRotations(t *testing.T) {
-	dir, _ := minted(t)
-	stop, done := make(chan struct{}), make(chan error, 1)
-	go func() {
-		for {
-			select {
-			case <-stop:
-				done <- nil
-				return
-			default:
-			}
-			_, _, err := wirecerttest.Rotate(t.Context(), dir, deployment)
-			if err == nil {
-				err = wirecerttest.Retire(t.Context(), dir)
-			}
-			if err != nil {
-				done <- err
-				return
-			}
-			time.Sleep(time.Millisecond)
-		}
-	}()
-	whole := 0
-	for range 200 {
+	wirecerttest.ObserveDuringRotations(t, func(dir string) (wirecert.Info, error) {
 		state, err := observe(t, dir)
-		switch {
-		case errors.Is(err, wirecert.ErrChanging):
-		case err != nil:
-			t.Errorf("got %v", err)
-		case state.Authority == nil:
-			t.Error("an authority in rotation was taken for none")
-		default:
-			whole++
-			i := state.Authority.Info()
-			if i.PreviousFingerprint != "" && i.Replaces != i.PreviousFingerprint {
-				t.Errorf("mixed generations: replaces %s, previous %s", i.Replaces,
-					i.PreviousFingerprint)
-			}
+		if state.Authority == nil {
+			return wirecert.Info{}, err
 		}
-	}
-	close(stop)
-	must(t, <-done)
-	if whole == 0 {
-		t.Error("no observation ever succeeded")
-	}
-	t.Logf("%d of 200 observations succeeded", whole)
+		return state.Authority.Info(), err
+	})
 }

@@ -134,41 +134,10 @@ func TestObserve_ReadsStoreOnce(t *testing.T) {
 // While another goroutine rotates and retires, an observation never mixes files of two generations.
 func TestObserve_IsConsistentDuringConcurrentRotations(t *testing.T) {
 	t.Parallel()
-	dir := t.TempDir()
-	first, err := wirecerttest.Mint(dir, wirecerttest.Options{})
-	must(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() {
-		for ctx.Err() == nil {
-			if _, _, err := wirecerttest.Rotate(context.Background(), dir, deployment); err != nil {
-				done <- err
-				return
-			}
-			if err := wirecerttest.Retire(context.Background(), dir); err != nil {
-				done <- err
-				return
-			}
-			time.Sleep(2 * time.Millisecond)
-		}
-		done <- nil
-	}()
-	store := &memory{body: encode(t, whole(t, first, nil))}
-	generations := map[string]bool{}
-	for range 200 {
-		o, err := wireshare.Observe(ctx, store, dir, deployment)
+	store := &memory{body: encode(t, newAuthority(t, wirecerttest.Options{}, nil))}
+	wirecerttest.ObserveDuringRotations(t, func(dir string) (wirecert.Info, error) {
+		o, err := wireshare.Observe(t.Context(), store, dir, deployment)
 		must(t, err)
-		if err := o.Local.Err(); err != nil && !errors.Is(err, wirecert.ErrChanging) {
-			t.Fatalf("a writer at work reads as %v", err)
-		}
-		generations[o.Local.Info.Fingerprint] = true
-		if p := o.Local.Info.PreviousFingerprint; p != "" && p != o.Local.Info.Replaces {
-			t.Fatalf("a pair of two generations: %s beside %s", p, o.Local.Info.Fingerprint)
-		}
-	}
-	cancel()
-	must(t, <-done)
-	if len(generations) < 3 {
-		t.Errorf("only %d generations: the writer did not run beside the plans", len(generations))
-	}
+		return o.Local.Info, o.Local.Err()
+	})
 }
