@@ -12,6 +12,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -32,6 +33,7 @@ type RecordingProxy struct {
 	mu       sync.Mutex
 	handler  func(http.ResponseWriter, *http.Request) bool
 	requests []RecordedRequest
+	answered []string
 	dialled  int
 }
 
@@ -52,11 +54,11 @@ func (c *Cluster) RecordingProxy(t testing.TB) *RecordingProxy {
 		TLSClientConfig: &tls.Config{RootCAs: authorities, MinVersion: tls.VersionTLS12},
 	}
 	quiet := log.New(io.Discard, "", 0)
+	p := &RecordingProxy{}
 	upstream := &httputil.ReverseProxy{
 		Rewrite:   func(r *httputil.ProxyRequest) { r.SetURL(target) },
-		Transport: transport, ErrorLog: quiet,
+		Transport: transport, ErrorLog: quiet, ModifyResponse: p.recordAnswer,
 	}
-	p := &RecordingProxy{}
 	p.server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if handler := p.record(r); handler == nil || !handler(w, r) {
 			upstream.ServeHTTP(w, r)
@@ -87,6 +89,29 @@ func (p *RecordingProxy) record(r *http.Request) func(http.ResponseWriter, *http
 	return p.handler
 }
 
+func (p *RecordingProxy) recordAnswer(response *http.Response) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.answered = append(p.answered, verb(response.Request))
+	return nil
+}
+
+// verb returns the request's verb as a Role names it. Only a list with a field selector is told from
+// a get.
+func verb(r *http.Request) string {
+	switch query := r.URL.Query(); {
+	case r.Method == http.MethodPost:
+		return "create"
+	case r.Method == http.MethodPut:
+		return "update"
+	case query.Has("watch"):
+		return "watch"
+	case query.Has("fieldSelector"):
+		return "list"
+	}
+	return strings.ToLower(r.Method)
+}
+
 // Intercept sets a handler that receives each request first. The handler returns true if it has
 // responded, and false to forward the request. A nil handler forwards all requests.
 func (p *RecordingProxy) Intercept(handler func(http.ResponseWriter, *http.Request) bool) {
@@ -102,11 +127,19 @@ func (p *RecordingProxy) Requests() []RecordedRequest {
 	return slices.Clone(p.requests)
 }
 
-// Forget clears the recorded requests and the connection count.
+// AnsweredVerbs returns the verbs of the requests that the API server has answered, in order. A later
+// change of the cluster is not in those answers, except that a watch goes on to report the change.
+func (p *RecordingProxy) AnsweredVerbs() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Clone(p.answered)
+}
+
+// Forget clears the recorded requests and answers, and the connection count.
 func (p *RecordingProxy) Forget() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.requests, p.dialled = nil, 0
+	p.requests, p.answered, p.dialled = nil, nil, 0
 }
 
 // Connections returns the number of connections that the proxy has accepted.

@@ -1,7 +1,6 @@
 package memberlist_test
 
 import (
-	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
@@ -10,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
@@ -96,32 +95,23 @@ func TestAccMemberlistSecretData_ReadFailureIsNotAbsence(t *testing.T) {
 
 func TestAccMemberlistSecretData_WaitsForKeys(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	w.Put("")
-	user := w.Reader("get", "list", "watch")
-	s := harness.NewSession(t, w.Kube()+w.Object("data", secretType, `wait_for = "1m"`)+
-		"output \"print\" {\n  value = data.billet_memberlist_secret.test.primary_key_fingerprint\n}\n")
-	timer := time.AfterFunc(3*time.Second, func() {
-		secrets := w.Cluster.Admin.Secrets(w.Namespace)
-		secret, err := secrets.Get(context.Background(), keys.DefaultName, metav1.GetOptions{})
-		if err == nil {
-			secret.Data = map[string][]byte{"keys": []byte(harness.KeyLine("a"))}
-			_, err = secrets.Update(context.Background(), secret, metav1.UpdateOptions{})
-		}
-		if err != nil {
-			t.Error(err)
-		}
+	e := harness.NewEndpoint(t)
+	e.Put("")
+	e.Account = e.Cluster.Account(t, e.Namespace, "reader", rbacv1.PolicyRule{
+		APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{keys.DefaultName},
+		Verbs: []string{"get", "list", "watch"},
 	})
-	defer timer.Stop()
-	harness.Wants(t, s.Plan(harness.Changes), harness.Fingerprint("a"))
+	s := harness.NewSession(t, e.Object("data", secretType, ownContext(e)+"\nwait_for = \"10m\"")+
+		"output \"print\" {\n  value = data.billet_memberlist_secret.test.primary_key_fingerprint\n}\n")
+	plan := s.Start("plan", "-detailed-exitcode")
+	plan.AwaitAnswers(e.RecordingProxy, "list")
+	e.Put(harness.KeyLine("a"))
+	harness.Wants(t, plan.Wait(harness.Changes), harness.Fingerprint("a"))
 	const selector = "fieldSelector=metadata.name%3D" + keys.DefaultName
-	for _, asked := range w.Asked(user) {
+	for _, asked := range e.Asked(e.Account.User) {
 		if !strings.HasPrefix(asked, "get ") && !strings.Contains(asked, selector) {
 			t.Errorf("%s has no %s", asked, selector)
 		}
-	}
-	if got := w.Asked(user); !slices.ContainsFunc(got, func(asked string) bool { return strings.HasPrefix(asked, "list ") }) {
-		t.Errorf("it never listed: %v", got)
 	}
 }
 

@@ -2,7 +2,8 @@ package memberlist_test
 
 import (
 	"context"
-	"errors"
+	"net/http"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,40 +16,69 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/keys"
 )
 
+// startHold starts an apply that creates the key a, and returns once the hold has read the Secret and
+// watches it. The hold outlasts the test, so that a slow machine cannot end the hold early.
+func startHold(t *testing.T) (*harness.Endpoint, *harness.Session, *harness.Background) {
+	t.Helper()
+	e := harness.NewEndpoint(t)
+	s := harness.NewSession(t, behindGateway(e, keysWO("a")+`hold_for = "10m"`))
+	apply := s.Start("apply", "-auto-approve")
+	apply.AwaitAnswers(e.RecordingProxy, "create", "get")
+	apply.AwaitAnswers(e.RecordingProxy, "create", "watch")
+	return e, s, apply
+}
+
 func TestAccMemberlistSecret_HoldRestoresPrunedSecret(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
-		act  func(secrets kubeclient.Secrets, secret *corev1.Secret) error
-		says []string
+		act func(secrets kubeclient.Secrets, secret *corev1.Secret) error
+		// restore is the verb of the request that restores the keys.
+		restore string
+		says    []string
 	}{
 		"deleted": {func(secrets kubeclient.Secrets, secret *corev1.Secret) error {
 			return secrets.Delete(context.Background(), secret.Name, metav1.DeleteOptions{})
-		}, []string{"was deleted", harness.Fingerprint("a"), "managedFields do not tell"}},
+		}, "create", []string{"was deleted", harness.Fingerprint("a"), "managedFields do not tell"}},
 		"emptied": {func(secrets kubeclient.Secrets, secret *corev1.Secret) error {
 			secret.Data, secret.Labels = nil, map[string]string{"janitor": "was-here"}
 			_, err := secrets.Update(context.Background(), secret, metav1.UpdateOptions{FieldManager: "janitor"})
 			return err
-		}, []string{"had lost its keys", `field manager "janitor"`, harness.Fingerprint("a")}},
+		}, "update", []string{"had lost its keys", `field manager "janitor"`, harness.Fingerprint("a")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := harness.NewEnvironment(t)
-			secrets := w.Cluster.Admin.Secrets(w.Namespace)
-			s := harness.NewSession(t, w.Config(keysWO("a")+`hold_for = "4s"`))
-			done := w.Meanwhile(func(secret *corev1.Secret) error { return test.act(secrets, secret) })
-			printed := s.Apply(0)
-			if err := <-done; err != nil {
-				t.Fatal(err)
-			}
-			harness.Wants(t, printed, append([]string{"Secret was restored during hold_for"}, test.says...)...)
-			if err := w.HoldsKeys("a")(nil); err != nil {
+			e, s, apply := startHold(t)
+			e.RecordingProxy.Forget()
+			must(t, test.act(e.Cluster.Admin.Secrets(e.Namespace), e.Secret()))
+			// The hold reads the Secret again only after it has reported the restore.
+			apply.AwaitAnswers(e.RecordingProxy, test.restore, "get")
+			printed := apply.Interrupt()
+			harness.Wants(t, printed, append([]string{"Warning: Secret was restored during hold_for"}, test.says...)...)
+			if err := e.HoldsKeys("a")(nil); err != nil {
 				t.Error(err)
 			}
-			if got := s.Attributes(harness.SecretAddress)["uid"]; got != string(w.Secret().UID) {
-				t.Errorf("the state has UID %v, the Secret %s", got, w.Secret().UID)
+			if got := s.Attributes(harness.SecretAddress)["uid"]; got != string(e.Secret().UID) {
+				t.Errorf("the state has UID %v, the Secret %s", got, e.Secret().UID)
 			}
 			s.Plan(harness.Empty)
 		})
+	}
+}
+
+func TestAccMemberlistSecret_HoldEndsAfterItsDuration(t *testing.T) {
+	t.Parallel()
+	e := harness.NewEndpoint(t)
+	var created atomic.Pointer[time.Time]
+	e.RecordingProxy.Intercept(func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPost {
+			created.Store(new(time.Now()))
+		}
+		return false
+	})
+	s := harness.NewSession(t, behindGateway(e, `hold_for = "2s"`))
+	harness.WantsNot(t, s.Start("apply", "-auto-approve").Wait(0), "during hold_for")
+	if held := time.Since(*created.Load()); held < 2*time.Second {
+		t.Errorf("the apply ended %s after the create", held)
 	}
 }
 
@@ -73,21 +103,12 @@ func TestAccMemberlistSecret_DeniedHoldPrintsRole(t *testing.T) {
 // The keys are applied before the hold starts, so an interrupt loses nothing.
 func TestAccMemberlistSecret_InterruptedHoldKeepsSecretAndState(t *testing.T) {
 	t.Parallel()
-	w := harness.NewEnvironment(t)
-	s := harness.NewSession(t, w.Config(keysWO("a")+`hold_for = "10m"`))
-	ctx, cancel := context.WithCancel(t.Context())
-	done := w.Meanwhile(func(*corev1.Secret) error { cancel(); return nil })
-	began := time.Now()
-	if _, err := s.Terraform().Run(ctx, "apply", "-auto-approve"); !errors.Is(err, context.Canceled) {
-		t.Fatalf("the apply was not interrupted: %v", err)
-	}
-	if err := <-done; err != nil || time.Since(began) > time.Minute {
-		t.Errorf("%v, after %s", err, time.Since(began))
-	}
-	before := w.Secret()
+	e, s, apply := startHold(t)
+	apply.Interrupt()
+	before := e.Secret()
 	harness.WantsNot(t, s.State(), "tainted")
 	s.Plan(harness.Empty)
-	w.Unchanged(before)
+	e.Unchanged(before)
 }
 
 func TestAccMemberlistSecret_HoldIsOffByDefault(t *testing.T) {
