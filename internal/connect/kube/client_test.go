@@ -22,6 +22,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/kubeconfig"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
+	"github.com/billetdev/terraform-provider-billet/internal/wait"
 )
 
 // A Secret round-trips intact, with the same requests that client-go's typed client sends.
@@ -273,7 +274,9 @@ func TestWatch_OutlivesRequestTimeout(t *testing.T) {
 		server := &apiServer{handler: func(w http.ResponseWriter, r *http.Request, _ int) {
 			w.Header().Set("Content-Type", "application/json")
 			w.(http.Flusher).Flush()
-			time.Sleep(2 * k.RequestTimeout)
+			if wait.Sleep(r.Context(), 2*k.RequestTimeout) != nil {
+				return
+			}
 			body := connecttest.JSON(theSecret())
 			_, _ = w.Write([]byte(`{"type":"ADDED","object":` + body + `}` + "\n"))
 			w.(http.Flusher).Flush()

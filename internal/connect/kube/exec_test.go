@@ -257,13 +257,11 @@ func stopLogin(t *testing.T, stop func(), request func(*Cluster) error) *credpro
 		t.Fatal(err)
 	}
 	defer reader.Close()
-	afterStop := make(chan []byte)
-	go func() {
+	var stopping sync.WaitGroup
+	stopping.Go(func() {
 		_, _ = reader.Read(make([]byte, 1))
 		stop()
-		rest, _ := io.ReadAll(reader) // ends when the child has exited
-		afterStop <- rest
-	}()
+	})
 	const script = `echo 'Enter the code:' >&2; (echo; sleep 30; echo survived) >"$0" & wait`
 	e := &kubeconfig.Exec{APIVersion: testGroup + "v1", Command: "sh", Args: []string{"-c", script, fifo}}
 	started := time.Now()
@@ -272,7 +270,8 @@ func stopLogin(t *testing.T, stop func(), request func(*Cluster) error) *credpro
 		t.Errorf("the request took %s", took)
 	}
 	_ = writer.Close()
-	if len(<-afterStop) > 0 {
+	stopping.Wait()
+	if rest, _ := io.ReadAll(reader); len(rest) > 0 { // the FIFO ends when the child has exited
 		t.Error("the child outlives the plugin")
 	}
 	failed, ok := errors.AsType[*credproc.Error](err)
@@ -340,7 +339,7 @@ func TestExecPlugin_TimeoutKillsChildren(t *testing.T) {
 	})
 }
 
-// The plugin would succeed if the limit did not stop the plugin.
+// Without the limit, the plugin would reply and the request would succeed.
 func TestExecPlugin_StopsAtItsTimeLimit(t *testing.T) {
 	server := newServer(t, serveSecret)
 	p := &program{Sleep: 30 * time.Second, Reply: tokenReply("v1", "t", time.Time{})}
