@@ -31,17 +31,6 @@ class Installation:
         """Without --config, billet looks in ~/.config. As root, billet can leave files that the server cannot open."""
         return shlex.join(["sudo", "-u", self.user, self.binary, *arguments, "--config", self.config])
 
-    def clear_advice(self) -> str:
-        pending = self.command("nodes", "pending", "--all")
-        deny = self.command("nodes", "deny", "NAME", "--fingerprint", "FINGERPRINT")
-        revocations = self.command("ca", "revocations")
-        return (
-            "billet also lists a revoked node as approved, and a new certificate would let that node connect again. "
-            f'On {self.host}, "{revocations}" lists the revoked nodes, even those that you have since let back in. '
-            "To clear the entry of a machine that is gone or must stay revoked, look up its fingerprint on "
-            f'{self.host} with "{pending}", and then run "{deny}" there, which keeps any revocation.'
-        )
-
     def list_advice(self) -> str:
         pending = self.command("nodes", "pending", "--all")
         return (
@@ -59,7 +48,7 @@ class Comparison:
     # node that it certifies and deletes no row, so such a node shows that the ledger has lost rows.
     unlisted: list[str]
     # A controller that lists each admitted node. With SQLite, each controller has its own list.
-    admitted_by: Mapping[str, Installation]
+    admitted_by: Mapping[str, str]
     # Why a list could not be read, or empty.
     failure: str
     # The controller on which to read the list by hand after a failure.
@@ -106,7 +95,12 @@ class Comparison:
         return lines
 
     def clear_advice(self, nodes: Sequence[str]) -> str:
-        return " ".join(dict.fromkeys(self.admitted_by[node].clear_advice() for node in nodes))
+        controllers = " and ".join(dict.fromkeys(self.admitted_by[node] for node in nodes))
+        return (
+            "billet also lists a revoked node as approved, and a new certificate would let that node connect again. "
+            f"If a machine is gone or must stay revoked, revoke its node and then clear its entry on {controllers}, "
+            f"unless a replacement uses the node's name: {GUIDES}ca-rotation.md#if-retire-warns-about-admitted-nodes"
+        )
 
 
 def compare(
@@ -119,7 +113,7 @@ def compare(
     without_list is the reason to report if every controller skipped admission_info.
     """
     lists = {billet: result for billet, result in results.items() if result and not result.get("skipped")}
-    admitted_by = {name: billet for billet in reversed(lists) for name in lists[billet].get("admitted", [])}
+    admitted_by = {name: billet.host for billet in reversed(lists) for name in lists[billet].get("admitted", [])}
     failed = [billet for billet, result in lists.items() if "admitted" not in result]
     failures = [f"{billet.host}: {shorten(describe_failure(lists[billet]))}" for billet in failed]
     failure = "; ".join(failures) if lists else without_list

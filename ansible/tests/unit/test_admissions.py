@@ -1,3 +1,4 @@
+import re
 import shlex
 
 import pytest
@@ -50,7 +51,7 @@ GONE, EMPTY, FAILED, STOPPED = {"admitted": ["gone"]}, {"admitted": []}, {"msg":
         (STOPPED, STOPPED, ["active"]),
     ],
 )
-def test_a_command_has_the_settings_of_the_controller_that_holds_the_list(standby, active, named):
+def test_the_advice_names_the_controller_that_holds_the_list(standby, active, named):
     hostvars = {
         host: {
             "_authority_node": Progress(State.READY).as_result(),
@@ -64,13 +65,16 @@ def test_a_command_has_the_settings_of_the_controller_that_holds_the_list(standb
     variables = {"hostvars": hostvars, "groups": {"all": hosts}}
     result = run_action("check_nodes", variables, plan=plan, hosts=hosts, doubtful=[], unloadable=[], abandoned=[])
     warning = result["report"][-1]
+    assert re.search(r" on ([a-z ]+),", warning)[1] == " and ".join(named)
     for host in hosts:
         command = f'"sudo -u {host} /{host}/billet nodes pending --all --config /{host}.yaml"'
-        assert (command in warning) is (f" on {host}" in warning) is (host in named)
+        assert (command in warning) is (host in named and "could not be read" in warning)
 
 
-def test_every_advice_on_an_unseen_node_warns_of_revocations():
+def test_every_advice_on_an_unseen_node_leads_to_its_revocation():
     comparison = compare({Installation("a", "billet", "billet", "/a.yaml"): GONE}, shown=[])
     for [advice] in comparison.warnings([], []), comparison.reminders():
         assert "a new certificate would let that node connect again" in advice
-        assert '"sudo -u billet billet ca revocations --config /a.yaml"' in advice
+        assert "revoke its node and then clear its entry on a," in advice
+        assert advice.endswith("ca-rotation.md#if-retire-warns-about-admitted-nodes")
+        assert "deny" not in advice

@@ -102,7 +102,7 @@ def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node
         for part in ("cannot be loaded (1): vault.", "vault password", "repair", "authority_abandoned_nodes"):
             assert part in message
         assert ("billet_config has a node section" in message) is config_suggests
-        assert ("billet nodes deny" in message) is (len(admissions.get("admitted", [])) > 1)
+        assert ("revoke its node" in message) is (len(admissions.get("admitted", [])) > 1)
         assert ("lacks nodes" in message) is (admissions == {"admitted": []})
         assert ("could not be read" in message) is ("admitted" not in admissions)
 
@@ -217,7 +217,7 @@ def test_the_count_is_followed_by_the_first_unseen_nodes_and_the_reminder_names_
     assert result["report"][0].endswith("(7): b, c, d, e, f and 2 more.")
     for (line,) in (warnings(result), result["reminders"]):
         assert "(7): b, c, d, e, f, g, h." in line
-        assert "billet nodes deny NAME --fingerprint" in line
+        assert "revoke its node" in line
 
 
 @pytest.mark.parametrize(

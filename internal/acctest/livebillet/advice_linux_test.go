@@ -47,10 +47,7 @@ func TestRetire_PrintsBilletCommandsThatRunAsPrinted(t *testing.T) {
 
 	output := s.wantFailure(host{}, progress)
 	for name, message := range map[string]string{"gone": "Warning: billet has.*", "sold": `"msg": "These hosts may be.*`} {
-		advice := s.find(message, output)
-		list := s.run(host{}, s.printed("nodes pending", advice))
-		s.values["NAME"], s.values["FINGERPRINT"] = name, s.find(name+` +(SHA256:\S+)`, list)
-		s.run(host{}, s.printed("nodes deny", advice))
+		s.clearEntry(name, s.find(message, output))
 	}
 	s.values["INVENTORY"], s.values["NAME"] = "others.yaml", "db"
 	s.find("YAML", s.wantFailure(host{}, s.printed("ansible-inventory", output)))
@@ -156,11 +153,7 @@ func TestRetire_AdviceKeepsARevokedNodeOut(t *testing.T) {
 	progress := s.startOverlap(kept)
 	s.issueByGuide(kept)
 
-	advice := s.find("Warning: billet has.*", s.run(host{}, progress))
-	s.find("stolen", s.run(host{}, s.printed("ca revocations", advice)))
-	list := s.run(host{}, s.printed("nodes pending", advice))
-	s.values["NAME"], s.values["FINGERPRINT"] = revoked.Name, s.find(`stolen +(SHA256:\S+) +approved`, list)
-	s.run(host{}, s.printed("nodes deny", advice))
+	s.clearEntry(revoked.Name, s.find("Warning: billet has.*", s.run(host{}, progress)))
 	s.find(`"1 of 1 nodes are ready\."`, s.run(host{}, progress))
 	s.wantCutOff(revoked)
 

@@ -173,29 +173,6 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 	}
 }
 
-func TestDeny_ClearsANodeFromTheWarningOfRetire(t *testing.T) {
-	s := newSite(t, 1)
-	kept := s.controllers[0].Issue("kept")
-	s.controllers[0].Issue("gone")
-	s.useTerraform()
-	s.useAnsible(kept)
-	s.run(host{}, blockOf(t, "ca-rotation", "Rotate", "billetdev.authority.rotate"))
-	s.issueByGuide(kept)
-
-	const unseen = "1 of 1 nodes are ready. billet has admitted nodes for which no host showed a certificate (1): gone."
-	progress := blockOf(t, "ca-rotation", "Retire", "retire --check")
-	if output := s.run(host{}, progress); !strings.Contains(output, unseen) {
-		t.Fatalf("the count does not name the node that is gone:\n%s", output)
-	}
-	const heading = "If retire warns about admitted nodes"
-	list := s.run(s.hosts[0], blockOf(t, "ca-rotation", heading, "nodes pending"))
-	s.values["NODE"], s.values["NODE_KEY"] = "gone", s.find(`gone +(SHA256:\S+)`, list)
-	s.run(s.hosts[0], blockOf(t, "ca-rotation", heading, "nodes deny"))
-	if output := s.run(host{}, progress); strings.Contains(output, "Warning:") {
-		t.Errorf("a warning remains:\n%s", output)
-	}
-}
-
 func TestUndo_IsAcceptedByTerraformWithConsent(t *testing.T) {
 	s := newSite(t, 1)
 	apply := s.useTerraform()

@@ -12,7 +12,6 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/ansible"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
@@ -118,10 +117,9 @@ func (f *fleet) hostCommand(c *controller, arguments ...string) {
 	}
 }
 
-// denyCommand is the command that retire prints for an admitted node whose machine is gone.
-func (f *fleet) denyCommand() string {
-	return paste.Command("sudo", "-u", f.billet.account().User, f.billet.binary(), "nodes", "deny", "NAME",
-		"--fingerprint", "FINGERPRINT", "--config", f.controllers[0].config)
+// revocationAdvice is what retire prints for an admitted node whose machine is gone.
+func (f *fleet) revocationAdvice() string {
+	return "revoke its node and then clear its entry on " + f.controllers[0].name + ","
 }
 
 // rotateByHand performs the steps of a manual rotation, as far as the controller restart.

@@ -121,8 +121,8 @@ output "fingerprint" { value = billet_wire_authority.this.fingerprint }`, harnes
 	report, closing, _ := strings.Cut(f.play("retire", "-e", "authority_abandoned_nodes=mistyped,no-sudo,n1"),
 		"TASK [Show the next steps]")
 	const unseen = "billet has admitted nodes for which no host showed a certificate (2): n1, no-sudo."
-	wantsAll(t, report, "3 of 3 nodes are ready. "+unseen, f.denyCommand())
-	wantsAll(t, closing, "terraform apply", unseen, "is now cut off", f.denyCommand())
+	wantsAll(t, report, "3 of 3 nodes are ready. "+unseen, f.revocationAdvice())
+	wantsAll(t, closing, "terraform apply", unseen, "is now cut off", f.revocationAdvice())
 	f.wantAuthority(f.variables.Fingerprint, "")
 	f.wantRestarts("a")
 	if lazy.connect() == nil {

@@ -41,7 +41,7 @@ func TestUnloadable_NodeIsRefusedUntilThePasswordIsPassed(t *testing.T) {
 	f := renewedFleet(t, "r1")
 	f.writeFile("group_vars/runners/vault.yml", becomeVault)
 	wantsAll(t, f.refuses("retire", mayBeNodes+"(1): r1. billet_config has a node section"),
-		"Pass the vault password, or repair", "authority_abandoned_nodes", f.denyCommand(), "Nothing was changed.")
+		"Pass the vault password, or repair", "authority_abandoned_nodes", f.revocationAdvice(), "Nothing was changed.")
 	f.wantNodesConnect()
 
 	password := "--vault-password-file=" + f.writeFile("password", "runners")
