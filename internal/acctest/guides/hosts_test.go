@@ -1,7 +1,13 @@
 package guides_test
 
 import (
+	"crypto/tls"
 	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -64,4 +70,40 @@ func TestHostCommandsGuide_AlertsOnDriftAndExpiry(t *testing.T) {
 			harness.Wants(t, onController(t, dir, 2, alert), "absent")
 		})
 	}
+}
+
+// serveNodeWire returns a server that, like billet's, takes only TLS 1.3 and asks for a node's certificate.
+func serveNodeWire(t *testing.T, until time.Time) *httptest.Server {
+	t.Helper()
+	certificate, key := connecttest.NewAuthority(t).Issue(t, until, "127.0.0.1")
+	pair, err := tls.X509KeyPair([]byte(certificate), []byte(key))
+	failOn(t, err)
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.TLS = &tls.Config{
+		Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS13, ClientAuth: tls.RequireAnyClientCert,
+	}
+	server.StartTLS()
+	t.Cleanup(server.Close)
+	return server
+}
+
+func TestHostCommandsGuide_AlertsBeforeTheServersCertificateExpires(t *testing.T) {
+	t.Parallel()
+	programs.Require(t, "openssl")
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		block := printedBlock(t, "host-commands", "Alert on drift and expiry", "s_client")
+		alarm := func(address string, status int) {
+			t.Helper()
+			runBash(t, t.TempDir(), status, in(strings.Replace(block, "ADDRESS", address, 1)))
+		}
+		for daysLeft, status := range map[int]int{365: 0, 31: 0, 29: 1, -1: 1} {
+			alarm(serveNodeWire(t, time.Now().AddDate(0, 0, daysLeft)).Listener.Addr().String(), status)
+		}
+		alarm(connecttest.Listen(t, func(peer net.Conn) { _ = peer.Close() }), 1)
+
+		stopped := serveNodeWire(t, time.Now().AddDate(1, 0, 0))
+		stopped.Close()
+		alarm(stopped.Listener.Addr().String(), 1)
+	})
 }

@@ -72,7 +72,7 @@ func TestAccStoresGuide_MoveOfABareResourceDeletesOnlyTheOldParameter(t *testing
 	harness.Wants(t, runInSession(s, 0, page.Find("no such output, so only run `(.*?)`")), "Store will change",
 		c.Prefix+"/node-wire-authority in region eu-west-1 of account "+ownAccount)
 	harness.WantsNot(t, s.Apply(0), "Store will change")
-	harness.Wants(t, runInSession(s, 0, page.Find("without the warning, `(.*?)`")),
+	harness.Wants(t, runInSession(s, 0, page.Find("without that warning, .*? `(.*?)`")),
 		"secrets_manager "+c.Name+" in region eu-west-1 of account "+ownAccount)
 
 	deletion := awsAtEndpoint + strings.NewReplacer(page.Find("leave out `(.*?)`"), "", "OLD_PREFIX", c.Prefix,
