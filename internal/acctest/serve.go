@@ -16,11 +16,22 @@ import (
 // reattach is the variable that points Terraform at a running provider.
 const reattach = "TF_REATTACH_PROVIDERS="
 
+// errNotServing is worth a second attempt, because terraform-plugin-go gives the provider's start only
+// two seconds, which a stalled machine can use up.
+var errNotServing = errors.New("the provider does not say how to reach it")
+
 // Serve starts one provider process for all later commands, until stop is called. Otherwise
 // Terraform starts the provider about five times per command, which takes four fifths of the
 // command's time. Each configuration still gets its own server (see package perconn). The provider
 // has the same environment as Terraform, and writes to the same log file, if any.
 func (t *Terraform) Serve(mirror string) (stop func() error, err error) {
+	if stop, err = t.serveOnce(mirror); errors.Is(err, errNotServing) {
+		return t.serveOnce(mirror)
+	}
+	return stop, err
+}
+
+func (t *Terraform) serveOnce(mirror string) (stop func() error, err error) {
 	program := ProviderBinary(mirror)
 	ctx, cancel := context.WithCancel(context.Background())
 	command := exec.CommandContext(ctx, program, "-debug")
@@ -57,7 +68,7 @@ func (t *Terraform) Serve(mirror string) (stop func() error, err error) {
 			return stop, nil
 		}
 	}
-	return nil, errors.Join(errors.New("the provider does not say how to reach it"), stop())
+	return nil, errors.Join(errNotServing, stop())
 }
 
 // log opens the file in TF_LOG_PATH for appending. Terraform forwards a provider's log only if
