@@ -14,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
 )
 
@@ -131,6 +132,22 @@ func TestAccProfile_ShowsRedactedStderrOfSourceProfile(t *testing.T) {
 	output := s.Plan(harness.Refused)
 	harness.Wants(t, output, `profile "r"`, "exit status 3", "please log in", redact.Placeholder)
 	leaktest.WantNone(t, output, harness.TestSessionToken)
+}
+
+func TestAccProfile_InterruptEndsAndNamesWaitingProcess(t *testing.T) {
+	t.Parallel()
+	s := newProfileSession(t)
+	login := connecttest.NewLogin(t, "token="+harness.TestSessionToken)
+	s.Write("config", "[profile p]\ncredential_process = sh "+login.Script)
+	plan := s.Start("plan")
+	wantEnded := login.AwaitPrompt()
+	output := plan.Interrupt()
+	harness.Wants(t, output, `profile "p"`, connecttest.LoginPrompt, redact.Placeholder, "needs a login")
+	leaktest.WantNone(t, output, harness.TestSessionToken)
+	if strings.Contains(output, "The store") {
+		t.Errorf("the error blames the store:\n%s", output)
+	}
+	wantEnded()
 }
 
 func TestAccProfile_ShellSyntaxErrorSuggestsQuoting(t *testing.T) {
