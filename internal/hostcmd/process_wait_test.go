@@ -12,6 +12,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/redact"
@@ -28,6 +29,7 @@ type loginRun struct {
 // startWithLogin starts the command twice: with the program's own profile, and with a role whose
 // source that profile is. The commands mostly wait, so they run side by side.
 func startWithLogin(t *testing.T, command string, flags ...string) (runs []*loginRun) {
+	programs.SkipUnlessAcceptance(t)
 	for _, profile := range []string{"login", "role"} {
 		login := connecttest.NewLogin(t, "token="+harness.TestSessionToken)
 		h := faultyStore(t, http.NotFound)

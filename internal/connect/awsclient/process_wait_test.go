@@ -10,6 +10,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
@@ -17,6 +18,7 @@ import (
 )
 
 func TestCall_CancellationEndsAndNamesCredentialProcessThatRenews(t *testing.T) {
+	programs.SkipUnlessAcceptance(t)
 	home := isolateEnvironment(t)
 	login := connecttest.NewLogin(t, "")
 	script := connecttest.WriteFile(t, home, "expired", `[ -e "$0.ran" ] && . `+paste.Quote(login.Script)+`

@@ -3,11 +3,11 @@ package connecttest
 import (
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
 
-	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
@@ -27,12 +27,12 @@ type Login struct {
 	fifo string
 }
 
-// NewLogin returns a program that prints detail after LoginPrompt.
+// NewLogin returns a program that prints detail after LoginPrompt. Call NewLogin only in an acceptance test.
 func NewLogin(t testing.TB, detail string) *Login {
 	t.Helper()
 	dir := t.TempDir()
 	l := &Login{t: t, fifo: filepath.Join(dir, "fifo")}
-	if output, err := programs.Command(t, "mkfifo", l.fifo).CombinedOutput(); err != nil {
+	if output, err := exec.CommandContext(t.Context(), "mkfifo", l.fifo).CombinedOutput(); err != nil {
 		t.Fatalf("mkfifo: %v: %s", err, output)
 	}
 	l.Script = WriteFile(t, dir, "login", paste.Command("echo", LoginPrompt, detail)+" >&2\n"+
