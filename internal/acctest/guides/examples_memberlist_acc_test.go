@@ -57,7 +57,7 @@ func onlyKey(t *testing.T, secret *corev1.Secret) []byte {
 func TestAccPreProvisionExample_CreatesKeysBeforeHelmRelease(t *testing.T) {
 	t.Parallel()
 	e := harness.NewEndpoint(t)
-	s := preProvision(t, append(e.ExampleVariables(), "TF_VAR_hold_for=2s")...)
+	s := preProvision(t, append(e.ExampleVariables(), "TF_VAR_hold_for="+harness.WatchedHold)...)
 	s.Plan(harness.Changes)
 	if n := harness.Wrote(e.RecordingProxy); n != 0 {
 		t.Errorf("the plan sent %d writes", n)

@@ -13,6 +13,10 @@ import (
 // waits that long.
 const backgroundLimit = time.Minute
 
+// WatchedHold is the hold_for of a test that lets the hold end by itself, and expects a request from
+// the hold. The request is still sent if the machine stalls for a few seconds.
+const WatchedHold = "6s"
+
 // Background is a Terraform command that runs while the test changes the cluster.
 type Background struct {
 	session   *Session

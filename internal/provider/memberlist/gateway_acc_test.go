@@ -91,7 +91,7 @@ func TestAccDenial_PrintsRoleOnlyIfRoleHelps(t *testing.T) {
 					t.Errorf("the request is named twice:\n%s", output)
 				}
 			}
-			s := harness.NewSession(t, behindGateway(e, `hold_for = "2s"`))
+			s := harness.NewSession(t, behindGateway(e, `hold_for = "`+harness.WatchedHold+`"`))
 			check(s.Apply(0), "Secret could not be watched")
 
 			// The test calls the plugin protocol directly, because Terraform before 1.14 has no

@@ -91,7 +91,7 @@ func TestAccMemberlistSecret_DeniedHoldPrintsRole(t *testing.T) {
 		APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{keys.DefaultName},
 		Verbs: []string{"get"},
 	})
-	s := harness.NewSession(t, w.Config(`hold_for = "2s"`))
+	s := harness.NewSession(t, w.Config(`hold_for = "`+harness.WatchedHold+`"`))
 	printed := s.Apply(0)
 	harness.Wants(t, printed, "Secret could not be watched", "were applied", "list", "verbs: [get, update, list, watch]")
 	w.Cluster.PasteRole(t, printed)
