@@ -38,7 +38,8 @@ func (w *processWait) retrieve(ctx context.Context, provider aws.CredentialsProv
 	stopped, failed := errors.AsType[*credproc.Error](w.leave(context.Cause(ctx)))
 	if _, gaveUp := errors.AsType[*aws.RequestCanceledError](err); gaveUp && failed {
 		explained := *stopped
-		explained.Err = err // decides the failure's cause
+		// Under Lazy, a timeout arrives as a cancellation, and only the context's cause shows the deadline.
+		explained.Err = errors.Join(err, context.Cause(ctx))
 		return found, &explained
 	}
 	return found, err

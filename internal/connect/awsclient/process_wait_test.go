@@ -3,6 +3,7 @@ package awsclient
 import (
 	"context"
 	"errors"
+	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,6 +14,7 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/setting"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -41,6 +43,31 @@ echo '{"Version":1,"AccessKeyId":"AKIDOLD","SecretAccessKey":"Zk3vQ8mTx1Wp9rLc2y
 		t.Errorf("got %v (%s), want an interruption with the prompt", err, failure.CauseOf(err))
 	}
 	wantEnded()
+}
+
+// A program may leave a browser or an agent in a different process group, which inherits the pipes.
+func TestLazy_CancellationNamesCredentialProcessWhoseDetachedChildHoldsStderr(t *testing.T) {
+	programs.SkipUnlessAcceptance(t)
+	home := isolateEnvironment(t)
+	var err error
+	// A stalled machine can use up the second in which Lazy waits for the error, but not every time.
+	for range 3 {
+		login := connecttest.NewLogin(t, "")
+		script := connecttest.WriteFile(t, home, "detach", "set -m\nsleep 10 &\nset +m\n. "+paste.Quote(login.Script))
+		sharedFile(t, home, "config", "[default]\ncredential_process = "+paste.Command("bash", script))
+		ctx, cancel := context.WithCancel(t.Context())
+		failed := make(chan error, 1)
+		go func() {
+			_, err := NewLazy(Settings{Region: "eu-west-1"}, setting.Process{Env: os.LookupEnv}).Open(ctx)
+			failed <- err
+		}()
+		login.AwaitPrompt()
+		cancel()
+		if err = <-failed; err != nil && strings.Contains(err.Error(), connecttest.LoginPrompt) {
+			return
+		}
+	}
+	t.Errorf("the error lacks the prompt: %v", err)
 }
 
 // waitingProgram is a credential program behind the SDK's cache, which replies once reply is closed.

@@ -19,6 +19,9 @@ const (
 	maxShown  = 4 << 10
 	// grace is how long a program's descendants may hold its output open after the program exits.
 	grace = 2 * time.Second
+	// cancelGrace replaces grace after a cancellation, because a cancelled caller waits only a second
+	// for the error, and a descendant in a different process group survives the kill.
+	cancelGrace = 250 * time.Millisecond
 )
 
 // Output captures a program's standard output and standard error, within size limits.
@@ -35,6 +38,10 @@ func Prepare(cmd *exec.Cmd) *Output {
 	cmd.WaitDelay = grace
 	detach(cmd)
 	o.stdout.kill = cmd.Cancel
+	cmd.Cancel = func() error {
+		cmd.WaitDelay = cancelGrace // os/exec starts that timer after Cancel has returned
+		return o.stdout.kill()
+	}
 	return o
 }
 

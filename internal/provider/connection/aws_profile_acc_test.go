@@ -134,20 +134,32 @@ func TestAccProfile_ShowsRedactedStderrOfSourceProfile(t *testing.T) {
 	leaktest.WantNone(t, output, harness.TestSessionToken)
 }
 
-func TestAccProfile_InterruptEndsAndNamesWaitingProcess(t *testing.T) {
+func TestAccProfile_InterruptOrTimeoutEndsAndNamesWaitingProcess(t *testing.T) {
 	t.Parallel()
-	s := newProfileSession(t)
-	login := connecttest.NewLogin(t, "token="+harness.TestSessionToken)
-	s.Write("config", "[profile p]\ncredential_process = sh "+login.Script)
-	plan := s.Start("plan")
-	wantEnded := login.AwaitPrompt()
-	output := plan.Interrupt()
-	harness.Wants(t, output, `profile "p"`, connecttest.LoginPrompt, redact.Placeholder, "needs a login")
-	leaktest.WantNone(t, output, harness.TestSessionToken)
-	if strings.Contains(output, "The store") {
-		t.Errorf("the error blames the store:\n%s", output)
+	for problem, test := range map[string]struct {
+		arguments string
+		end       func(*harness.Background) string
+	}{
+		"the run was cancelled": {"", (*harness.Background).Interrupt},
+		// The timeout leaves a busy machine enough time to reach the prompt.
+		"the operation timed out": {`timeouts = { read = "15s" }`,
+			func(plan *harness.Background) string { return plan.Wait(harness.Refused) }},
+	} {
+		t.Run(problem, func(t *testing.T) {
+			t.Parallel()
+			s := newProfileSession(t)
+			s.Configure(s.cloud.Authority(s.cloud.Secret(), s.cloud.Host(), test.arguments))
+			login := connecttest.NewLogin(t, "token="+harness.TestSessionToken)
+			s.Write("config", "[profile p]\ncredential_process = sh "+login.Script)
+			plan := s.Start("plan")
+			wantEnded := login.AwaitPrompt()
+			output := test.end(plan)
+			harness.Wants(t, output, `profile "p"`, problem, connecttest.LoginPrompt, redact.Placeholder, "needs a login")
+			harness.WantsNot(t, output, "The store")
+			leaktest.WantNone(t, output, harness.TestSessionToken)
+			wantEnded()
+		})
 	}
-	wantEnded()
 }
 
 func TestAccProfile_ShellSyntaxErrorSuggestsQuoting(t *testing.T) {
