@@ -9,6 +9,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.utils.display import Display
 
 from ..module_utils.errors import Refusal, Result
+from ..module_utils.manual import GUIDES
 from ..plugin_utils import admissions, renewal
 from ..plugin_utils.action import Check, describe_failure
 from ..plugin_utils.inventory import has_node
@@ -18,6 +19,12 @@ from ..plugin_utils.uninspected import Uninspected
 from ..plugin_utils.variables import Unloadable, Unresolved
 
 NOT_INSPECTED = (State.UNREACHABLE, State.FAILED, State.NOT_CHECKED, State.LEFT_EARLIER)
+
+# Ends each refusal that offers authority_abandoned_nodes.
+REVOKE_LOST_NODE = (
+    "A node that you give up still connects if it has renewed, so if its machine is lost or removed, also revoke "
+    f"the node: {GUIDES}ca-repair.md#revoke-a-node"
+)
 
 
 def host_names(hosts: Iterable[str]) -> set[str]:
@@ -122,6 +129,7 @@ class ActionModule(FleetCheck):
                 "The retirement would disconnect the nodes that are not ready. To give a node up, add its name to "
                 "authority_abandoned_nodes."
             )
+        closing = [self.refusal_advice, REVOKE_LOST_NODE] if reasons else [self.refusal_advice]
         pools = [host for host in plan["steps"] if self.has_pool(host)]
         if pools and not self.is_true(plan, "authority_pool_ready"):
             reasons.append(
@@ -131,7 +139,7 @@ class ActionModule(FleetCheck):
             )
         if reasons:
             # Without the last key, Ansible prints the report as one line.
-            message = " ".join([*reasons, self.refusal_advice])
+            message = " ".join([*reasons, *closing])
             return {"failed": True, "msg": message, "report": report, "_ansible_verbose_always": True}
         return {"report": report, "reminders": [f"Warning: {reminder}" for reminder in comparison.reminders()]}
 

@@ -98,8 +98,9 @@ class Comparison:
         controllers = " and ".join(dict.fromkeys(self.admitted_by[node] for node in nodes))
         return (
             "billet also lists a revoked node as approved, and a new certificate would let that node connect again. "
-            f"If a machine is gone or must stay revoked, revoke its node and then clear its entry on {controllers}, "
-            f"unless a replacement uses the node's name: {GUIDES}ca-rotation.md#if-retire-warns-about-admitted-nodes"
+            f"If a machine is gone or must stay revoked, revoke its node on {controllers}. Then clear the node's "
+            "entry there, unless a replacement uses the name. "
+            f"Steps: {GUIDES}ca-rotation.md#if-retire-warns-about-admitted-nodes"
         )
 
 

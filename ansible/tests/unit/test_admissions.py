@@ -65,7 +65,7 @@ def test_the_advice_names_the_controller_that_holds_the_list(standby, active, na
     variables = {"hostvars": hostvars, "groups": {"all": hosts}}
     result = run_action("check_nodes", variables, plan=plan, hosts=hosts, doubtful=[], unloadable=[], abandoned=[])
     warning = result["report"][-1]
-    assert re.search(r" on ([a-z ]+),", warning)[1] == " and ".join(named)
+    assert re.search(r" on ([a-z ]+)[,.]", warning)[1] == " and ".join(named)
     for host in hosts:
         command = f'"sudo -u {host} /{host}/billet nodes pending --all --config /{host}.yaml"'
         assert (command in warning) is (host in named and "could not be read" in warning)
@@ -75,6 +75,6 @@ def test_every_advice_on_an_unseen_node_leads_to_its_revocation():
     comparison = compare({Installation("a", "billet", "billet", "/a.yaml"): GONE}, shown=[])
     for [advice] in comparison.warnings([], []), comparison.reminders():
         assert "a new certificate would let that node connect again" in advice
-        assert "revoke its node and then clear its entry on a," in advice
+        assert "revoke its node on a. Then clear" in advice
         assert advice.endswith("ca-rotation.md#if-retire-warns-about-admitted-nodes")
         assert "deny" not in advice

@@ -219,7 +219,7 @@ WARNINGS = {
     "pool in billet.yaml": (controller(_authority_node=SERVER | {"has_pool": True}), "server.pool is set on a,"),
     "pool in the inventory": (controller(billet_config={"server": {"pool": {}}}), "server.pool is set on a,"),
     "unlisted node": (controller(["n1", "by-hand"]), "showed a certificate (1): by-hand. Their signers are unknown."),
-    "advice for an unlisted node": (controller(["n1", "lost"]), "revoke its node and then clear its entry on a,"),
+    "advice for an unlisted node": (controller(["n1", "lost"]), "revoke its node on a. Then clear"),
     "unreadable list": (controller(_authority_admissions={"msg": "no DSN"}), "could not be read (a: no DSN)"),
     "no list": (controller(_authority_admissions=SKIPPED), "could not be read (no controller that answered has"),
 }

@@ -101,6 +101,7 @@ def test_a_host_that_cannot_be_loaded_is_skipped_only_if_nothing_suggests_a_node
         message = result["msg"]
         for part in ("cannot be loaded (1): vault.", "vault password", "repair", "authority_abandoned_nodes"):
             assert part in message
+        assert message.endswith("ca-repair.md#revoke-a-node")
         assert ("billet_config has a node section" in message) is config_suggests
         assert ("revoke its node" in message) is (len(admissions.get("admitted", [])) > 1)
         assert ("lacks nodes" in message) is (admissions == {"admitted": []})

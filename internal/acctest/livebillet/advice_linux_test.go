@@ -72,6 +72,8 @@ func TestRetire_AdviceWorksForNodesThatDoNotRenew(t *testing.T) {
 	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Start the node.*`+
 		`no longer a node, add its name to authority_abandoned_nodes`, output)
 
+	s.find(`To give a node up, .*ca-repair\.md#revoke-a-node`, output)
+
 	s.find(`ca-repair\.md#issue-a-node-certificate`, output)
 	s.issueByGuide(reinstalled)
 	stopped.Renew()

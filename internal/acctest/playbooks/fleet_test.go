@@ -119,7 +119,7 @@ func (f *fleet) hostCommand(c *controller, arguments ...string) {
 
 // revocationAdvice is what retire prints for an admitted node whose machine is gone.
 func (f *fleet) revocationAdvice() string {
-	return "revoke its node and then clear its entry on " + f.controllers[0].name + ","
+	return "revoke its node on " + f.controllers[0].name + ". Then clear"
 }
 
 // rotateByHand performs the steps of a manual rotation, as far as the controller restart.
