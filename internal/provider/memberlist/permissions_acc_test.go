@@ -98,6 +98,6 @@ func TestAccMemberlistSecret_PrintsOneRoleWithAllPermissions(t *testing.T) {
 	s.Apply(0)
 	harness.Wants(t, s.Run(harness.Refused, "destroy", "-auto-approve"), "may not delete Secret "+w.Namespace, "failed and had no effect",
 		"verbs: [get, update, delete]", "verbs: [create]")
-	s.Configure(w.Config("hold_for = \""+harness.WatchedHold+"\"\n  deletion_policy = \"delete\""))
+	s.Configure(w.Config("hold_for = \"" + harness.WatchedHold + "\"\n  deletion_policy = \"delete\""))
 	harness.Wants(t, s.Apply(0), "could not be watched", "verbs: [get, update, delete, list, watch]", "verbs: [create]")
 }
