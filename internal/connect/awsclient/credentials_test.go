@@ -151,6 +151,19 @@ func roleResponse(operation, key string) moto.Response {
 			`</AssumedRoleUser></%[1]sResult></%[1]sResponse>`, operation, key)}
 }
 
+func expiringRoleResponse(key string, expiry time.Time) moto.Response {
+	response := roleResponse("AssumeRole", key)
+	response.Body = bytes.Replace(response.Body, []byte("2099-01-01T00:00:00Z"),
+		[]byte(expiry.UTC().Format(time.RFC3339Nano)), 1)
+	return response
+}
+
+func stsRefusal(status int, code, message string) moto.Response {
+	return moto.Response{Status: status, Header: http.Header{"Content-Type": {"text/xml"}},
+		Body: fmt.Appendf(nil, `<ErrorResponse><Error><Code>%s</Code><Message>%s</Message></Error></ErrorResponse>`,
+			code, message)}
+}
+
 func TestAssumeRole_ChainsRolesInOrder(t *testing.T) {
 	isolateEnvironment(t)
 	proxy := awsProxy(t)
@@ -299,14 +312,11 @@ func TestWebIdentity_RejectsMissingTokenFile(t *testing.T) {
 func TestCall_FailedCredentialRenewalIsNotMistakenForMissingSecret(t *testing.T) {
 	isolateEnvironment(t)
 	proxy := awsProxy(t)
-	expired := roleResponse("AssumeRole", "AKIDROLE")
-	expired.Body = bytes.Replace(expired.Body, []byte("2099"), []byte("2020"), 1)
+	expired := expiringRoleResponse("AKIDROLE", time.Now().Add(-time.Hour))
 	proxy.Inject(moto.Fault{Operation: "AssumeRole", Times: 1,
 		Act: func(*moto.Exchange) moto.Response { return expired }})
 	proxy.Inject(moto.Fault{Operation: "AssumeRole", Act: func(*moto.Exchange) moto.Response {
-		return moto.Response{Status: 404, Header: http.Header{"Content-Type": {"text/xml"}},
-			Body: []byte(`<ErrorResponse><Error><Code>ResourceNotFoundException</Code>` +
-				`<Message>no such role</Message></Error></ErrorResponse>`)}
+		return stsRefusal(http.StatusNotFound, "ResourceNotFoundException", "no such role")
 	}})
 	settings := static(proxy.URL)
 	settings.SkipCredentialsValidation = true

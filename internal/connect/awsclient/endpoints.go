@@ -54,6 +54,9 @@ func (o *opening) resolveEndpoints(cfg aws.Config) (map[string]string, error) {
 
 // configureSTS applies to every STS client, including the SDK's clients for a profile's roles.
 func (o *opening) configureSTS(options *sts.Options) {
+	if cache, ok := options.Credentials.(*aws.CredentialsCache); ok && o.inheritedRoleOf(cache) != "" {
+		options.Credentials = renewAtExpiry(cache) // the source is an earlier role of the profile's chain
+	}
 	options.Credentials = o.replaceProcess(options.Credentials)
 	setEndpoint(o.endpoints["sts"], &options.BaseEndpoint, &options.EndpointOptions.UseFIPSEndpoint,
 		&options.EndpointOptions.UseDualStackEndpoint)

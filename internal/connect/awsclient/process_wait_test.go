@@ -3,14 +3,18 @@ package awsclient
 import (
 	"context"
 	"errors"
+	"net/http"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	"github.com/aws/aws-sdk-go-v2/service/ssm"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/credproc"
@@ -28,7 +32,13 @@ func TestCall_CancellationEndsAndNamesCredentialProcessThatRenews(t *testing.T) 
 echo '{"Version":1,"AccessKeyId":"AKIDOLD","SecretAccessKey":"Zk3vQ8mTx1Wp9rLc2yHd","Expiration":"2020-01-01T00:00:00Z"}'`)
 	sharedFile(t, home, "config", "[default]\ncredential_process = "+paste.Command("sh", script))
 	account, _ := mustOpenAWS(t, Settings{Region: "eu-west-1", SkipCredentialsValidation: true})
+	cancelAtPrompt(t, account, login)
+}
 
+// cancelAtPrompt cancels a call whose renewal waits for the login. The error must show the prompt, and
+// the program must end.
+func cancelAtPrompt(t *testing.T, account *Account, login *connecttest.Login) {
+	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	failed := make(chan error, 1)
 	go func() {
@@ -43,6 +53,47 @@ echo '{"Version":1,"AccessKeyId":"AKIDOLD","SecretAccessKey":"Zk3vQ8mTx1Wp9rLc2y
 		t.Errorf("got %v (%s), want an interruption with the prompt", err, failure.CauseOf(err))
 	}
 	wantEnded()
+}
+
+// The SDK's cache of the inner role takes the program's kill for a failed refresh, and would go on
+// signing with expired keys for minutes.
+func TestCall_RenewsChainedProfileRolesAfterCancelledRenewal(t *testing.T) {
+	programs.SkipUnlessAcceptance(t)
+	home, proxy := isolateEnvironment(t), awsProxy(t)
+	login := connecttest.NewLogin(t, "")
+	script := connecttest.WriteFile(t, home, "source", `[ -e "$0.waits" ] && rm "$0.waits" && . `+paste.Quote(login.Script)+`
+echo '{"Version":1,"AccessKeyId":"AKIDSOURCE","SecretAccessKey":"Zk3vQ8mTx1Wp9rLc2yHd","Expiration":"2020-01-01T00:00:00Z"}'`)
+	const role = "role_arn = arn:aws:iam::123456789012:role/r\nsource_profile = "
+	sharedFile(t, home, "config", "[default]\n"+role+"inner\n[profile inner]\n"+role+"source\n"+
+		"[profile source]\ncredential_process = "+paste.Command("sh", script))
+	// The SDK would take a reply that has already expired for a failed refresh too.
+	expiry := time.Now().Add(time.Second)
+	var expired atomic.Bool
+	proxy.Inject(moto.Fault{Operation: "AssumeRole", Act: func(x *moto.Exchange) moto.Response {
+		switch {
+		case !expired.Load():
+			return expiringRoleResponse("AKIDEXPIRED", expiry)
+		case strings.Contains(x.Header.Get("Authorization"), "AKIDEXPIRED"):
+			return stsRefusal(http.StatusForbidden, "ExpiredToken", "the security token is expired")
+		}
+		return roleResponse("AssumeRole", "AKIDRENEWED")
+	}})
+	account, _ := mustOpenAWS(t, Settings{Region: "eu-west-1", SkipCredentialsValidation: true,
+		Endpoints: static(proxy.URL).Endpoints})
+	<-time.After(time.Until(expiry))
+	expired.Store(true)
+
+	connecttest.WriteFile(t, home, "source.waits", "")
+	cancelAtPrompt(t, account, login)
+
+	// A call that arrives while the program is being killed shares that renewal's error.
+	err := getParameter(t, account)
+	if errors.As(err, new(*credproc.Error)) {
+		err = getParameter(t, account)
+	}
+	if !hasErrorCode(err, "ParameterNotFound") {
+		t.Errorf("got %v, want the store's answer", err)
+	}
 }
 
 // A program may leave a browser or an agent in a different process group, which inherits the pipes.
