@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/billetdev/terraform-provider-billet/internal/advice"
 	"github.com/billetdev/terraform-provider-billet/internal/failure"
 	"github.com/billetdev/terraform-provider-billet/internal/stores"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
@@ -22,10 +23,11 @@ const (
 		"new copy, because it holds the private keys."
 	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
 		"store's KMS key, description and tags."
-	messageAdopted   = "Restart billet-server on this host if it is running."
+	howToRestart     = advice.Guides + string(wireshare.Restart)
+	messageAdopted   = "Restart billet-server on this host if it is running: " + howToRestart
 	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
-		"billet-server wherever the authority's files have changed, the standby first. Finally, apply in " +
-		"Terraform. If the accepted fingerprint changes, move any pin, and export authority.json again."
+		"billet-server wherever the authority's files have changed. Finally, apply in Terraform. If the " +
+		"accepted fingerprint changes, move any pin, and export authority.json again. To restart: " + howToRestart
 	warningDefaultKey = "Without --kms-key-id, SSM may encrypt the new version with alias/aws/ssm, " +
 		"even if the parameter had its own key. Runner hosts may then be able to read the private key. " +
 		"To keep a parameter's key, pass --kms-key-id. The " +

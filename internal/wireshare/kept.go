@@ -11,6 +11,9 @@ import (
 // Repair is the one repair of the authority, which also undoes a replacement.
 const Repair advice.Section = "ca-repair.md#repair-the-authority"
 
+// Restart restarts the controllers in order, and checks that the nodes' address still reaches a server.
+const Restart advice.Section = "controllers.md#restart-the-controllers"
+
 // WhenToDeleteCopy follows the path of a file store's copy, because nothing else deletes the copy.
 const WhenToDeleteCopy = "Delete the copy once every node connects and you need no undo."
 

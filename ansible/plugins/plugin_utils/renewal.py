@@ -174,7 +174,7 @@ def advise(state: State, hosts: Mapping[str, Progress]) -> str:
     # The files do not tell a stopped node from a former node, so the advice covers both.
     advice = (
         f"No running node uses the certificate on {abbreviate(stopped)}, so nothing will renew that certificate. "
-        f"Start the node, or issue a new certificate. {FORMER_NODE}"
+        f"Enable and start the node, or issue a new certificate. {FORMER_NODE}"
     )
     if running := [host for host, verdict in hosts.items() if verdict.running]:
         return f"Wait for the renewal on {abbreviate(running)}, or issue a new certificate. {advice}"

@@ -69,7 +69,7 @@ func TestRetire_AdviceWorksForNodesThatDoNotRenew(t *testing.T) {
 
 	output := s.wantFailure(host{}, progress)
 	s.find(`has no certificate \(1\): reinstalled \S+ Issue a new certificate`, output)
-	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Start the node.*`+
+	s.find(`has not renewed \(2\): former \S+ stopped \S+ No running node uses .* Enable and start the node.*`+
 		`no longer a node, add its name to authority_abandoned_nodes`, output)
 
 	s.find(`To give a node up, .*ca-repair\.md#revoke-a-node`, output)

@@ -398,8 +398,8 @@ func applyWarnings(m model, result wireshare.Result, err error) (diags diag.Diag
 	}
 	if _, firstRun := findFirstRun(result.Decision); result.Installed != "" && !firstRun {
 		diags.AddWarning("Restart billet-server", fmt.Sprintf("Authority %s was installed in %s. A "+
-			"running server keeps its old authority until you run:", result.Installed, m.expandedStateDir())+
-			paste.Block("sudo systemctl restart billet-server"))
+			"running server keeps its old authority until its next restart: %s",
+			result.Installed, m.expandedStateDir(), wireshare.Restart))
 	}
 	if len(result.MovedAside) > 0 {
 		remedy := "Keep these files until every node has reconnected."

@@ -27,6 +27,7 @@ const (
 	keyUnchangedGuideSection   advice.Section = "key-rotation.md#if-the-key-does-not-change"
 	silentAgentGuideSection    advice.Section = "key-rotation.md#if-an-agent-is-silent"
 	staleAgentGuideSection     advice.Section = "key-rotation.md#recover-from-a-stale-agent"
+	clusterRestoreGuideSection advice.Section = "key-rotation.md#after-a-cluster-restore"
 
 	agentsDidNotReportSummary    = "Antrea agents did not report after the key change"
 	noConnectionToDeleteSummary  = "Cannot delete the Secret with the connection in state"
@@ -196,8 +197,7 @@ func (f refusalFacts) diagnosticForSituation() diag.Diagnostic {
 			Finding: "The previous key is back in " + secret + ". " + written + checkCluster,
 			First: option{Text: "Point kubectl at this cluster, and find out who changed the key:",
 				Line: f.listFieldManagersCommand()},
-			Second: option{Text: "After an undo, or a restore of etcd or Velero, accept the live key:",
-				Line: accept},
+			Second:  option{Text: "After an undo, accept the live key:", Line: accept},
 			More:    "If the cluster was restored, the key had leaked, or this was a mistake",
 			Section: otherKeyGuideSection})
 	case pinnedKeyIsSecondary:

@@ -125,9 +125,9 @@ func decodeSecretName(value json.RawMessage) movedSecret {
 
 func notMovableDiagnostic(source string, problems []string) diag.Diagnostic {
 	return errorDiagnostic("Moved resource names no Secret",
-		"The state of the %s has no valid namespace and name: %s. %s\n\nRemove the moved block and "+
-			"import the Secret. To move a terraform_data, first apply namespace/name as its input."+
-			"\n\nSteps: %s",
+		"The state of the %s has no valid namespace and name: %s. %s\n\nReplace the moved block with a "+
+			"removed block (destroy = false), and import the Secret. To move a terraform_data, first apply "+
+			"namespace/name as its input.\n\nSteps: %s",
 		source, strings.Join(problems, "; "), failure.NothingWritten,
 		advice.Section("import.md#migrate-with-a-moved-block"))
 }

@@ -94,7 +94,7 @@ func TestAccRestore_ClusterRestoreBringsPreviousKeyBack(t *testing.T) {
 			prepare(i.env)
 			i.env.Put(harness.KeyLine("a"))
 			output := i.apply(rotateAt("2"))
-			harness.Wants(t, output, "Warning: Previous key is back", "undid", "etcd or Velero", "restart the agents", "rotate again")
+			harness.Wants(t, output, "Warning: Previous key is back", "undid", "etcd or Velero", "#after-a-cluster-restore", "rotate again")
 			harness.WantsNot(t, output, "accepting is right")
 			i.apply(rotateAt("3") + keysWO("c"))
 			i.endsWith("c")

@@ -189,9 +189,10 @@ func externalKeyChangeWarning(
 		return warningAt("primary_key_fingerprint", "Previous key is back",
 			"%s\n\nThis resource used the live key before its last key change. Someone undid that "+
 				"change, or restored the cluster from a backup, as with etcd or Velero.\n\nAfter a "+
-				"restore, restart the agents, which may still use the newer key. If the live key had "+
-				"leaked, rotate again: this apply does not rotate, so change rotate_when_changed "+
-				"afterwards.\n\n%s", found, next)
+				"restore, the agents may still share the newer key, and a restart would partition them. "+
+				"First take these steps: %s\n\nIf the live key had leaked and you accept it, rotate again: "+
+				"this apply does not rotate, so change rotate_when_changed afterwards.\n\n%s",
+			found, clusterRestoreGuideSection, next)
 	case input.Settings.Rotate && !recreated:
 		return warningAt(rotateAttribute, "Key was already rotated",
 			"%s %s, or this state is out of date, so the key is not rotated again.\n\nIf the live key "+
