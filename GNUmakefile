@@ -97,7 +97,7 @@ test-all: ## the linters, make test, and the other suites that must pass before 
 
 test-steps: build-for-checks lint-python lint-go lint-ansible
 	$(MAKE) --no-print-directory test-product
-	@$(call provide-optional,terraform-provider-helm ansible-core)
+	@$(call provide-optional,terraform-provider-helm helm ansible-core)
 	$(MAKE) --no-print-directory -j --keep-going test-suites test-docs test-python $(if $(EXPLICIT_RACED),,test-raced)
 	@set -o pipefail && echo "These took longest:" && \
 		awk '/^ok / && sub(/s$$/, "", $$3) { print $$3, "s", $$2 }' .cache/test-*.log | sort -rn | sed -n 1,5p

@@ -7,10 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
+	"github.com/billetdev/terraform-provider-billet/internal/agents"
 	"github.com/billetdev/terraform-provider-billet/internal/connect/connecttest"
+	"github.com/billetdev/terraform-provider-billet/internal/connect/kube"
+	"github.com/billetdev/terraform-provider-billet/internal/keys"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -66,6 +70,49 @@ func TestAccTeardown_DeletesOnlyInTheNamedCluster(t *testing.T) {
 		harness.Wants(t, destroyed, "Secret is retained", `reached through context "staging"`)
 		harness.WantsNot(t, destroyed, "The last apply reached")
 		harness.Wants(t, misdirected, "The last apply reached "+strings.TrimSuffix(staging.Cluster.Config.Host, "/"))
+	})
+}
+
+// printedRoles returns each role that an error can print for the default Secret.
+func printedRoles() []string {
+	roles := []string{agents.RoleManifest()}
+	for _, denied := range []kube.RequestError{
+		{Verb: "get", Resource: "namespaces", Name: keys.DefaultNamespace},
+		{Verb: "get", Resource: "secrets", Namespace: keys.DefaultNamespace, Name: keys.DefaultName},
+		{Verb: "create", Resource: "secrets", Namespace: keys.DefaultNamespace},
+		{Verb: "watch", Resource: "secrets", Namespace: keys.DefaultNamespace, Name: keys.DefaultName},
+		{Verb: "list", Resource: "secrets", Namespace: keys.DefaultNamespace},
+		{Verb: "list", Resource: "secrets", Name: keys.DefaultName},
+		{Verb: "list", Resource: "secrets"},
+	} {
+		roles = append(roles, denied.RoleManifest())
+	}
+	return roles
+}
+
+func TestAccTeardown_LeavesNoDocumentedOrPrintedAccess(t *testing.T) {
+	t.Parallel()
+	inBashAndZsh(t, func(t *testing.T, in func(string) string) {
+		j := newAntreaJourney(t)
+		const list = "kubectl get -A -o name serviceaccounts,roles,rolebindings,clusterroles,clusterrolebindings"
+		j.shell(0, "kubectl -n kube-system create serviceaccount billet-unrelated")
+		for _, example := range []string{"ci/in-a-pod/access.yaml", "nightly-drift-check/antrea/access.yaml"} {
+			j.Write("access.yaml", acctest.ExampleText(t, example))
+			j.shell(0, "kubectl apply -f access.yaml")
+		}
+		for _, role := range printedRoles() {
+			j.Write("printed.yaml", role)
+			kind, name, _ := strings.Cut(strings.TrimSpace(j.shell(0, "kubectl apply -f printed.yaml -o name")), "/")
+			kind, _, _ = strings.Cut(kind, ".")
+			j.shell(0, fmt.Sprintf("kubectl -n kube-system create %[1]sbinding %[2]s --%[1]s=%[2]s --user=terraform", kind, name))
+		}
+
+		roles := in("set -e\n" + printedBlock(t, "teardown", "Delete the gossip key", "rolebinding"))
+		j.shell(0, roles)
+		if left := j.shell(0, list+" | grep billet"); left != "serviceaccount/billet-unrelated\n" {
+			t.Errorf("the cluster has\n%s\nwant only the unrelated account", left)
+		}
+		j.shell(0, roles) // a repeat after an interruption
 	})
 }
 

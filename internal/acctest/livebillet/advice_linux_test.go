@@ -141,7 +141,7 @@ func TestExpiredAuthority_NodesConnectAgainAfterTheRetirement(t *testing.T) {
 
 	s.run(host{}, s.rotationBlock("Prepare", "retire --check"))
 	s.find("retire at once", s.run(host{}, s.rotationBlock("Rotate", "billetdev.authority.rotate")))
-	s.issueWith(s.rotationBlock("Shorten the overlap", "ca issue"), node)
+	s.issueFrom("ca-rotation", "Shorten the overlap", node)
 	s.wantCutOff(node)
 	s.run(host{}, s.rotationBlock("Retire", "billetdev.authority.retire\n"))
 	s.wantConnected(node)

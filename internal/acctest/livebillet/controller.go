@@ -164,8 +164,8 @@ func startServer(config string) (*process, error) {
 // server only if this controller serves, and returns when the server serves again.
 func (c *Controller) RestartCommand() string { return c.SystemctlCommand() + " try-restart" }
 
-// SystemctlCommand returns a shell command that takes start, stop, restart or try-restart. Starting
-// a controller does nothing while another controller serves, because a standby does not listen.
+// SystemctlCommand returns a shell command that takes start, enable --now, stop, restart or try-restart.
+// Starting a controller does nothing while another controller serves, because a standby does not listen.
 func (c *Controller) SystemctlCommand() string {
 	return paste.Command(c.deployment.systemctl, c.Name)
 }

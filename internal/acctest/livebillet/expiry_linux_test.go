@@ -56,8 +56,7 @@ func TestExpiredServer_AlarmFailsAndRestartReconnectsNodes(t *testing.T) {
 			t.Errorf("status sends the reader to a rotation:\n%s", status)
 		}
 
-		s.run(s.hosts[0], guide.At(s.find(`\(#(.*?)\)`, row)).CodeWith("systemctl"))
-		s.wantConnected(node)
+		s.restartFrom(guide.At(s.find(`\(#(.*?)\)`, row)), node)
 		s.find("will not expire", s.run(host{}, alarm))
 
 		s.controllers[0].Stop()

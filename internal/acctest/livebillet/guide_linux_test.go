@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
@@ -100,10 +101,20 @@ func (s *site) wantCutOff(n *Node) {
 
 func (s *site) restartByHand(heading string, connected ...*Node) {
 	s.t.Helper()
-	for _, h := range slices.Backward(s.hosts) {
-		s.run(h, s.rotationBlock(heading, "systemctl"))
-		s.wantConnected(connected...)
-	}
+	s.restartFrom(manual.Guide(s.t, "ca-rotation").Section(heading), connected...)
+}
+
+// restartFrom restarts the controllers by the page's link, which ends with the check of the address.
+func (s *site) restartFrom(page manual.Page, connected ...*Node) {
+	s.t.Helper()
+	s.restart(page, s.hosts, func() { s.wantConnected(connected...) })
+	s.find("notAfter=", s.run(host{}, s.addressCheck()))
+}
+
+func (s *site) addressCheck() string {
+	s.t.Helper()
+	s.values["SERVER_ADDR"] = s.deployment.address
+	return manual.Guide(s.t, "controllers").At(restartAnchor).CodeWith("s_client")
 }
 
 // rotateByHand rotates the authority manually, which starts the period in which both authorities
@@ -135,14 +146,19 @@ func (s *site) retireByHand(connected ...*Node) {
 // issueByGuide gives the node a new bundle from the active controller.
 func (s *site) issueByGuide(n *Node) {
 	s.t.Helper()
-	s.issueWith(guideBlock(s.t, "Issue a node certificate", "ca issue"), n)
+	s.issueWith(manual.Guide(s.t, "ca-repair").At(issueAnchor), n)
 }
 
-// issueWith is issueByGuide for a block that writes the bundle to NODE-tls.
-func (s *site) issueWith(block string, n *Node) {
+// issueFrom is issueByGuide for a reader who follows the link under the guide's heading.
+func (s *site) issueFrom(guide, heading string, n *Node) {
+	s.t.Helper()
+	s.issueWith(linkedFrom(s.t, manual.Guide(s.t, guide).Section(heading), issueAnchor), n)
+}
+
+func (s *site) issueWith(steps manual.Page, n *Node) {
 	s.t.Helper()
 	s.values["NODE"] = n.Name
-	s.run(s.hosts[0], block)
+	s.run(s.hosts[0], steps.CodeWith("ca issue"))
 	s.run(host{stateDir: s.hosts[0].stateDir, tlsDir: n.TLSDir},
 		"cp -p /var/lib/billet/server/NODE-tls/* /etc/billet/tls && rm -r /var/lib/billet/server/NODE-tls")
 }
@@ -176,6 +192,21 @@ func TestManualRotation_DisconnectsOnlyUnrenewedNode(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRestart_AddressCheckFailsWhileStatusPasses(t *testing.T) {
+	inBashAndZsh(t, 2, func(t *testing.T, s *site) {
+		node := s.controllers[0].Issue("node")
+		s.controllers[0].Stop()
+		s.run(s.hosts[0], "authority status")
+		s.wantFailure(host{}, s.addressCheck())
+
+		s.restartFrom(manual.Guide(t, "ca-repair").Section(repairHeading))
+		s.wantConnected(node)
+		if s.deployment.Active() != s.controllers[0] {
+			t.Error("the standby serves")
+		}
+	})
 }
 
 func TestIssue_BundleNeedsBothAuthoritiesDuringRotation(t *testing.T) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/programs"
-	"github.com/billetdev/terraform-provider-billet/internal/paste"
 )
 
 const (
@@ -65,17 +64,16 @@ func TestGuides_EnrollANodeAsPrinted(t *testing.T) {
 	node := s.deployment.AddNode("node")
 	s.run(s.hosts[0], "systemctl stop billet-server")
 	s.useGuideConfigs(s.controllers[0], node)
-	s.run(s.hosts[0], blockOf(t, "controllers", startHeading, "systemctl start"))
+	s.run(s.hosts[0], blockOf(t, "controllers", startHeading, "billet-server"))
 	must(t, os.Remove(node.TLSDir))
 	s.enrollByGuide(node)
 }
 
-func TestGuides_IssueACertificateForANodeOfTheRole(t *testing.T) {
+func TestGuides_IssueACertificateForANodeOfTheRoleDuringAnOverlap(t *testing.T) {
 	s := newSite(t, 1)
+	s.rotateByHand()
 	node := s.deployment.AddNode("node")
-	s.values["NODE"] = node.Name
-	s.run(s.hosts[0], blockOf(t, "controllers", "Nodes that billet's role manages", "ca issue"))
-	s.run(s.hosts[0], "cp -p /var/lib/billet/server/NODE-tls/* "+paste.Command(node.TLSDir))
+	s.issueFrom("controllers", "Nodes that billet's role manages", node)
 	s.wantConnected(node)
 }
 

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -18,6 +19,11 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
+)
+
+const (
+	restartAnchor = "restart-the-controllers"
+	issueAnchor   = "issue-a-node-certificate"
 )
 
 var providerMirror = sync.OnceValues(func() (string, error) {
@@ -41,6 +47,12 @@ func guideBlock(t *testing.T, heading, text string) string {
 func blockOf(t *testing.T, guide, heading, text string) string {
 	t.Helper()
 	return manual.Guide(t, guide).Section(heading).CodeWith(text, "shell")
+}
+
+// linkedFrom returns the section that the page's link to the anchor leads to.
+func linkedFrom(t *testing.T, page manual.Page, anchor string) manual.Page {
+	t.Helper()
+	return manual.Guide(t, page.Find(`\]\(([\w-]+)\.md#`+anchor+`\)`)).At(anchor)
 }
 
 // host is the machine on which a block runs. Its fields replace the guide's paths and systemctl.
@@ -99,6 +111,7 @@ func (o *operator) command(h host, script string) *exec.Cmd {
 terraform-provider-billet() { %s "$@"; }
 authority() { terraform-provider-billet "$@" %s; }
 systemctl() { %s "$@"; }
+sudo() { "$@"; }
 `, paste.Command(o.provider),
 		paste.Command("--deployment", wirecerttest.Deployment, "--state-dir", h.stateDir, "--store", o.store),
 		cmp.Or(h.systemctl, "true"))
@@ -135,6 +148,20 @@ func (o *operator) find(pattern, text string) string {
 		o.t.Fatalf("no match for %q in:\n%s", pattern, text)
 	}
 	return match[len(match)-1]
+}
+
+// restart follows the page's link to the controllers' restart, and calls check after each restart of a
+// running server. The first host is the active controller.
+func (o *operator) restart(page manual.Page, hosts []host, check func()) {
+	o.t.Helper()
+	steps := linkedFrom(o.t, page, restartAnchor)
+	for _, h := range slices.Backward(hosts) {
+		o.run(h, steps.CodeWith("try-restart"))
+		check()
+	}
+	for _, h := range hosts {
+		o.run(h, steps.CodeWith("enable --now"))
+	}
 }
 
 // provision publishes a new authority as OLD, and adopts it on the hosts.

@@ -143,7 +143,7 @@ func TestQuickRotation_KeepsEveryNodeAndEndsAllTrustInTheLeakedKey(t *testing.T)
 		if i == len(nodes)-1 {
 			s.wantFailure(host{}, progress)
 		}
-		s.issueWith(s.rotationBlock("Shorten the overlap", "ca issue"), n)
+		s.issueFrom("ca-rotation", "Shorten the overlap", n)
 		s.wantConnected(nodes...)
 	}
 	s.wantPrinted(progress, "nodes are ready")

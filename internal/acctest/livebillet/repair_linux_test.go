@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/printed"
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
@@ -22,9 +23,7 @@ type target struct{ current, previous string }
 func (o *operator) repair(to target, hosts ...host) {
 	o.t.Helper()
 	o.restore(to, hosts...)
-	for _, h := range slices.Backward(hosts) {
-		o.run(h, guideBlock(o.t, repairHeading, "restart billet-server"))
-	}
+	o.restart(manual.Guide(o.t, "ca-repair").Section(repairHeading), hosts, func() {})
 }
 
 // restore restores the target on each host with the consents that the command prints. No step may take
@@ -129,10 +128,7 @@ func TestEarlyRetirement_RepairReconnectsEveryNode(t *testing.T) {
 		t.Errorf("the report still has a finding:\n%s", report)
 	}
 
-	for _, h := range slices.Backward(s.hosts) {
-		s.run(h, guideBlock(t, repairHeading, "restart billet-server"))
-		s.wantConnected(renewed, late)
-	}
+	s.restartFrom(manual.Guide(t, "ca-repair").Section(repairHeading), renewed, late)
 	s.wantConnectedToEach(renewed, idle, late)
 	s.wantCutOff(unmended)
 }

@@ -3,6 +3,7 @@ package livebillet
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 )
 
 // serveSystemctl writes the script behind SystemctlCommand, and carries out its requests.
@@ -13,7 +14,11 @@ func (d *Deployment) serveSystemctl() {
 		if len(arguments) < 2 {
 			return "", fmt.Errorf("want a controller and a verb, got %q", arguments)
 		}
-		return "", d.control(arguments[0], arguments[1])
+		verb := arguments[1]
+		if verb == "enable" && slices.Contains(arguments, "--now") {
+			verb = "start"
+		}
+		return "", d.control(arguments[0], verb)
 	})
 }
 

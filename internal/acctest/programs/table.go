@@ -10,6 +10,11 @@ var table = map[string]program{
 	"terraform":  tool("terraform", "1.15.5", conda("terraform"), hashicorpRelease("terraform")),
 	"opentofu":   tool("tofu", "1.11.5", conda("opentofu")),
 	"terragrunt": tool("terragrunt", "1.0.6", conda("terragrunt", "terraform==1.15.5")),
+	"helm": {
+		version: "4.2.0", path: "bin/helm", own: anyOnPath,
+		routes: []route{conda("kubernetes-helm")},
+		remedy: "put Helm 3.14 or later on PATH",
+	},
 
 	"golangci-lint": tool("golangci-lint", "2.12.2", conda("golangci-lint"),
 		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),
