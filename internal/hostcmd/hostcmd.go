@@ -218,7 +218,8 @@ func (c *invocation) transfer(ctx context.Context, store wireshare.Store) (repor
 	case r.StoreCreated:
 		r.Message = messageStoreCreated
 	case err == nil && warns(wireshare.WarnPreviousUnchecked):
-		r.Message = "Resolve the warning about the previous authority first. " + messageAdopted
+		// The repair must come before a restart, so the warning's link stays the only link.
+		r.Message = "Resolve the warning about the previous authority first. " + restartIfRunning + "."
 	case err == nil && r.Changed && c.command == adopt:
 		r.Message = messageAdopted
 	case err == nil && r.Outcome == wireshare.OutcomePublished:

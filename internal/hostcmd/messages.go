@@ -24,7 +24,8 @@ const (
 	messageCreatedInAWS = " Check --region too. If the store is right, apply in Terraform, which sets the " +
 		"store's KMS key, description and tags."
 	howToRestart     = advice.Guides + string(wireshare.Restart)
-	messageAdopted   = "Restart billet-server on this host if it is running: " + howToRestart
+	restartIfRunning = "Restart billet-server on this host if it is running"
+	messageAdopted   = restartIfRunning + ": " + howToRestart
 	messagePublished = "Run status on every other controller, and follow its advice. Then restart " +
 		"billet-server wherever the authority's files have changed. Finally, apply in Terraform. If the " +
 		"accepted fingerprint changes, move any pin, and export authority.json again. To restart: " + howToRestart
