@@ -40,6 +40,8 @@ variable "encrypt" {
   default     = "gpg --batch --yes --recipient-file ops.asc --output node-wire-authority.gpg --encrypt"
 }
 
+# A configuration that also manages the authority adds depends_on here, for that resource or module,
+# and keeps the trigger below. Otherwise the apply that publishes a rotation does not back it up.
 data "billet_wire_authority" "published" {
   deployment = var.deployment
   source     = "published"
@@ -47,7 +49,8 @@ data "billet_wire_authority" "published" {
 }
 
 ephemeral "billet_wire_authority" "published" {
-  deployment = var.deployment
+  # The reference makes this read wait for the data source. An earlier read would return the old keys.
+  deployment = data.billet_wire_authority.published.fingerprint == "" ? "" : var.deployment
   source     = "published"
   store      = local.store
 }
