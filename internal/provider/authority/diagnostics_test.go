@@ -184,6 +184,8 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	inAccount.account = "123456789012"
 	parameter := storeID{kind: kindSSMParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
 	unreadable := wireshare.Side{State: wireshare.Unreadable, Reason: "input/output error"}
+	noHost, empty := wireshare.Side{State: wireshare.NoHost}, wireshare.Side{State: wireshare.Absent}
+	healthy := wireshare.Side{State: wireshare.Whole, Info: wirecert.Info{Fingerprint: oldPrint}}
 	adopted := wireshare.Result{Outcome: wireshare.OutcomeAdopted, Installed: newPrint,
 		MovedAside: []string{host.expandedStateDir() + "/ca.superseded-20310301T120000Z"}}
 	staging, otherHost := storeOnly, host
@@ -211,13 +213,14 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		}, nil),
 		storeFileNotFoundWarning(host), unknownAWSSettingsWarning([]string{"region"}), *op.diags,
 		diag.Diagnostics{
-			replacementWarning("deployment", plannedDestroy{deleting, inAccount}, staging,
+			replacementWarning("deployment", plannedDestroy{deleting, inAccount, noHost}, staging,
 				previewOfCreate{candidates: mint, destination: publishDestination{storeID: inAccount}}),
-			replacementWarning("state_dir", plannedDestroy{host, file}, otherHost, previewOfCreate{destination: publishDestination{storeID: file},
+			replacementWarning("state_dir", plannedDestroy{host, file, healthy}, otherHost, previewOfCreate{destination: publishDestination{storeID: file},
 				candidates: []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionAdopt, Fingerprint: oldPrint}}}}),
 			sharedAuthorityWarning(storeOnly.Deployment.ValueString()),
-			consentNeedsStateDirWarning(), destroyWarning(storeOnly, inAccount),
-			destroyWarning(host, file), destroyWarning(deleting, inAccount), onlyCopyAtRiskWarning(storeOnly),
+			consentNeedsStateDirWarning(), destroyWarning(plannedDestroy{storeOnly, inAccount, noHost}),
+			destroyWarning(plannedDestroy{host, file, healthy}), destroyWarning(plannedDestroy{host, file, empty}),
+			destroyWarning(plannedDestroy{deleting, inAccount, noHost}), onlyCopyAtRiskWarning(storeOnly),
 			refreshDeferredWarning([]string{"region"}), storeLeftoversWarning([]string{file.name + ".tmp"}),
 			decisionDeferredWarning(storeOnly, []string{"mint_if_absent"},
 				[]possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionMint}}}),

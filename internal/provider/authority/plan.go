@@ -315,7 +315,7 @@ func (op *operation) planDestroy(ctx context.Context, claim claims.Claim) error 
 	case err != nil:
 		return err
 	case destroy != nil:
-		op.diags.Append(destroyWarning(destroy.state, destroy.storeID))
+		op.diags.Append(destroyWarning(*destroy))
 	}
 	return nil
 }
@@ -350,5 +350,11 @@ func (op *operation) registerDestroy(
 			}
 		}
 	}
-	return &plannedDestroy{op.state, id}, nil
+	// The state can predate the loss of the host's keys: a destroy may skip the refresh, and a refresh
+	// that finds damage keeps the last values. The result only words a warning, so an error fails nothing.
+	host, err := wireshare.ObserveLocal(ctx, op.state.expandedStateDir(), op.state.Deployment.ValueString())
+	if err != nil {
+		host = wireshare.UnreadableSide(err)
+	}
+	return &plannedDestroy{op.state, id, host}, nil
 }

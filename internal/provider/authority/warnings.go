@@ -280,10 +280,18 @@ func notRefreshedWarnings(
 	return diags
 }
 
-// plannedDestroy describes the destroy of an instance. storeID is the instance's store.
+// plannedDestroy describes the destroy of an instance. storeID is the instance's store, and host is
+// what the plan found in the instance's state directory.
 type plannedDestroy struct {
 	state   model
 	storeID storeID
+	host    wireshare.Side
+}
+
+// hostKeepsKeys reports whether the host's current or previous authority is the accepted authority.
+func (d plannedDestroy) hostKeepsKeys() bool {
+	return d.host.State == wireshare.Whole &&
+		slices.Contains(d.host.Fingerprints(), attrs.Fingerprint(d.state.Fingerprint))
 }
 
 func (d plannedDestroy) deletesPublished() bool {
@@ -295,7 +303,7 @@ func (d plannedDestroy) describeEffect() string {
 	state := d.state
 	deployment, accepted := state.Deployment.ValueString(), attrs.Fingerprint(state.Fingerprint)
 	var rest string
-	if !state.managesStoreOnly() {
+	if d.hostKeepsKeys() {
 		rest = " The private keys stay in " + state.expandedStateDir() + "."
 	}
 	switch {
@@ -322,7 +330,7 @@ func (d plannedDestroy) retainedStoreSentence() string {
 	switch state := d.state; {
 	case state.destroyDeletesPublished(), state.PublishedFingerprint.IsNull():
 		return ""
-	case state.managesStoreOnly():
+	case !d.hostKeepsKeys():
 		return fmt.Sprintf(" The store %s may hold the only copy. If this plan also destroys the "+
 			"store, that copy is deleted.", d.storeID)
 	default:
@@ -330,8 +338,7 @@ func (d plannedDestroy) retainedStoreSentence() string {
 	}
 }
 
-func destroyWarning(state model, id storeID) diag.Diagnostic {
-	destroy := plannedDestroy{state, id}
+func destroyWarning(destroy plannedDestroy) diag.Diagnostic {
 	if destroy.deletesPublished() {
 		return diag.NewWarningDiagnostic("The published authority will be deleted",
 			destroy.describeEffect()+" "+movedBlockAdvice)
