@@ -48,6 +48,9 @@
         command: publish
         target: "{{ _authority_target }}"
         flags: { fingerprint: "{{ _authority_new }}", kms-key-id: "{{ _authority_kms_key_id }}" }
+        failure_preface: >-
+          {{ inventory_hostname }} has already rotated. Correct the cause of the following error, and run this playbook
+          again before billet restarts.
       register: _authority_publication
       throttle: 1
       when: "'publish' in _authority_steps"

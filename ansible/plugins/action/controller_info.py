@@ -29,6 +29,13 @@ class ActionModule(Action):
                 "authority_billet_config to the server's configuration file."
             )
         server = config.server
+        if self.is_different_authority(server.identity_dir, target["state_dir"]):
+            raise Refusal(
+                f"{arguments['config']} on {host} names {server.identity_dir}, whose ca directory is not the "
+                f"inspected directory in {target['state_dir']}, so billet could change a different deployment's "
+                "authority. Set authority_billet_config and authority_service_unit to this deployment's "
+                "configuration file and unit. If both are right, correct authority_dir or billet_config."
+            )
         result.update(unit_name=unit, store=target["store"], has_pool=server.has_pool, listen=None, presented=None)
         if server.serves_tls:
             probe = self.run_module("listener_info", listen=server.listen)
@@ -39,3 +46,9 @@ class ActionModule(Action):
                 "restart. If billet runs under a different unit, set authority_service_unit."
             )
         return result
+
+    def is_different_authority(self, configured: str, inspected: str) -> bool:
+        """A relative or unset path depends on how billet starts, so only billet_ca's later check covers that path."""
+        if configured == inspected or not configured.startswith("/"):
+            return False
+        return bool(self.run_module("ca_directory_info", configured=configured, inspected=inspected)["differs"])

@@ -44,6 +44,8 @@ def inspect(module: AnsibleModule) -> Result:
         # A new volume belongs to root, and the playbook gives an empty directory to billet.
         if found["identity"]:
             require_owner(state_dir, user)
+        elif found["directory"]:
+            refuse_unrelated_directory(host, state_dir, user)
     except Refusal as refusal:
         raise Refusal(f"Nothing was changed. {refusal}") from refusal
     return {"found": found, "architecture": GO_ARCHITECTURES.get(platform.machine(), platform.machine())}
@@ -64,6 +66,27 @@ def account_exists(user: str) -> bool:
     except KeyError:
         return False
     return True
+
+
+def refuse_unrelated_directory(host: str, state_dir: str, user: str) -> None:
+    """The playbook gives the directory to billet with mode 0700, which would lock other programs out."""
+    owned = account_exists(user) and os.stat(state_dir).st_uid == pwd.getpwnam(user).pw_uid
+    if owned or exists(os.path.join(state_dir, "billet.db")):
+        return
+    # A new volume can hold stray files, but a path such as /var/lib holds other programs' directories.
+    unrelated = sorted(
+        entry.name
+        for entry in os.scandir(state_dir)
+        if entry.is_dir(follow_symlinks=False)
+        and entry.name not in ("lost+found", "ca")
+        and not entry.name.startswith(("ca.", "."))
+    )
+    if unrelated:
+        raise Refusal(
+            f"{state_dir} on {host} does not belong to {user}, and holds the unrelated directory {unrelated[0]}. "
+            "Check that authority_dir or billet_config names billet's state directory. If the path is right, "
+            f"install billet, give {state_dir} alone to {user}, without chown -R, and run this playbook again."
+        )
 
 
 def require_mount(module: AnsibleModule, host: str, state_dir: str) -> None:

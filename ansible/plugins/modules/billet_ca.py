@@ -46,8 +46,9 @@ def run(module: AnsibleModule) -> Result:
     local = run_host_command(module, "status")["local"]
     if local["stage"] != STAGE_AFTER[command]:
         raise Refusal(
-            f'"billet ca {command}" succeeded on {host}, but {state_dir} is unchanged. Check that '
-            "authority_billet_config names the same directory as billet_config. Nothing was published or restarted."
+            f'"billet ca {command}" succeeded on {host}, but {state_dir} is unchanged, so billet may have changed a '
+            "different directory. Check that authority_billet_config names the same directory as billet_config. "
+            "This playbook has published and restarted nothing."
         )
     return {"changed": True, "fingerprint": local["fingerprint"]}
 

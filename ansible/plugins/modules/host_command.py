@@ -21,6 +21,14 @@ from ..module_utils.host_command import (
 )
 
 
+def run_with_preface(module: AnsibleModule) -> Result:
+    """The preface comes first, because the command's message can end with a link or a line to paste."""
+    try:
+        return run(module)
+    except Refusal as refusal:
+        raise Refusal(f"{module.params['failure_preface']} {refusal}".lstrip()) from refusal
+
+
 def run(module: AnsibleModule) -> Result:
     command = module.params["command"]
     if module.check_mode and command != "status":
@@ -73,9 +81,11 @@ if __name__ == "__main__":
         "target": TARGET_ARGUMENT,
         "command": {"choices": ["adopt", "publish", "status"], "required": True},
         "flags": {"type": "dict", "default": {}},
+        # Says what earlier tasks have changed, because the command reports only its own writes.
+        "failure_preface": {"type": "str", "default": ""},
         # Replaces the command's refusal of --fingerprint, a flag that the playbook's user has not typed.
         "mismatch_remedy": {"type": "str"},
         # The fingerprint that an earlier publish has replaced. A read that returns this fingerprint is stale.
         "superseded": {"type": "str"},
     }
-    run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), run)
+    run_module(AnsibleModule(ARGUMENTS, supports_check_mode=True), run_with_preface)

@@ -16,6 +16,8 @@ class Server:
     listen: str
     serves_tls: bool
     has_pool: bool
+    # The directory that holds ca/, as the file spells it. Empty if the file names no directory.
+    identity_dir: str
 
 
 @dataclass(frozen=True)
@@ -67,7 +69,8 @@ def parse_node_tls(node: dict[str, object]) -> NodeTLS | None:
 def parse_server(server: dict[str, object]) -> Server:
     listen = str(server.get("listen") or DEFAULT_LISTEN)
     serves_tls = server.get("tls_router") is not None or not is_loopback(listen)
-    return Server(listen, serves_tls, has_pool=server.get("pool") is not None)
+    identity_dir = str(server.get("identity_dir") or server.get("state_dir") or "")
+    return Server(listen, serves_tls, has_pool=server.get("pool") is not None, identity_dir=identity_dir)
 
 
 def is_loopback(address: str) -> bool:

@@ -1,6 +1,7 @@
 """Checks the certificates that the controllers present to nodes."""
 
 from ..module_utils.errors import Refusal, Result
+from ..module_utils.manual import GUIDES
 from ..module_utils.unit import journal_command
 from .certificates import is_issued_by, parse
 from .controllers import Controller
@@ -16,7 +17,9 @@ def presented_certificate(probe: Result, host: str, unit_name: str) -> str | Non
 def require_signer(controller: Controller, presented: str, signer: str, signer_certificate: str) -> None:
     if not is_issued_by(parse(presented), parse(signer_certificate)):
         raise Refusal(
-            f"billet on {controller.name} presents a certificate that {signer} did not issue, so nodes cannot "
-            f'connect. Read its log there with "{journal_command(controller.unit_name)}". Check that the server '
-            "uses the state directory that the inventory names, and restart the server."
+            f"billet on {controller.name} presents a certificate that {signer} did not issue. A restart can cut off "
+            "nodes that still connect, so first run billetdev.authority.status. Unless that playbook prints "
+            f'"Cannot connect", read billet\'s log there with "{journal_command(controller.unit_name)}", check that '
+            "the server uses the state directory that the inventory names, and restart the server. If the playbook "
+            f"prints those words, repair the authority in place of a restart: {GUIDES}ca-repair.md#repair-the-authority"
         )

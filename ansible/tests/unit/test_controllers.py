@@ -7,7 +7,7 @@ from support import NEW, OLD, Module, controller, run_action
 
 from plugins.module_utils.errors import Refusal
 from plugins.module_utils.unit import ABSENT, RUNNING, STOPPED
-from plugins.modules import controller_info
+from plugins.modules import ca_directory_info, controller_info
 from plugins.plugin_utils.controllers import choose_active, require_a_server
 
 
@@ -52,12 +52,14 @@ def test_a_running_billet_must_answer_unless_it_has_no_tls():
         require_a_server([controller("a", unit_state=STOPPED), controller("b")])
 
 
-def read_controller(server, unit_state):
+def read_controller(server, unit_state, state_dir="/var/lib/billet/server"):
     modules = {
         "controller_info": lambda _: {"unit_state": unit_state, "config_text": f"server: {server}"},
         "listener_info": lambda module: {"presented": module.params["listen"]},
+        "ca_directory_info": ca_directory_info.compare,
     }
-    arguments = {"target": {"host": "a", "store": "file=s"}, "unit": {"name": "u"}, "restart_command": ""}
+    target = {"host": "a", "store": "file=s", "state_dir": state_dir}
+    arguments = {"target": target, "unit": {"name": "u"}, "config": "billet.yaml", "restart_command": ""}
     return run_action("controller_info", {}, modules, **arguments)
 
 
@@ -80,6 +82,36 @@ def test_the_node_port_is_probed_wherever_billet_serves_tls(server, listen):
 
 def test_a_controller_without_a_unit_or_a_restart_command_is_refused():
     assert "systemd has no unit u on a, so billet could not be restarted" in read_controller("{}", ABSENT)["msg"]
+
+
+@pytest.mark.parametrize(
+    ("server", "refused"),
+    [
+        ("state_dir: ROOT/other", True),
+        ("identity_dir: ROOT/other, state_dir: ROOT/ours", True),
+        ("identity_dir: '', state_dir: ROOT/other/", True),
+        ("identity_dir: ROOT/ours, state_dir: ROOT/other", False),
+        ("state_dir: ROOT/ours/", False),
+        ("state_dir: ROOT/link", False),
+        ("state_dir: ROOT/linked-ca", False),
+        ("state_dir: ROOT/absent", False),
+        ("state_dir: ROOT", False),
+        ("state_dir: ROOT/file", False),
+        ("state_dir: ROOT/file/ca", False),
+        ("state_dir: other", False),
+        ("", False),
+    ],
+)
+def test_a_configuration_is_refused_only_if_it_names_a_different_ca_directory(tmp_path, monkeypatch, server, refused):
+    monkeypatch.chdir(tmp_path)
+    for directory in ("ours/ca", "other/ca", "linked-ca", "file"):
+        (tmp_path / directory).mkdir(parents=True)
+    (tmp_path / "link").symlink_to("ours")
+    (tmp_path / "linked-ca/ca").symlink_to("../ours/ca")
+    (tmp_path / "file/ca").touch()
+    result = read_controller(f"{{{server}}}".replace("ROOT", str(tmp_path)), RUNNING, str(tmp_path / "ours"))
+    assert result.get("failed", False) is refused
+    assert (f"names {tmp_path}/other" in result.get("msg", "")) is refused
 
 
 BEFORE, AFTER = OLD.issue(), OLD.issue()

@@ -62,6 +62,27 @@ func TestRestart_FailsIfTheServerComesBackWithTheWrongAuthority(t *testing.T) {
 	f.wantNoRestartRecorded(a)
 }
 
+// The server still runs with the overlap that it loaded, so only a restart would cut the node off.
+func TestRestart_IsNotAdvisedBeforeTheStatusOfAnEarlyRetirement(t *testing.T) {
+	t.Parallel()
+	f := runningFleet(t, newBillet(t, augustStandIn), "a")
+	f.addNode("linux", "n1")
+	a, old := f.controllers[0], f.variables.Fingerprint
+	f.rotateByHand()
+	rotated := hostsim.Judge(a.stateDir).Fingerprint
+	a.ca("retire", "--force")
+	f.hostCommand(a, "publish", "--allow-replacing-published", old)
+
+	harness.Wants(t, f.refuses("retire", "that "+rotated+" did not issue"), "first run billetdev.authority.status",
+		"Cannot connect", "in place of a restart", "ca-repair.md#repair-the-authority")
+	harness.Wants(t, shownReport(f.changesNothing("status")), "Cannot connect to a after billet's next start")
+
+	f.hostCommand(a, "restore", "--fingerprint", rotated, "--previous", old,
+		"--allow-replacing-local", rotated, "--allow-replacing-published", rotated)
+	f.systemd.serve("a")
+	f.wantNodesConnect()
+}
+
 // The real billet's controllers share one address in these tests, so both would answer.
 func TestRestart_FindsTheActiveControllerAndFollowsAPromotion(t *testing.T) {
 	t.Parallel()

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 	"github.com/billetdev/terraform-provider-billet/internal/paste"
 	"github.com/billetdev/terraform-provider-billet/internal/simulate/hostsim"
 )
@@ -64,6 +65,29 @@ func TestRotate_SaysThatARepeatedRunMakesNoNewKey(t *testing.T) {
 	_, closing, _ := strings.Cut(f.changesNothing("rotate"), "Show the next steps")
 	harness.Wants(t, closing, noNewKey, "If "+rotated+" has leaked", "ca-rotation.md#rotate-quickly-after-a-leak",
 		"The authority was rotated from "+old+" to "+rotated, "terraform apply", "changed=0")
+}
+
+func TestRotate_SaysThatTheHostHasRotatedIfTheStoreDeniesTheWrite(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	f := runningFleet(t, newStandIn(t, augustStandIn), "a", "b")
+	f.moveToParameter(c)
+	n := f.addNode("linux", "n1")
+	denial := moto.Deny("PutParameter")
+	denial.Times = 1
+	c.Proxy.Inject(denial)
+	harness.Wants(t, f.fails("rotate", "a has already rotated"), "a has already rotated",
+		"run this playbook again before billet restarts", "AccessDenied", "Nothing was written")
+	rotated := hostsim.Judge(f.controllers[0].stateDir)
+	if rotated.Previous != f.variables.Fingerprint {
+		t.Fatalf("a holds %+v, want a rotation from %s", rotated, f.variables.Fingerprint)
+	}
+	f.wantRestarts()
+
+	harness.Wants(t, f.play("rotate"), "to "+rotated.Fingerprint)
+	n.renew()
+	f.systemd.serve("b")
+	f.wantNodesConnect()
 }
 
 func TestRotate_RefusesToRunBesideASecondRun(t *testing.T) {

@@ -8,12 +8,9 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/moto"
 )
 
-// The guides' journey runs the playbooks with Secrets Manager.
-func TestStaleReads_RotationAndRetirementFinish(t *testing.T) {
-	t.Parallel()
-	c := harness.NewCloud(t)
+// moveToParameter makes the cloud's parameter the fleet's store.
+func (f *fleet) moveToParameter(c *harness.Cloud) {
 	p := c.Parameter()
-	f := runningFleet(t, newStandIn(t, augustStandIn), "a", "b")
 	c.PublishTo(p, f.controllers[0].stateDir)
 	f.variables.Store = p.Kind + "=" + c.Prefix
 	for _, controller := range f.controllers {
@@ -22,8 +19,16 @@ func TestStaleReads_RotationAndRetirementFinish(t *testing.T) {
 			"AWS_ACCESS_KEY_ID": "AKIDEXAMPLE", "AWS_SECRET_ACCESS_KEY": harness.TestSecretKey,
 		})
 	}
+}
+
+// The guides' journey runs the playbooks with Secrets Manager.
+func TestStaleReads_RotationAndRetirementFinish(t *testing.T) {
+	t.Parallel()
+	c := harness.NewCloud(t)
+	f := runningFleet(t, newStandIn(t, augustStandIn), "a", "b")
+	f.moveToParameter(c)
 	n := f.addNode("linux", "n1")
-	c.Proxy.Inject(moto.AlternateStale(p.Read))
+	c.Proxy.Inject(moto.AlternateStale(c.Parameter().Read))
 	f.play("rotate")
 	f.wantRestarts("b", "a")
 	n.renew()
