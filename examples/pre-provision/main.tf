@@ -47,7 +47,7 @@ variable "antrea_version" {
 }
 
 variable "hold_for" {
-  description = "How long apply watches the Secret and restores it if pruned. Needs list and watch."
+  description = "How long a create or an update watches the Secret and restores it if pruned. Needs list and watch."
   type        = string
   default     = "0s"
 }

@@ -1,7 +1,8 @@
 # Rotates the gossip key on the first apply after each year. Nothing happens between applies, so
-# schedule them, and alert on a failure. An agent that misses the new key cannot communicate with the
-# other agents, so apply checks the agents before and after the rotation. That check needs the
-# ClusterRole in docs/guides/permissions.md.
+# schedule them, and alert on the first failure. An agent that misses the new key cannot communicate
+# with the other agents, so apply checks the agents before and after the rotation. That check needs
+# the ClusterRole in docs/guides/permissions.md. After a failed or interrupted wait for the agents,
+# a retry succeeds without checking them, so check the agents by hand.
 #
 # To rotate now:
 #

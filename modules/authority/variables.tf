@@ -73,7 +73,7 @@ variable "allow_replacing_local" {
 }
 
 variable "deletion_policy" {
-  description = "What a destroy does. retain deletes nothing. delete_published deletes an authority that this module minted, even if the store holds the only copy."
+  description = "What a destroy does. retain deletes nothing. delete_published deletes an authority that this module minted, even if the store holds the only copy. A policy counts only once it has been applied."
   type        = string
   default     = "retain"
   nullable    = false

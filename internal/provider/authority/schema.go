@@ -91,7 +91,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			MarkdownDescription: "`retain` (default) deletes nothing. `delete_published` deletes the " +
 				"published copy on destroy if it is the accepted authority and `outcome` is `minted` or " +
 				"`published`. The whole secret is deleted, whoever created it, with 30 days to recover; a " +
-				"parameter or file is deleted immediately. Host files are never deleted.",
+				"parameter or file is deleted immediately. Host files are never deleted. A policy " +
+				"counts only once it has been applied.",
 		},
 		"timeouts": attrs.Timeouts(ctx),
 	} {
@@ -127,6 +128,9 @@ var nameAttributeByStoreKind = map[string]string{
 
 const parameterPermissionsURL = advice.Guides + "permissions.md#parameter-store"
 
+const aliasIsIncomparable = "An alias [cannot be compared](" + advice.Guides +
+	"stores.md#how-keys-are-compared) with a key's ID or ARN."
+
 // storeSchemaField describes the store argument, which selects where the authority is published.
 func storeSchemaField(description string) attrs.Field {
 	region := attrs.Field{Description: "Overrides the provider's region.",
@@ -141,7 +145,7 @@ func storeSchemaField(description string) attrs.Field {
 						Description: "Secret name (created if missing) or full ARN (sets the default region)."},
 					"kms_key_id": {Description: "KMS key of the secret. Default `alias/aws/secretsmanager` " +
 						"for a new secret. A change is applied; nothing is published to a secret with a " +
-						"different key."},
+						"different key. " + aliasIsIncomparable},
 					"description": {Description: "Description of the secret."},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the secret, added to `default_tags`. Other tags are preserved."},
@@ -158,7 +162,7 @@ func storeSchemaField(description string) attrs.Field {
 						"and a version under a different key shows in the plan. If unset, a publish keeps " +
 						"the parameter's key, provided that the role may " +
 						"[look up that key](" + parameterPermissionsURL + "), and otherwise may use " +
-						"`alias/aws/ssm`."},
+						"`alias/aws/ssm`. " + aliasIsIncomparable},
 					"tags": {Kind: attrs.TextMap, MapChecks: attrs.NoNulls(),
 						Description: "Tags of the parameter. `default_tags` are added only if at least one tag " +
 							"is set here. Other tags are preserved."},

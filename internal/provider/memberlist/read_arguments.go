@@ -39,10 +39,12 @@ func readArgumentFields(waited, credentials string) map[string]attrs.Field {
 		"wait_for": {Checks: []validator.String{attrs.Duration()},
 			Description: "How long to wait for antrea-controller to create the Secret, such as `2m`. " +
 				waited + " Needs `list` and `watch` on the Secret."},
-		"kubernetes": connection.KubernetesField("Replaces the provider's `kubernetes` settings, " +
-			"except `allowed_cluster_uids`. " + credentials),
+		"kubernetes": connection.KubernetesField("Replaces the provider's `kubernetes` settings. " +
+			inheritedClusterUIDs + credentials),
 	}
 }
+
+const inheritedClusterUIDs = "The provider's `allowed_cluster_uids` applies unless this argument sets its own. "
 
 func (args readArguments) namespaceAndName() (namespace, name string) {
 	namespace, name = keys.DefaultNamespace, keys.DefaultName

@@ -80,8 +80,8 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"hold_for": schema.StringAttribute{
 				Optional: true, Computed: true, Default: stringdefault.StaticString(defaultHoldFor),
 				Validators: []validator.String{attrs.Duration()},
-				MarkdownDescription: "How long apply watches the Secret and restores pruned keys, such " +
-					"as `30s`. Default `0s`. Needs `list` and `watch` on the Secret.",
+				MarkdownDescription: "How long a create or an update watches the Secret and restores pruned " +
+					"keys, such as `30s`. Default `0s`. Needs `list` and `watch` on the Secret.",
 			},
 			"deletion_policy": schema.StringAttribute{
 				Optional: true, Computed: true,
@@ -91,7 +91,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 				MarkdownDescription: "`retain` (default) leaves the Secret on destroy. `delete` deletes " +
 					"it if `origin` is `created` and it was not recreated since. A running " +
 					"antrea-controller restores a deleted Secret; a restarted controller generates a new " +
-					"key.",
+					"key. A policy counts only once it has been applied.",
 			},
 			"allow_replacing_key": schema.StringAttribute{
 				Optional: true, Validators: []validator.String{attrs.IsConsent()},
@@ -108,8 +108,9 @@ func resourceSchema(ctx context.Context) schema.Schema {
 			"keep_previous_key": schema.BoolAttribute{
 				Optional: true, Computed: true, Default: booldefault.StaticBool(false),
 				MarkdownDescription: "Whether rotation keeps the old key as a secondary key, for " +
-					"`promote_key`. Default `false`. Changing to `false` removes the kept keys. Does not " +
-					"protect an agent that misses the rotation, because agents use only the primary key.",
+					"`promote_key`. Default `false`. Changing to `false` removes only the keys that this " +
+					"state recorded as kept. Does not protect an agent that misses the rotation, because " +
+					"agents use only the primary key.",
 			},
 			"promote_key": schema.StringAttribute{
 				Optional: true, Validators: []validator.String{attrs.IsConsent()},
@@ -132,7 +133,7 @@ func resourceSchema(ctx context.Context) schema.Schema {
 					"refresh never changes it, so use it in checksums and other dependents.",
 			},
 			"kubernetes": attrs.ResourceAttribute(connection.KubernetesField("Replaces the provider's " +
-				"`kubernetes` settings, except `allowed_cluster_uids`, so `for_each` can span clusters. " +
+				"`kubernetes` settings, so `for_each` can span clusters. " + inheritedClusterUIDs +
 				"`token`, `password`, `client_key`, `proxy_url` and `exec.env` are write-only: with any " +
 				"of them, `-refresh-only` does not read the Secret.")),
 			"timeouts": attrs.TimeoutsOrNone(ctx),
