@@ -18,7 +18,7 @@ func withDependency(dataSource, address string) []string {
 func TestAccBackupExample_SavesTheAuthorityThatTheSameApplyPublishes(t *testing.T) {
 	t.Parallel()
 	f := harness.NewFleet(t)
-	dir := f.Host()
+	dir, _ := f.Publisher()
 	s := harness.Example(t, "backup", "", []string{
 		"TF_VAR_deployment=" + wirecerttest.Deployment, "TF_VAR_published=" + f.Store, "TF_VAR_encrypt=cat >backup",
 	}, withDependency(`data "billet_wire_authority" "published"`, "billet_wire_authority.test")...)
@@ -44,17 +44,27 @@ func TestAccBackupExample_SavesTheAuthorityThatTheSameApplyPublishes(t *testing.
 
 func TestAccGossipBackupExample_SavesTheKeyThatTheSameApplyWrites(t *testing.T) {
 	t.Parallel()
-	recipient, w := newRecipient(t), harness.NewEnvironment(t)
-	s := harness.Example(t, "ephemeral-resources/billet_memberlist_keys", "", []string{newKeyring(t)},
-		append(withDependency(`data "billet_memberlist_secret" "antrea"`, harness.SecretAddress), "kube-system", w.Namespace)...)
-	s.Write("ops.asc", recipient.publicKey)
-	for generation := range 2 {
-		s.Configure(w.Config(fmt.Sprintf("rotate_when_changed = { generation = %d }", generation)))
-		s.Apply(0)
-		saved := runBash(t, s.Path(""), 0, "gpg --quiet --decrypt keys.gpg", recipient.keyring)
-		if live := string(w.Secret().Data["keys"]); strings.TrimSpace(saved) != strings.TrimSpace(live) {
-			t.Errorf("the backup of generation %d is not the live key", generation)
-		}
-		s.Plan(harness.Empty)
+	recipient := newRecipient(t)
+	for name, arrange := range map[string]func(*harness.Environment){
+		"new Secret":      func(*harness.Environment) {},
+		"existing Secret": func(w *harness.Environment) { w.Put(harness.KeyLine("a")) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := harness.NewEnvironment(t)
+			arrange(w)
+			dependency := withDependency(`data "billet_memberlist_secret" "antrea"`, harness.SecretAddress)
+			s := harness.Example(t, "ephemeral-resources/billet_memberlist_keys", "", []string{newKeyring(t)},
+				append(dependency, "kube-system", w.Namespace)...)
+			s.Write("ops.asc", recipient.publicKey)
+			for generation := range 2 {
+				s.Configure(w.Config(fmt.Sprintf("rotate_when_changed = { generation = %d }", generation)))
+				s.Apply(0)
+				saved := runBash(t, s.Path(""), 0, "gpg --quiet --decrypt keys.gpg", recipient.keyring)
+				if live := string(w.Secret().Data["keys"]); strings.TrimSpace(saved) != strings.TrimSpace(live) {
+					t.Errorf("the backup of generation %d is not the live key", generation)
+				}
+				s.Plan(harness.Empty)
+			}
+		})
 	}
 }
