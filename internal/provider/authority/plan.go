@@ -350,9 +350,11 @@ func (op *operation) registerDestroy(
 			}
 		}
 	}
-	// The state can predate the loss of the host's keys: a destroy may skip the refresh, and a refresh
-	// that finds damage keeps the last values. The result only words a warning, so an error fails nothing.
-	host, err := wireshare.ObserveLocal(ctx, op.state.expandedStateDir(), op.state.Deployment.ValueString())
+	// The state can predate the loss of the host's keys: a destroy may skip the refresh, and a
+	// refresh that finds damage keeps the last values. This read only words a warning, so its error
+	// fails nothing.
+	host, err := wireshare.ObserveLocal(ctx, op.state.expandedStateDir(),
+		op.state.Deployment.ValueString())
 	if err != nil {
 		host = wireshare.UnreadableSide(err)
 	}

@@ -44,7 +44,8 @@ func readArgumentFields(waited, credentials string) map[string]attrs.Field {
 	}
 }
 
-const inheritedClusterUIDs = "The provider's `allowed_cluster_uids` applies unless this argument sets its own. "
+const inheritedClusterUIDs = "The provider's `allowed_cluster_uids` applies unless this " +
+	"argument sets its own. "
 
 func (args readArguments) namespaceAndName() (namespace, name string) {
 	namespace, name = keys.DefaultNamespace, keys.DefaultName
