@@ -82,8 +82,10 @@ def refuse_unrelated_directory(host: str, state_dir: str, user: str) -> None:
         and not entry.name.startswith(("ca.", "."))
     )
     if unrelated:
+        # Ansible rejects a result that is not valid UTF-8.
+        name = os.fsencode(unrelated[0]).decode(errors="replace")
         raise Refusal(
-            f"{state_dir} on {host} does not belong to {user}, and holds the unrelated directory {unrelated[0]}. "
+            f"{state_dir} on {host} does not belong to {user}, and holds the unrelated directory {name}. "
             "Check that authority_dir or billet_config names billet's state directory. If the path is right, "
             f"install billet, give {state_dir} alone to {user}, without chown -R, and run this playbook again."
         )

@@ -8,6 +8,7 @@ description:
 author: The terraform-provider-billet maintainers
 """
 
+import errno
 import os
 import stat
 
@@ -15,13 +16,17 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.errors import Result, run_module
 
+# A container's path may lead nowhere on the host. billet runs with no more rights than this module, and so
+# cannot change a directory on the host that this module may not enter.
+LEADS_NOWHERE = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.EACCES)
+
 
 def compare(module: AnsibleModule) -> Result:
     try:
         configured = os.stat(os.path.join(module.params["configured"], "ca"))
-    except (FileNotFoundError, NotADirectoryError, PermissionError):
-        # The path may be a container's. billet runs with no more rights than this module, and so
-        # cannot change a directory on the host that this module may not enter.
+    except OSError as error:
+        if error.errno not in LEADS_NOWHERE:
+            raise
         return {"differs": False}
     inspected = os.stat(os.path.join(module.params["inspected"], "ca"))
     return {"differs": stat.S_ISDIR(configured.st_mode) and not os.path.samestat(configured, inspected)}

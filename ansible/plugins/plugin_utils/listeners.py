@@ -18,8 +18,9 @@ def require_signer(controller: Controller, presented: str, signer: str, signer_c
     if not is_issued_by(parse(presented), parse(signer_certificate)):
         raise Refusal(
             f"billet on {controller.name} presents a certificate that {signer} did not issue. A restart can cut off "
-            "nodes that still connect, so first run billetdev.authority.status. Unless that playbook prints "
-            f'"Cannot connect", read billet\'s log there with "{journal_command(controller.unit_name)}", check that '
-            "the server uses the state directory that the inventory names, and restart the server. If the playbook "
-            f"prints those words, repair the authority in place of a restart: {GUIDES}ca-repair.md#repair-the-authority"
+            "nodes that still connect, so first run billetdev.authority.status with ANSIBLE_DISPLAY_OK_HOSTS=true. "
+            'Only if its report covers every node and has no line "Cannot connect": read billet\'s log on '
+            f'{controller.name} with "{journal_command(controller.unit_name)}", check that the server uses the state '
+            "directory that the inventory names, and restart the server. Otherwise repair the authority in place of "
+            f"a restart: {GUIDES}ca-repair.md#repair-the-authority"
         )

@@ -40,7 +40,12 @@ def inspect_directory(directory, entries, user):
 @pytest.mark.parametrize("user", ["nobody", "no-such-account"])
 @pytest.mark.parametrize(
     ("entries", "named"),
-    [(["dpkg/", "apt/"], "apt"), (["ca/", "ca-certificates/"], "ca-certificates"), (["cache/", "notes"], "cache")],
+    [
+        (["dpkg/", "apt/"], "apt"),
+        (["ca/", "ca-certificates/"], "ca-certificates"),
+        (["cache/", "notes"], "cache"),
+        pytest.param(["caf\udce9/"], "caf\ufffd", id="a name that is not UTF-8"),
+    ],
 )
 def test_a_directory_of_other_programs_is_refused(tmp_path, entries, named, user):
     if user == getpass.getuser():

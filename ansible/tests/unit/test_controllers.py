@@ -98,6 +98,7 @@ def test_a_controller_without_a_unit_or_a_restart_command_is_refused():
         ("state_dir: ROOT", False),
         ("state_dir: ROOT/file", False),
         ("state_dir: ROOT/file/ca", False),
+        ("state_dir: ROOT/loop", False),
         ("state_dir: other", False),
         ("", False),
     ],
@@ -108,6 +109,7 @@ def test_a_configuration_is_refused_only_if_it_names_a_different_ca_directory(tm
         (tmp_path / directory).mkdir(parents=True)
     (tmp_path / "link").symlink_to("ours")
     (tmp_path / "linked-ca/ca").symlink_to("../ours/ca")
+    (tmp_path / "loop").symlink_to("loop")
     (tmp_path / "file/ca").touch()
     result = read_controller(f"{{{server}}}".replace("ROOT", str(tmp_path)), RUNNING, str(tmp_path / "ours"))
     assert result.get("failed", False) is refused
