@@ -158,7 +158,10 @@ func parseString(dec *json.Decoder, into *string) error {
 
 // notJSON describes an error of the decoder without its text.
 func notJSON(err error) error {
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	// After More, Go 1.27 reports the input's end as a syntax error that only its text identifies.
+	syntax, ok := errors.AsType[*json.SyntaxError](err)
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		ok && syntax.Error() == "unexpected end of JSON input" {
 		return malformed("it ends early")
 	}
 	return malformed("it is not valid JSON")
