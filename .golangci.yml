@@ -204,7 +204,7 @@ linters:
               desc: memberlist is for tests
     # Only a switch that is marked //exhaustive:enforce must list every value.
     exhaustive:
-      explicit-exhaustive-switch: true
+      explicit-exhaustive: true
     forbidigo:
       forbid:
         - pattern: '^fmt\.Print(|f|ln)$'

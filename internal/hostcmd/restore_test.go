@@ -229,6 +229,7 @@ func TestRestore_BadInputIsAnErrorAndIsNotQuoted(t *testing.T) {
 		"--from=" + whole:                 "Give the path of a decrypted backup",
 		file("empty", ""):                 "the file is not an authority",
 		file("cut", whole[:len(whole)/2]): "it ends early",
+
 		file("encrypted", "age-encryption.org/v1\n\xff"):                                           "not decrypted",
 		file("other", strings.Replace(whole, wirecerttest.Deployment, strings.Repeat("f", 32), 1)): "wrong deployment",
 		file("no ID", strings.Replace(whole, wirecerttest.Deployment, "prod", 1)):                  "the backup's deployment",

@@ -6,8 +6,10 @@ package programs
 
 import (
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"fmt"
+	goversion "go/version"
 	"io"
 	"os"
 	"os/exec"
@@ -19,6 +21,8 @@ import (
 // program is one row of the table.
 type program struct {
 	version string
+	// goRelease, such as go1.26, is the release of Go that must have built the program, or "" for any.
+	goRelease string
 	// path is the program's file or directory, relative to its installation prefix.
 	path string
 	// own returns the user's copy of the program, or "". The field is nil if the user cannot supply
@@ -41,7 +45,16 @@ func Provide(ctx context.Context, name string, progress io.Writer) (string, erro
 	if version != "" {
 		p.version = version
 	}
-	return p.provide(ctx, filepath.Join(Root(), ".cache", "programs", name+"-"+p.version), progress)
+	return p.provide(ctx, p.prefix(name), progress)
+}
+
+// prefix returns the directory in which the program is installed.
+func (p program) prefix(name string) string {
+	directory := name + "-" + p.version
+	if p.goRelease != "" {
+		directory += "-" + p.goRelease
+	}
+	return filepath.Join(Root(), ".cache", "programs", directory)
 }
 
 // provide installs in place and writes a marker last, because conda and Python environments
@@ -83,8 +96,11 @@ func (p program) provide(ctx context.Context, prefix string, progress io.Writer)
 		fmt.Fprintf(progress, "%s: %v\n", filepath.Base(prefix), err)
 		failures = append(failures, fmt.Errorf("%s: %w", r.name, err))
 	}
-	return "", fmt.Errorf("%s is unavailable: put micromamba, mamba or conda on PATH, or %s\n%w",
-		filepath.Base(prefix), p.remedy, errors.Join(failures...))
+	failed, remedy := errors.Join(failures...), p.remedy
+	if errors.Is(failed, errNoConda) {
+		remedy = "put micromamba, mamba or conda on PATH, or " + remedy
+	}
+	return "", fmt.Errorf("%s is unavailable: %s\n%w", filepath.Base(prefix), remedy, failed)
 }
 
 // anyOnPath accepts whichever version is on PATH.
@@ -115,6 +131,15 @@ func pinnedOnPath(ctx context.Context, p program) string {
 		}
 	}
 	return ""
+}
+
+// pinnedBuildOnPath accepts the pinned version only if the program's release of Go has built it.
+func pinnedBuildOnPath(ctx context.Context, p program) string {
+	path := pinnedOnPath(ctx, p)
+	if build, err := buildinfo.ReadFile(path); err != nil || goversion.Lang(build.GoVersion) != p.goRelease {
+		return ""
+	}
+	return path
 }
 
 // Root is the top directory of the project.

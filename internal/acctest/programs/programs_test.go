@@ -46,6 +46,41 @@ func TestProvide_UsesCopyOnPathOnlyAtPinnedVersion(t *testing.T) {
 	}
 }
 
+func TestProvide_UsesGoSourceToolOnlyIfThisReleaseOfGoBuiltIt(t *testing.T) {
+	SkipUnlessAcceptance(t)
+	source, own := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "example")
+	if err := errors.Join(
+		writeFile(source, "package main\nimport \"os\"\nfunc main() { os.Stdout.WriteString(\"1.2.3\") }"),
+		run(t.Context(), nil, "go", "build", "-o", own, source),
+	); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", filepath.Dir(own))
+	current := goSourceTool("example", "1.2.3", "example.com/example")
+	current.routes = []route{countedRoute(new(atomic.Int32), nil)}
+	next := current
+	next.goRelease = "go1.999"
+	prefix := filepath.Join(t.TempDir(), "prefix")
+	for want, p := range map[string]program{own: current, prefix + "/bin/example": next} {
+		if got, err := p.provide(t.Context(), prefix, io.Discard); err != nil || got != want {
+			t.Errorf("%s: got %q, %v; want %q", p.goRelease, got, err, want)
+		}
+	}
+	if current.prefix("example") == next.prefix("example") {
+		t.Errorf("two releases of Go share %s", next.prefix("example"))
+	}
+}
+
+func TestProvide_NamesCondaOnlyIfCondaCouldHelp(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	for want, r := range map[bool]route{true: conda("example"), false: countedRoute(new(atomic.Int32), io.EOF)} {
+		_, err := tool("example", "1", r).provide(t.Context(), filepath.Join(t.TempDir(), "prefix"), io.Discard)
+		if err == nil || strings.Contains(err.Error(), "put micromamba") != want {
+			t.Errorf("%s: got %v", r.name, err)
+		}
+	}
+}
+
 func TestProvide_InstallsOnceForParallelCallers(t *testing.T) {
 	var failing, working, unused atomic.Int32
 	p := tool("example", "1", countedRoute(&failing, io.ErrUnexpectedEOF),

@@ -2,7 +2,9 @@ package programs
 
 import (
 	"context"
+	goversion "go/version"
 	"os"
+	"runtime"
 )
 
 // table pins every program. A new program needs only a row here.
@@ -16,8 +18,8 @@ var table = map[string]program{
 		remedy: "put Helm 3.14 or later on PATH",
 	},
 
-	"golangci-lint": tool("golangci-lint", "2.12.2", conda("golangci-lint"),
-		goInstall("github.com/golangci/golangci-lint/v2/cmd/golangci-lint")),
+	"golangci-lint": goSourceTool("golangci-lint", "2.15.0",
+		"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"),
 	"actionlint": tool("actionlint", "1.7.12", conda("actionlint"),
 		goInstall("github.com/rhysd/actionlint/cmd/actionlint")),
 	"shellcheck": tool("shellcheck", "0.11.0", conda("shellcheck")),
@@ -86,6 +88,15 @@ func ansibleCore(own func(context.Context, program) string) program {
 func tool(executable, version string, routes ...route) program {
 	return program{version: version, path: "bin/" + executable, own: pinnedOnPath, routes: routes,
 		remedy: "put that version of " + executable + " on PATH"}
+}
+
+// goSourceTool is an executable that reads Go's standard library. A build by an older release of Go
+// cannot read a newer library, so each release of Go builds its own copy.
+func goSourceTool(executable, version, command string) program {
+	release := goversion.Lang(runtime.Version())
+	return program{version: version, goRelease: release, path: "bin/" + executable,
+		own: pinnedBuildOnPath, routes: []route{goInstall(command)},
+		remedy: "put that version of " + executable + ", built with " + release + ", on PATH"}
 }
 
 // peer is a hashicorp provider. Its path is a filesystem mirror that holds only this provider.
