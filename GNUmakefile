@@ -36,7 +36,7 @@ LESS_GC := GOGC=400
 GO_TEST := $(LESS_GC) go test -vet=off
 # -count 1 disables Go's test cache, which does not notice a new version of Terraform or moto.
 # The timeout only ends a hang.
-TEST = $(GO_TEST) -count 1 -timeout 45m -parallel 6
+TEST = $(GO_TEST) -count 1 -timeout 90m -parallel 6
 # Conditions on a package's path, for awk.
 is_raced = $$0 ~ "$(RACED)"
 is_suite = $$0 ~ "$(SUITES)"

@@ -17,9 +17,9 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { fetch-depth: 0 }
-      # The newest Go: its library is a part of what is released. No cache that another run could fill.
+      # The newest patch of the pinned Go: its library is a part of what is released. No cache that another run could fill.
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: { go-version: "1.26", check-latest: true, cache: false }
+        with: { go-version: "1.27", check-latest: true, cache: false }
       # GoReleaser, syft and ansible-core come from conda-forge.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with: { micromamba-version: 2.9.0-0, init-shell: none }

@@ -25,7 +25,7 @@ jobs:
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - &go
         uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
-        with: { go-version: "1.26", check-latest: true }
+        with: { go-version: "1.27", check-latest: true }
       # make installs its programs from conda-forge, and Ubuntu 26.04 runners have no conda.
       - &micromamba
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
@@ -48,6 +48,31 @@ jobs:
       - run: chmod o+x "$HOME"
       - run: sudo apt-get update && sudo apt-get install -y bindfs busybox zsh
       - run: sudo env "PATH=$PATH" BILLET_TEST_REQUIRE_ALL=1 .ci/run
+  # The oldest supported release of Go, which go.mod names.
+  oldest-go:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - *checkout
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with: { go-version: "1.26", check-latest: true }
+      - *micromamba
+      - run: make test
+  # The newest stable Go runs only weekly, so that its next release is noticed, but cannot block a tag.
+  newest-go:
+    if: github.event_name == 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test, lint-go]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - *checkout
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with: { go-version: stable, check-latest: true }
+      - *micromamba
+      - run: make ${{ matrix.target }}
   # The latest Terraform, OpenTofu, ansible-core and Ubuntu run only weekly, so that their release cannot block a change.
   latest:
     if: github.event_name == 'schedule'
