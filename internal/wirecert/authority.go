@@ -8,6 +8,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 )
 
@@ -31,6 +32,11 @@ type Info struct {
 	NotAfter  time.Time `json:"not_after"`
 	// PreviousNotAfter is the previous certificate's expiry in UTC, or zero outside a rotation.
 	PreviousNotAfter time.Time `json:"previous_not_after,omitzero"`
+}
+
+// PreviousCertificatePEM returns the previous certificate, or "" outside a rotation.
+func (i Info) PreviousCertificatePEM() string {
+	return strings.TrimPrefix(i.TrustBundlePEM, i.CertificatePEM)
 }
 
 // Authority is a complete, validated authority. It holds private keys, so every formatter prints

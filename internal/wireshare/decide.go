@@ -31,7 +31,7 @@ func Decide(o Observation, prior string, s Settings, now time.Time) (Decision, e
 		return Decision{Warnings: facts}, err // drop the warnings about the refused action
 	}
 	d.Warnings = slices.Concat(d.Warnings, facts, actionWarnings(o, d, prior, s),
-		replacementWarnings(o, d), standingConsentWarnings(o, d, given))
+		replacementWarnings(o, d), returnedPreviousWarnings(o, d, prior, s), standingConsentWarnings(o, d, given))
 	return d, nil
 }
 

@@ -36,6 +36,8 @@ type Settings struct {
 	// no other previous authority. In store-only mode, the field is the previous authority that was
 	// published at the last apply.
 	PriorLocalPrevious string
+	// PriorTrustBundlePEM is the trust bundle in the prior state.
+	PriorTrustBundlePEM string
 	// Remembers means that the prior state belongs to this resource instance, so PriorLocalPrevious
 	// is reliable. A replacement instance inherits only the accepted fingerprint.
 	Remembers bool

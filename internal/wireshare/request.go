@@ -50,6 +50,14 @@ func (p Plan) Decide(_ Action, o Observation, now time.Time) (Decision, error) {
 	return Decide(o, p.Accepted, p.Settings, now)
 }
 
+// Preview is Decide for the plan that the user reviews. Preview also names a previous authority that the
+// decision installs, which a command names only once it has written.
+func (p Plan) Preview(o Observation, now time.Time) (Decision, error) {
+	d, err := Decide(o, p.Accepted, p.Settings, now)
+	d.warn(uncheckedPreviousWarnings(o, d)...)
+	return d, err
+}
+
 // Command is the request of a caller without Terraform state. A command writes in one direction and
 // never mints.
 type Command struct {

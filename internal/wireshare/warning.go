@@ -34,10 +34,11 @@ const (
 	WarnRotated WarningKind = "rotated"
 	// WarnPreviousRetired: in store-only mode, Fingerprint is now published without Other.
 	WarnPreviousRetired WarningKind = "previous_retired"
-	// WarnPreviousBack: in store-only mode, Fingerprint is published with the previous authority Other,
-	// and had no previous authority. Other may be retired, or unrelated.
+	// WarnPreviousBack: the accepted Fingerprint has the previous authority Other, which the last apply did not
+	// record. Other is on the host or, in store-only mode, in the store. Other may be retired, or unrelated.
 	WarnPreviousBack WarningKind = "previous_back"
-	// WarnPreviousUnchecked: a command adopts the previous authority Fingerprint, which the host did not hold.
+	// WarnPreviousUnchecked: a command or a plan installs the previous authority Fingerprint, which the host's
+	// files lack.
 	WarnPreviousUnchecked WarningKind = "previous_unchecked"
 	// WarnExpired: Fingerprint expired at Time. If Other is set, Fingerprint is the previous
 	// authority of Other.
@@ -183,11 +184,28 @@ func replacementWarnings(o Observation, d Decision) []Warning {
 	return list
 }
 
+// returnedPreviousWarnings warns if the host keeps a previous authority that has appeared beside the accepted
+// authority, as after the restore of a snapshot from an overlap.
+func returnedPreviousWarnings(o Observation, d Decision, prior string, s Settings) []Warning {
+	held := o.Local.Info
+	previous := held.PreviousFingerprint
+	switch {
+	case !s.Remembers, d.Fingerprint != prior, previous == "", previous == s.PriorLocalPrevious:
+	case previous != o.Source(d.Action).Info.PreviousFingerprint: // the action drops the previous authority
+	case strings.Contains(s.PriorTrustBundlePEM, held.PreviousCertificatePEM()):
+		// The plan may be empty, and then no apply would end the warning.
+	default:
+		return []Warning{{Kind: WarnPreviousBack, Fingerprint: prior, Other: previous}}
+	}
+	return nil
+}
+
 // uncheckedPreviousWarnings warns if an adoption brings a previous authority that the host did not hold.
-// Command.Expected pins only the current authority, so whoever writes the store chooses the previous authority.
+// A pin covers only the current authority, so whoever writes the store chooses the previous authority.
 func uncheckedPreviousWarnings(o Observation, d Decision) []Warning {
 	previous, held := o.Published.Info.PreviousFingerprint, o.Local.Info
-	if d.Action != ActionAdopt || previous == "" || previous == held.Fingerprint || previous == held.PreviousFingerprint {
+	installs := d.Action == ActionAdopt && o.Local.State != NoHost
+	if !installs || previous == "" || previous == held.Fingerprint || previous == held.PreviousFingerprint {
 		return nil
 	}
 	return []Warning{{Kind: WarnPreviousUnchecked, Fingerprint: previous}}

@@ -83,7 +83,8 @@ func (resolved resolvedConfig) possibleDecisions(
 	}
 	now := time.Now()
 	for _, settings := range combinations {
-		decision, err := wireshare.Decide(observed, resolved.acceptedFingerprint, settings, now)
+		plan := wireshare.Plan{Accepted: resolved.acceptedFingerprint, Settings: settings}
+		decision, err := plan.Preview(observed, now)
 		if err == nil {
 			err = checkStore(decision)
 		}

@@ -17,7 +17,7 @@ func describesApplyOutcome(kind wireshare.WarningKind) bool {
 	return slices.Contains([]wireshare.WarningKind{
 		wireshare.WarnMint, wireshare.WarnCopyGone, wireshare.WarnReplaces, wireshare.WarnDirectoryGone,
 		wireshare.WarnAcceptedChanged, wireshare.WarnRotated,
-		wireshare.WarnPreviousRetired, wireshare.WarnPreviousBack,
+		wireshare.WarnPreviousRetired, wireshare.WarnPreviousBack, wireshare.WarnPreviousUnchecked,
 	}, kind)
 }
 

@@ -172,6 +172,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 		wireshare.WarnFirstRun, wireshare.WarnNoIdentity, wireshare.WarnStateDirCreated,
 		wireshare.WarnStateDirOfRoot, wireshare.WarnAcceptedChanged, wireshare.WarnExpired,
 		wireshare.WarnExpiresSoon, wireshare.WarnNotYetValid, wireshare.WarnMint, wireshare.WarnUnjoined,
+		wireshare.WarnPreviousUnchecked,
 	} {
 		list = append(list, wireshare.Warning{Kind: kind, Other: oldPrint, Names: []string{host.expandedStateDir()}})
 	}
@@ -180,6 +181,8 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	}
 	mint := []possibleDecision{{decision: wireshare.Decision{Action: wireshare.ActionMint,
 		Warnings: []wireshare.Warning{{Kind: wireshare.WarnMint}}}}}
+	back := []possibleDecision{{decision: wireshare.Decision{
+		Warnings: []wireshare.Warning{{Kind: wireshare.WarnPreviousBack, Fingerprint: newPrint, Other: oldPrint}}}}}
 	inAccount := secret
 	inAccount.account = "123456789012"
 	parameter := storeID{kind: kindSSMParameter, name: "/billet", region: "eu-west-1", account: inAccount.account}
@@ -197,6 +200,7 @@ func TestGolden_WarningsAreUnchanged(t *testing.T) {
 	golden.Check(t, "authority_warnings", slices.Concat(
 		applyWarnings(host, wireshare.Result{Decision: wireshare.Decision{Warnings: []wireshare.Warning{unrelated}}}, nil),
 		decisionWarnings(host, publishDestination{storeID: file}, []possibleDecision{{decision: wireshare.Decision{Warnings: list}}}, nil),
+		decisionWarnings(storeOnly, publishDestination{storeID: secret}, back, nil),
 		decisionWarnings(storeOnly, publishDestination{storeID: secret, kmsKeySentence: describeEncryption(storeOnly.store(), "alias/aws/secretsmanager")}, mint, nil),
 		decisionWarnings(storeOnly, publishDestination{storeID: inAccount, kmsKeySentence: describeEncryption(storeArgument{kmsKeyUnknown: true}, "")}, mint, []string{"mint_if_absent"}),
 		notRefreshedWarnings(host.expandedStateDir(), inAccount,

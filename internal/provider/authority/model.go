@@ -130,9 +130,8 @@ func (m *model) mayTakeCertificatesFrom(side wireshare.Side) bool {
 	case accepted == "", accepted == info.PreviousFingerprint:
 		return true
 	}
-	previous := strings.TrimPrefix(info.TrustBundlePEM, info.CertificatePEM)
-	return accepted == info.Fingerprint &&
-		(m.TrustBundlePEM.IsNull() || strings.Contains(m.TrustBundlePEM.ValueString(), previous))
+	return accepted == info.Fingerprint && (m.TrustBundlePEM.IsNull() ||
+		strings.Contains(m.TrustBundlePEM.ValueString(), info.PreviousCertificatePEM()))
 }
 
 // setCertificates sets the attributes that describe the side's certificates.

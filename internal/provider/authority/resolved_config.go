@@ -54,6 +54,7 @@ func (op *operation) resolveConfig(ctx context.Context, m, state model) resolved
 		AllowReplacingLocal:     attrs.Fingerprint(m.AllowReplacingLocal),
 		Used:                    op.private.Consents.Ledger,
 		PriorReplaced:           attrs.Fingerprint(state.ReplacedFingerprint),
+		PriorTrustBundlePEM:     state.TrustBundlePEM.ValueString(),
 	}
 	if resolved.isCreate {
 		return resolved

@@ -114,12 +114,13 @@ func warningText(
 			"predecessor %s. Applying updates the trust bundle and writes nothing. If a node still "+
 			"uses the predecessor: %s", w.Fingerprint, w.Other, situation.Repair)
 	case wireshare.WarnPreviousBack:
-		return "Retired authority is published again", fmt.Sprintf("%s is now published with the "+
-			"previous authority %s, which may be a retired authority or an unrelated CA. Applying puts "+
-			"that authority in trust_bundle_pem, and a controller that adopts trusts that authority. "+
-			"If someone else has its key, neither is safe. Unless you published that authority on "+
-			"purpose, repair the store and the controllers: %s",
-			w.Fingerprint, w.Other, situation.Repair)
+		return "Retired authority is published again", previousBackDetail(m, w)
+	case wireshare.WarnPreviousUnchecked:
+		return "Previous authority will be installed", fmt.Sprintf("The plan did not find the previous "+
+			"authority %s in %s. Applying installs that authority, which no pin covers and which billet "+
+			"then trusts. No plan repeats this warning afterwards. Unless you rotated from that authority "+
+			"and have not yet retired it, repair the authority before billet starts or restarts: %s",
+			w.Fingerprint, dir, situation.Repair)
 	case wireshare.WarnMint:
 		if !m.managesStoreOnly() {
 			detail = "in " + dir + " or "
@@ -195,6 +196,22 @@ func warningText(
 				wirecert.BeforeChmod + w.Command(dir)
 	}
 	return "Unexpected authority warning", string(w.Kind)
+}
+
+// previousBackDetail says where the previous authority was found, and what applying adds to that.
+func previousBackDetail(m model, w wireshare.Warning) string {
+	if m.managesStoreOnly() {
+		return fmt.Sprintf("%s is now published with the previous authority %s, which may be a "+
+			"retired authority or an unrelated CA. Applying puts that authority in trust_bundle_pem, and "+
+			"a controller that adopts trusts that authority. If someone else has its key, neither is "+
+			"safe. Unless you published that authority on purpose, repair the store and the "+
+			"controllers: %s", w.Fingerprint, w.Other, situation.Repair)
+	}
+	return fmt.Sprintf("The plan found that %s already has the previous authority %s, which may be "+
+		"a retired authority or an unrelated CA. billet trusts that authority from any start with "+
+		"those files. After an apply, the store and trust_bundle_pem hold that authority beside %s. "+
+		"Unless you brought the previous authority back on purpose, repair the store and the "+
+		"controllers: %s", m.expandedStateDir(), w.Other, w.Fingerprint, situation.Repair)
 }
 
 // unknownAccountHint follows the announcement of a write to an AWS store whose account is not
