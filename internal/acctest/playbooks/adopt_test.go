@@ -171,6 +171,12 @@ func TestAdopt_CreatesTheAccountAndUsesAMountedVolume(t *testing.T) {
 		f.inventory.host(name).User, f.inventory.host(name).Group = "billet-test", "billet-tests"
 	}
 
+	untouched := harness.Untouched(t, volume, filepath.Join(root, "etc", "passwd"), filepath.Join(root, "etc", "group"))
+	if output := f.play("adopt", "--check"); strings.Count(output, "Would adopt") != 2 {
+		t.Errorf("want a predicted adoption for each host:\n%s", output)
+	}
+	untouched()
+
 	changes, _ := f.playInterrupted("adopt", func() {})
 	wantChanges(t, changes, "a: Create billet's group", "a: Create billet's user",
 		"b: Create the state directory's parents", "a: Create the state directory for billet's account",
