@@ -21,10 +21,22 @@ var ErrNoKeys = errors.New("there is no key in the value")
 type KeyError struct {
 	// Index counts keys from 0, and skips blank lines.
 	Index int
-	// Length is the decoded length in bytes, -1 if the line is not standard base64, or -2 if it begins
-	// with a byte order mark.
+	Kind  KeyErrorKind
+	// Length, for WrongLength, is the decoded length in bytes.
 	Length int
 }
+
+// KeyErrorKind says why a key is invalid.
+type KeyErrorKind int
+
+const (
+	// WrongLength means that the key does not decode to 16, 24 or 32 bytes.
+	WrongLength KeyErrorKind = iota
+	// NotBase64 means that the line is not standard base64 with padding.
+	NotBase64
+	// ByteOrderMark means that the line begins with a byte order mark.
+	ByteOrderMark
+)
 
 const (
 	// DefaultName is the Secret that Antrea's agents read.
@@ -36,11 +48,11 @@ const (
 )
 
 func (e *KeyError) Error() string {
-	switch e.Length {
-	case -2:
+	switch e.Kind {
+	case ByteOrderMark:
 		return fmt.Sprintf("the key at index %d (counting from 0) begins with a byte order mark: "+
 			"save the file as UTF-8 without a BOM", e.Index)
-	case -1:
+	case NotBase64:
 		return fmt.Sprintf("the key at index %d (counting from 0) is not standard base64 with padding",
 			e.Index)
 	}
@@ -65,10 +77,10 @@ func ParseKeys(data []byte) ([][]byte, error) {
 		n, err := base64.StdEncoding.Decode(key, line)
 		if err != nil {
 			// The key's position helps the user more than the decoder's byte offset.
-			bad := &KeyError{Index: len(keys), Length: -1}
+			bad := &KeyError{Index: len(keys), Kind: NotBase64}
 			for _, mark := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} { // UTF-8, and UTF-16
 				if bytes.HasPrefix(line, []byte(mark)) {
-					bad.Length = -2
+					bad.Kind = ByteOrderMark
 				}
 			}
 			return nil, bad
@@ -76,7 +88,7 @@ func ParseKeys(data []byte) ([][]byte, error) {
 		switch n {
 		case 16, 24, 32: // AES-128, AES-192, AES-256
 		default:
-			return nil, &KeyError{Index: len(keys), Length: n}
+			return nil, &KeyError{Index: len(keys), Kind: WrongLength, Length: n}
 		}
 		keys = append(keys, key[:n:n])
 	}
@@ -102,9 +114,10 @@ func ParseEach(texts []string) ([][]byte, error) {
 		var bad *KeyError
 		switch {
 		case errors.As(err, &bad):
-			return nil, &KeyError{Index: len(keys) + bad.Index, Length: bad.Length}
+			bad.Index += len(keys)
+			return nil, bad
 		case err != nil:
-			return nil, &KeyError{Index: len(keys), Length: 0}
+			return nil, &KeyError{Index: len(keys), Kind: WrongLength, Length: 0}
 		}
 		keys = append(keys, parsed...)
 	}

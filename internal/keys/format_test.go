@@ -73,15 +73,15 @@ func TestParseKeys_ReportsIndexAndLengthOfABadKey(t *testing.T) {
 		data string
 		want KeyError
 	}{
-		"double base64":  {base64.StdEncoding.EncodeToString([]byte(once)), KeyError{0, 44}},
-		"hex":            {hex.EncodeToString(raw), KeyError{0, 48}},
-		"raw bytes":      {string(raw), KeyError{0, -1}},
-		"24 letters":     {strings.Repeat("a", 24), KeyError{0, 18}},
-		"16 letters":     {"AAAAAAAAAAAAAAAA", KeyError{0, 12}},
-		"blanks ignored": {"\n\n" + good + "\n \n" + "AAAA", KeyError{1, 3}},
-		"UTF-8 marked":   {"\xef\xbb\xbf" + good, KeyError{0, -2}},
-		"UTF-16":         {"\xff\xfeA\x00A\x00", KeyError{0, -2}},
-		"unpadded":       {strings.TrimRight(good, "="), KeyError{0, -1}},
+		"double base64":  {base64.StdEncoding.EncodeToString([]byte(once)), KeyError{0, WrongLength, 44}},
+		"hex":            {hex.EncodeToString(raw), KeyError{0, WrongLength, 48}},
+		"raw bytes":      {string(raw), KeyError{0, NotBase64, 0}},
+		"24 letters":     {strings.Repeat("a", 24), KeyError{0, WrongLength, 18}},
+		"16 letters":     {"AAAAAAAAAAAAAAAA", KeyError{0, WrongLength, 12}},
+		"blanks ignored": {"\n\n" + good + "\n \n" + "AAAA", KeyError{1, WrongLength, 3}},
+		"UTF-8 marked":   {"\xef\xbb\xbf" + good, KeyError{0, ByteOrderMark, 0}},
+		"UTF-16":         {"\xff\xfeA\x00A\x00", KeyError{0, ByteOrderMark, 0}},
+		"unpadded":       {strings.TrimRight(good, "="), KeyError{0, NotBase64, 0}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := ParseKeys([]byte(test.data))

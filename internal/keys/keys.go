@@ -4,7 +4,8 @@
 // primary keys may not hear each other. A key that agents may be using is therefore never changed
 // unless the configuration asks for a rotation, or consents to replacing that key by naming it.
 // The accepted key is the primary key that the last apply recorded. History says which key is in use.
-// Outside this package, keys are known only by their fingerprints.
+// An Observation and an error name keys only by their fingerprints. Reveal and
+// SecretWatcher deliver the Secret's keys themselves.
 //
 // EnsureSecret reads the Secret, decides, writes, and reads back a write that failed. Decide is its
 // decision table. Run watches the Secret afterwards and restores lost keys. DeleteAccepted deletes

@@ -39,11 +39,13 @@
 // # Requests
 //
 // A plan sends one GET per Secret. Apply reads again, then sends a POST, or a PUT or DELETE that is
-// conditional on the version read. Three arguments add requests:
+// conditional on the version read. Four arguments add requests:
 //
 //   - allowed_cluster_uids adds one namespace GET per cluster and run.
 //   - allow_new_cluster adds one namespace GET per resource in plan and in apply, even with
 //     -refresh=false.
+//   - hold_for adds a WATCH after the apply, and a GET at its start and after each change of the
+//     Secret. A restore adds a POST or a PUT, and a watch that cannot continue adds a LIST.
 //   - require_healthy_agents adds the requests of package agents, and only for a key change that it
 //     checks. The plan checks once. Apply checks twice before the write, and then waits.
 package memberlist

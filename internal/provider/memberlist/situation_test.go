@@ -444,9 +444,9 @@ func TestRefusals_MatchGoldenFile(t *testing.T) {
 	if median > 55 {
 		t.Error("the median is over 55 words")
 	}
-	golden.CheckRefusals(t, "memberlist_refusals", append(diags, invalidKeysWODiagnostic(&keys.KeyError{Length: -2}),
-		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{}, emptyBackup}), invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, manifestBackup}),
-		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, stringDataBackup}),
+	golden.CheckRefusals(t, "memberlist_refusals", append(diags, invalidKeysWODiagnostic(&keys.KeyError{Kind: keys.ByteOrderMark}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{}, emptyBackup}), invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Kind: keys.NotBase64}, manifestBackup}),
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Kind: keys.NotBase64}, stringDataBackup}),
 		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: 45}, base64Backup}),
-		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Length: -1}, encryptedBackup})))
+		invalidKeysWODiagnostic(backupFormatError{&keys.KeyError{Kind: keys.NotBase64}, encryptedBackup})))
 }
