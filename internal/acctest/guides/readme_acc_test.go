@@ -17,9 +17,8 @@ import (
 func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
 	t.Parallel()
 	example := acctest.ExampleText(t, "trial/main.tf")
-	_, resource, _ := strings.Cut(example, "\n") // the README gives the example's comment as prose
-	for page, want := range map[string]string{"README.md": resource, "docs/resources/wire_authority.md": example} {
-		if got := manual.Read(t, page).CodeWith(`"trial"`, "terraform"); got != want {
+	for _, page := range []string{"README.md", "docs/resources/wire_authority.md"} {
+		if got := manual.Read(t, page).CodeWith(`"trial"`, "terraform"); got != example {
 			t.Errorf("%s differs from examples/trial:\n%s", page, got)
 		}
 	}
