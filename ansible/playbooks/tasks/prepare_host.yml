@@ -34,10 +34,8 @@
   ansible.builtin.file:
     path: "{{ _authority_state_dir }}"
     state: directory
-    owner: "{{ omit if _authority_account_is_pending | bool else _authority_user }}"
-    group: "{{ omit if _authority_account_is_pending | bool else _authority_group }}"
-    mode: "0700"
-  vars:
     # Check mode has not created the account, and the module cannot give an existing directory to an unknown owner.
-    _authority_account_is_pending: "{{ ansible_check_mode and not _authority_host.found.account }}"
+    owner: "{{ omit if ansible_check_mode and not _authority_host.found.account else _authority_user }}"
+    group: "{{ omit if ansible_check_mode and not _authority_host.found.account else _authority_group }}"
+    mode: "0700"
   when: not _authority_host.found.identity
