@@ -31,7 +31,7 @@ func readmeAuthority(t *testing.T) string {
 func readmeSession(t *testing.T, id string, variables ...string) *harness.Session {
 	t.Helper()
 	return harness.NewSession(t,
-		pageBlock(t, "README.md", "terraform-provider-billet", "required_providers")+fillIn(readmeAuthority(t), id), variables...)
+		pageBlock(t, "README.md", "Set up", "required_providers")+fillIn(readmeAuthority(t), id), variables...)
 }
 
 // printedBlock is pageBlock for a guide.

@@ -14,13 +14,32 @@ import (
 	"github.com/billetdev/terraform-provider-billet/internal/wirecert/wirecerttest"
 )
 
+// trialPages print examples/trial/main.tf.
+var trialPages = []string{"README.md", "docs/resources/wire_authority.md"}
+
 func TestReadme_TrialIsSameInExamplesAndOnResourcePage(t *testing.T) {
 	t.Parallel()
 	example := acctest.ExampleText(t, "trial/main.tf")
-	for _, page := range []string{"README.md", "docs/resources/wire_authority.md"} {
+	for _, page := range trialPages {
 		if got := manual.Read(t, page).CodeWith(`"trial"`, "terraform"); got != example {
 			t.Errorf("%s differs from examples/trial:\n%s", page, got)
 		}
+	}
+}
+
+func TestAccReadme_TrialAppliesAloneAsPrinted(t *testing.T) {
+	t.Parallel()
+	for _, path := range trialPages {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			t.Parallel()
+			page, s := manual.Read(t, path), harness.NewSession(t, "", harness.StartedByTerraform)
+			// Session.Configure would add a missing required_providers, and so hide its absence.
+			s.Write("printed.txt", page.CodeWith(`"trial"`, "terraform"))
+			output := runInSession(s, harness.Empty, page.Find("`(mkdir.*?)`")+` alone && cp printed.txt alone/main.tf &&
+				cd alone && terraform init && terraform apply && terraform plan -detailed-exitcode`,
+				wirecert.HostRootVariable+"="+t.TempDir())
+			harness.Wants(t, output, "1 added, 0 changed, 0 destroyed", "No changes")
+		})
 	}
 }
 
@@ -67,7 +86,7 @@ func TestAccReadme_TrialRepairsTheQuotedRefusalAndLeavesNoKey(t *testing.T) {
 func TestAccFileStore_WorksInDirectoryThatIsCreatedAsTheManualSays(t *testing.T) {
 	t.Parallel()
 	s := harness.NewSession(t, acctest.ExampleText(t, "trial/main.tf"), harness.StartedByTerraform)
-	for i, page := range []string{"README.md", "docs/resources/wire_authority.md", "docs/guides/stores.md", "docs/guides/backup.md"} {
+	for i, page := range []string{"docs/guides/stores.md", "docs/guides/backup.md"} {
 		create := manual.Read(t, page).Find("`(mkdir.*?)`")
 		runInSession(s, 0, create+` $dir && cp main.tf $dir && cd $dir && terraform init && terraform apply`,
 			fmt.Sprintf("dir=%d", i), wirecert.HostRootVariable+"="+t.TempDir())

@@ -63,9 +63,7 @@ func TestAccInstallGuide_FirstReleaseReplacesACheckoutAndBack(t *testing.T) {
 	upgrade := guide.Section("Upgrade")
 	recordChecksum := upgrade.Find("has changed, run `(.*?)` first") + "\n" + upgrade.CodeWith("providers lock")
 
-	for _, file := range []string{"main.tf", "versions.tf"} {
-		connecttest.WriteFile(t, home, file, acctest.ExampleText(t, "trial/"+file))
-	}
+	connecttest.WriteFile(t, home, "main.tf", acctest.ExampleText(t, "trial/main.tf"))
 	installCheckout("checkout")
 	run("terraform init; terraform apply")
 	wantRunning("checkout")
