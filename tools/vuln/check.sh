@@ -10,7 +10,7 @@
 #   go -C tools/vuln get -tool golang.org/x/vulndb/cmd/gendb@latest
 #
 # Go's standard library is not checked, because its version depends on who builds the provider. A
-# release is built with the newest Go.
+# release is built with the Go that .github/workflows/release.yml pins.
 set -euo pipefail
 provider=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
 cd "$(dirname "$0")"
