@@ -55,3 +55,11 @@ func (s *Session) RequireMoves() {
 		s.SkipBelow(tfversion.Version1_10_0, "moving between resource types")
 	}
 }
+
+// RequireRemoved skips the test if the CLI rejects a removed block with destroy = false.
+func (s *Session) RequireRemoved() {
+	s.T.Helper()
+	if acctest.UnderOpenTofu() {
+		s.SkipBelow(tfversion.Version1_10_0, "destroy = false in a removed block")
+	}
+}

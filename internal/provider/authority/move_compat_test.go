@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
 var captureAWS = flag.Bool("capture-aws", false, "rewrite testdata/aws from hashicorp/aws")
@@ -38,6 +39,61 @@ func TestAccCompatWireAuthority_MovedFromAWSProviderWritesNothing(t *testing.T) 
 	})
 }
 
+func TestAccCompatImportGuide_HandOverAndMigrateBackKeepParameter(t *testing.T) {
+	acctest.RequirePeers(t, acctest.PeerAWS)
+	const oldAddress = parameterType + ".authority"
+	guide := manual.Guide(t, "import")
+	m := newAWSMove(t, awsSourcesNamed("parameter")[0])
+	c := m.cloud
+	oldResource := func(more string) string {
+		return fmt.Sprintf("\nresource %q \"authority\" {\n%s\n%s\n}\n", parameterType, m.fill(m.arguments), more)
+	}
+	newResource := c.Provider("") + c.Authority(m.store, m.dir, "mint_if_absent = false\npublish_rotations = true") + "\n"
+	s := harness.NewSession(t, "", awsProviderEnvironment(c)...)
+	s.RequireRemoved()
+	s.Configure(oldResource(""))
+	s.Run(0, "init")
+	s.Apply(0)
+	s.Configure(oldResource("") + newResource)
+	s.Run(0, "init")
+	s.Apply(0)
+	if _, err := acctest.Leaks(s.Path("terraform.tfstate"), m.privateKeys(t)); err == nil {
+		t.Fatal("the old resource left no key in the state")
+	}
+
+	untouched := m.untouched(t)
+	removed := guide.Section("Hand over from a different provider").CodeWith("removed {")
+	s.Configure(newResource + strings.Replace(removed, "kubernetes_secret_v1.memberlist", oldAddress, 1))
+	harness.Wants(t, s.Apply(0), oldAddress, "0 added, 0 changed, 0 destroyed")
+	s.Plan(harness.Empty)
+	untouched()
+	m.checkState(t, s, harness.Authority)
+	if _, err := acctest.Leaks(s.Path("terraform.tfstate"), m.privateKeys(t)); err != nil {
+		t.Error(err)
+	}
+
+	// After a rotation, the old resource's configured value is an outdated authority.
+	_, rotated := c.Rotate(m.dir)
+	s.Apply(0)
+	s.Run(0, "state", "rm", harness.Authority)
+	s.Configure(oldResource(guide.Section("Migrate back").Find(`(?s)lifecycle \{.*?\}`)) +
+		fmt.Sprintf("import {\nto = %s\nid = \"%s/node-wire-authority\"\n}\n", oldAddress, c.Prefix))
+	s.Run(0, "init")
+	harness.Wants(t, s.Apply(0), "1 imported, 0 added, 0 changed, 0 destroyed")
+	if got := c.PublishedFingerprint(m.store); got != rotated {
+		t.Errorf("the parameter holds %s, want the rotated authority %s", got, rotated)
+	}
+}
+
+// awsProviderEnvironment points hashicorp/aws at the cloud's proxy.
+func awsProviderEnvironment(c *harness.Cloud) []string {
+	return []string{
+		"AWS_ENDPOINT_URL=" + c.Proxy.URL, "AWS_REGION=" + harness.TestRegion,
+		"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret",
+		"AWS_EC2_METADATA_DISABLED=true",
+	}
+}
+
 func moveFromAWS(t *testing.T, s *harness.Session, sources []awsSource) {
 	s.RequireMoves()
 	c := harness.NewCloud(t)
@@ -52,11 +108,7 @@ func moveFromAWS(t *testing.T, s *harness.Session, sources []awsSource) {
 			fmt.Sprintf("\nmoved {\nfrom = %s.%s\nto = billet_wire_authority.%[2]s\n}\n",
 				m.resourceType, m.name)
 	}
-	environment := []string{
-		"AWS_ENDPOINT_URL=" + c.Proxy.URL, "AWS_REGION=" + harness.TestRegion,
-		"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret",
-		"AWS_EC2_METADATA_DISABLED=true",
-	}
+	environment := awsProviderEnvironment(c)
 	s.SetEnv(environment...)
 	s.Configure(before)
 	s.Run(0, "init")

@@ -21,11 +21,12 @@ var sourceData = map[string]string{
 	"data_wo":     fmt.Sprintf("data_wo = { keys = %q }\ndata_wo_revision = 1", harness.KeyLine("a")),
 }
 
-func kubernetesSource(w *harness.Environment, resourceType, name, arguments string) string {
-	return fmt.Sprintf(`
-provider "kubernetes" {
-  config_path = %q
+func kubernetesProvider(w *harness.Environment) string {
+	return fmt.Sprintf("\nprovider \"kubernetes\" {\n  config_path = %q\n}\n", w.Kubeconfig)
 }
+
+func kubernetesSource(w *harness.Environment, resourceType, name, arguments string) string {
+	return kubernetesProvider(w) + fmt.Sprintf(`
 resource %q %q {
   metadata {
     name      = "antrea-memberlist-keys"
@@ -34,7 +35,7 @@ resource %q %q {
   }
   %s
 }
-`, w.Kubeconfig, resourceType, name, w.Namespace, arguments)
+`, resourceType, name, w.Namespace, arguments)
 }
 
 // createdByKubernetes returns a session in which hashicorp/kubernetes has created the Secret.
@@ -189,25 +190,17 @@ func TestAccExample_MigrationFromKubernetesProviderKeepsSecret(t *testing.T) {
 	s.Run(0, "init")
 	s.Apply(0)
 	before := w.Secret()
-	generated, err := keys.ParseKeys(before.Data["keys"])
-	if err != nil {
-		t.Fatal(err)
-	}
+	generated := primaryKeyOf(t, before)
 
 	s.Configure(acctest.ExampleText(t, "migration-from-kubernetes-secret/main.tf"))
 	s.Run(0, "init")
 	harness.Wants(t, s.Apply(0, "-backup=-"),
 		"kubernetes_secret_v1.memberlist has moved to billet_memberlist_secret.memberlist",
 		"random_bytes.key will be destroyed", "0 added, 0 changed, 1 destroyed",
-		keys.Fingerprint(generated[0]))
+		keys.Fingerprint(generated))
 	s.Plan(harness.Empty)
-	s.LeaksNothing(generated...)
-
-	s.Run(0, "state", "rm", "billet_memberlist_secret.memberlist")
-	s.Configure(kubernetesSource(w, secretV1, "memberlist",
-		"lifecycle { ignore_changes = [data, metadata] }"))
-	s.Run(0, "init")
-	s.Run(0, "import", "kubernetes_secret_v1.memberlist", w.Namespace+"/"+keys.DefaultName)
-	harness.Wants(t, s.Apply(0), "+ wait_for_service_account_token", "0 added, 1 changed")
+	s.LeaksNothing(generated)
 	w.Unchanged(before)
+
+	migrateBack(s, w, "billet_memberlist_secret.memberlist")
 }
