@@ -13,6 +13,7 @@ import (
 
 	"github.com/billetdev/terraform-provider-billet/internal/acctest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/harness"
+	"github.com/billetdev/terraform-provider-billet/internal/acctest/leaktest"
 	"github.com/billetdev/terraform-provider-billet/internal/acctest/manual"
 )
 
@@ -57,7 +58,8 @@ func TestAccCompatImportGuide_HandOverAndMigrateBackKeepParameter(t *testing.T) 
 	s.Configure(oldResource("") + newResource)
 	s.Run(0, "init")
 	s.Apply(0)
-	if _, err := acctest.Leaks(s.Path("terraform.tfstate"), m.privateKeys(t)); err == nil {
+	privateKey := harness.KeyOf(t, m.dir)[0]
+	if !leaktest.Shows(s.State(), privateKey) {
 		t.Fatal("the old resource left no key in the state")
 	}
 
@@ -68,15 +70,14 @@ func TestAccCompatImportGuide_HandOverAndMigrateBackKeepParameter(t *testing.T) 
 	s.Plan(harness.Empty)
 	untouched()
 	m.checkState(t, s, harness.Authority)
-	if _, err := acctest.Leaks(s.Path("terraform.tfstate"), m.privateKeys(t)); err != nil {
-		t.Error(err)
-	}
+	leaktest.WantNone(t, s.State(), privateKey)
 
 	// After a rotation, the old resource's configured value is an outdated authority.
 	_, rotated := c.Rotate(m.dir)
 	s.Apply(0)
 	s.Run(0, "state", "rm", harness.Authority)
-	s.Configure(oldResource(guide.Section("Migrate back").Find(`(?s)lifecycle \{.*?\}`)) +
+	ignoreChanges := guide.Section("Migrate back").Find("AWS resource `(.*?)`")
+	s.Configure(oldResource("lifecycle { "+ignoreChanges+" }") +
 		fmt.Sprintf("import {\nto = %s\nid = \"%s/node-wire-authority\"\n}\n", oldAddress, c.Prefix))
 	s.Run(0, "init")
 	harness.Wants(t, s.Apply(0), "1 imported, 0 added, 0 changed, 0 destroyed")
