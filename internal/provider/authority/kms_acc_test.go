@@ -258,8 +258,7 @@ func TestAccCompatKMS_GuideKeepsTheAuthorityReadable(t *testing.T) {
 			text := storeWith(c, p, "{}", "kms_key_id = aws_kms_key."+inUse+".arn")
 			return text + "\n" + strings.Join(blocks, "")
 		}
-		s := harness.NewSession(t, "", "AWS_ENDPOINT_URL="+c.Proxy.URL, "AWS_REGION="+harness.TestRegion,
-			"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret", "AWS_EC2_METADATA_DISABLED=true")
+		s := harness.NewSession(t, "", awsProviderEnvironment(c)...)
 		apply := func(exitCode int, inUse string, blocks ...string) string {
 			t.Helper()
 			s.Configure(config(inUse, blocks...))

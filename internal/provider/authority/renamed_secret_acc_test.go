@@ -55,9 +55,7 @@ func TestAccCompatWireAuthority_PublishesToRenamedSecret(t *testing.T) {
 resource "aws_secretsmanager_secret" "ca" { name = %q }`, c.Name)
 	}
 	dir, s := c.Host(), harness.NewSession(t, "")
-	s.SetEnv("AWS_ENDPOINT_URL="+c.Proxy.URL, "AWS_REGION="+harness.TestRegion,
-		"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret",
-		"AWS_EC2_METADATA_DISABLED=true")
+	s.SetEnv(awsProviderEnvironment(c)...)
 	s.Configure(config(dir))
 	s.Run(0, "init")
 	s.Apply(0)

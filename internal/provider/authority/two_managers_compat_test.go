@@ -33,8 +33,7 @@ resource "billet_wire_authority" %[1]q {
 func TestAccCompatTwoManagers_EachRemedyEndsTheConflict(t *testing.T) {
 	acctest.RequirePeers(t, acctest.PeerAWS)
 	c, s := harness.NewCloud(t), harness.NewSession(t, "")
-	s.SetEnv("AWS_ENDPOINT_URL="+c.Proxy.URL, "AWS_REGION="+harness.TestRegion,
-		"AWS_ACCESS_KEY_ID=AKIDPEER", "AWS_SECRET_ACCESS_KEY=peer-secret", "AWS_EC2_METADATA_DISABLED=true")
+	s.SetEnv(awsProviderEnvironment(c)...)
 	same := sharedSecret{name: "same", defaultTags: `{ owner = "billet" }`}
 	ignored := sharedSecret{name: "ignored", defaultTags: `{ service = "billet" }`}
 	repeated := sharedSecret{name: "repeated", defaultTags: `{ owner = "billet" }`}

@@ -179,7 +179,7 @@ func migrateBack(s *harness.Session, w *harness.Environment, address string) {
 	w.Unchanged(before)
 }
 
-// hashicorp/kubernetes replaces an immutable Secret if the configuration omits that argument.
+// hashicorp/kubernetes replaces an immutable Secret if the configuration omits immutable = true.
 func TestAccImportGuide_MigrateBackKeepsImmutableSecret(t *testing.T) {
 	t.Parallel()
 	acctest.RequirePeers(t, acctest.PeerKubernetes)
